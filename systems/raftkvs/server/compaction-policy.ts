@@ -8,6 +8,11 @@ import type { MemoryBudget } from './memory.ts';
 const keptShare = 0.25;
 /** The log is no longer held for a follower that makes no progress for this long. */
 const patienceMilliseconds = 5_000;
+/**
+ * A snapshot is one write to the disk, and the process keeps the memory that its largest write took. Waiting saves the
+ * writing of overwritten values, but not that of new keys.
+ */
+const mostNewKeys = 1_000;
 
 interface Progress {
   /** The follower needs the entries after this index. */
@@ -27,6 +32,9 @@ export class CompactionPolicy extends Gauge {
   private start = 0;
   /** Prefix sums of entry sizes from index `start`, with an arbitrary origin. */
   private sums = [0];
+  private keys = 0;
+  /** The least number of keys since the last snapshot. */
+  private fewestKeys = Infinity;
 
   constructor(longestLogEntries: number, budget: MemoryBudget, clock: Clock) {
     super();
@@ -42,6 +50,7 @@ export class CompactionPolicy extends Gauge {
     if (start !== this.start || entries.length < this.sums.length - 1) {
       const kept = this.sums.slice(start - this.start, start - this.start + entries.length + 1);
       this.sums = kept.length === 0 ? [0] : kept;
+      if (start !== this.start) this.fewestKeys = Infinity;
       this.start = start;
       this.show(undefined);
     }
@@ -50,6 +59,12 @@ export class CompactionPolicy extends Gauge {
       sums.push((sums.at(-1) as number) + sizeOfEntry(entries.at(sums.length - 1) as Value));
     }
     if (this.reading === undefined) this.decide();
+  }
+
+  /** Call with the number of keys in every committed state machine. */
+  observeKeys(count: number): void {
+    this.keys = count;
+    this.fewestKeys = Math.min(this.fewestKeys, count);
   }
 
   /** Call with the new and previous values of the leader's `matchIndex`. */
@@ -89,7 +104,8 @@ export class CompactionPolicy extends Gauge {
   private decide(): void {
     const length = this.sums.length - 1;
     const bytes = this.bytesBehind(0);
-    if (length < this.longestLogEntries && bytes < this.budget.logBytes) return;
+    const hasGrown = this.keys - this.fewestKeys >= mostNewKeys && length > 0;
+    if (length < this.longestLogEntries && bytes < this.budget.logBytes && !hasGrown) return;
     const free = bytes < this.budget.heldLogBytes ? this.firstNeeded() - this.start : length;
     // A snapshot that frees little would soon be followed by the next.
     if (free < length / 2) return;

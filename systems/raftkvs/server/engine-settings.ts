@@ -28,8 +28,11 @@ export function limitGarbage(): void {
   const review = (): void => {
     const wanted = (100 * garbageBytes) / getHeapStatistics().used_heap_size;
     const percent = wanted > 30 ? 0 : Math.max(leastGrowthPercent, 5 * Math.ceil(wanted / 5));
-    if (percent !== growthPercent) setFlagsFromString(`--heap-growing-percent=${percent}`);
+    if (percent === growthPercent) return;
     growthPercent = percent;
+    setFlagsFromString(`--heap-growing-percent=${percent}`);
+    // With this, full collections of a large heap also close the gaps between its objects.
+    setFlagsFromString(`--${percent === leastGrowthPercent ? '' : 'no-'}optimize-for-size`);
   };
   setInterval(review, reviewMilliseconds).unref();
 }

@@ -1,4 +1,4 @@
-import { asSet, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
 import type { Environment, Monitor, SystemNode, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
@@ -287,6 +287,7 @@ export class Server implements RunningServer {
           queueMicrotask(() => this.quota.releaseBeyond(this.parts.budget.logBytes));
       },
       sm: (sm, before) => {
+        compaction.observeKeys(asFunction(fieldOf(sm, 'data')).size);
         if (revisionOf(before) !== undefined || revisionOf(sm) === undefined) return;
         // A snapshot may bring them without an entry.
         revisionsMark.set();

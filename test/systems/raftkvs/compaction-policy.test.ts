@@ -40,3 +40,13 @@ it('the log is held for a follower only while it makes progress', () => {
   clock.advance(6_000);
   expect(policy.upTo(0, 201)).toBe(176);
 });
+
+it('many new keys bring a snapshot forward, which keeps the log', () => {
+  const policy = new Policy(100, memoryBudget(2 ** 32), new ManualClock());
+  const upTo = (keys: number, index: number, length: number): Value | undefined => {
+    policy.observeKeys(keys);
+    return policy.upTo(index, length);
+  };
+  expect([upTo(5_000, 0, 10), upTo(5_999, 0, 11), upTo(6_000, 0, 12)]).toEqual([undefined, undefined, 1]);
+  expect([upTo(6_000, 1, 11), upTo(6_001, 1, 12), upTo(7_001, 1, 30)]).toEqual([undefined, undefined, 6]);
+});
