@@ -45,6 +45,15 @@ export const raftstoreMutants: readonly SpecMutant[] = [
     caughtBy: ['HistoryBounded'],
   },
   {
+    name: 'resize_without_trim',
+    defect: 'a history keeps its changes when its room shrinks',
+    edits: [['Trimmed([@ EXCEPT !.room = room])', '[@ EXCEPT !.room = room]']],
+    model: 'MC.cfg',
+    properties: 'INVARIANT HistoryBounded',
+    isSlow: true,
+    caughtBy: ['HistoryBounded'],
+  },
+  {
     name: 'results_reversed',
     defect: 'a batch has its results in reverse order',
     edits: [['Append(results, next[2]), weight', '<<next[2]>> \\o results, weight']],

@@ -89,6 +89,21 @@ describe.concurrent('a store with a quota', () => {
     expect(await operations.execute(plainPut('k111', ''))).toMatchObject({ kind: 'done' });
   });
 
+  it('keeps as much history as the quota of its leader allows', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1, settings });
+    const large = 'x'.repeat(900_000);
+    const firstKeptOfSix = async (): Promise<unknown> => {
+      const { store, feed } = await cluster.open();
+      for (let count = 0; count < 6; count += 1) await store.put('k', large);
+      return (await feed.history()).first;
+    };
+    // An overwrite weighs 1.8 MB, so four fit.
+    expect(await firstKeptOfSix()).toBe(4);
+    await cluster.stopServer(1);
+    await cluster.startServer(1, {}, { ...cluster.config, quota: 100 * 1024 * 1024 });
+    expect(await firstKeptOfSix()).toBe(4);
+  });
+
   it('opens data that exceed the quota, and says that it is full', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     await (await cluster.connect()).put('k100', value);
