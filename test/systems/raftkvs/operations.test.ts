@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { model } from '../../../generated/raftkvs/raftkvs.ts';
+import { toValue } from '../../../runtime/index.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { ResultOf } from '../../../systems/raftkvs/protocol/operations.ts';
 import { TestCluster } from './cluster.ts';
@@ -89,4 +91,11 @@ it('small requests that share a batch do not flush the history of a waiting watc
   await store.put('quiet', 'still');
   expect((await watch.next()).value).toMatchObject({ events: [{ pair: { value: 'still' } }] });
   await watch.return();
+});
+
+it('a step of applying ends with the first entry that packs several operations', () => {
+  const entryOf = (count: number) => ({ cmd: { type: 'batch', ops: Array(count).fill(plainPut('k', 'v')) } });
+  const log = toValue({ index: 10, entries: [1, 1, 2, 2, 1, 1].map(entryOf) });
+  const ends = [10, 13, 14, 16].map((from) => model().operators.Affordable(log, from, 16));
+  expect(ends).toEqual([13, 14, 16, 16]);
 });
