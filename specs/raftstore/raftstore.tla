@@ -142,7 +142,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* Time. `Measure` and `Notice` are the two branches of AServerExpireLeases. `logged` has the expiries that are not
+(* Time. `Measure` and `Notice` are two branches of AServerExpireLeases. `logged` has the expiries that are not
    applied yet. They may outlive their leader, and the next leader's clock is `skew` ahead. *)
 
 Clock == time.now + time.skew
