@@ -22,7 +22,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '4e0c688d',
+  digest: '264fa0e7',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -1827,14 +1827,10 @@ export type StorePart = {
   readonly leases: {
     readonly stamp: number;
     readonly granted: {
-      readonly [key: string]: {
-        readonly ttl: number;
-        readonly at: number;
-        readonly stamp: number;
-        readonly keys: ReadonlySet<string>
-      }
+      readonly [key: string]: { readonly ttl: number; readonly at: number; readonly stamp: number }
     };
-    readonly renewals: ReadonlyMap<number, LeaseId>
+    readonly renewals: ReadonlyMap<number, LeaseId>;
+    readonly attached: ReadonlyMap<readonly [LeaseId, string], true>
   };
   readonly results: { readonly size: number; readonly recent: ResultTable; readonly earlier: ResultTable }
 };
@@ -2310,14 +2306,10 @@ function set$schemas(iface: ArchetypeInterface) {
       stamp: schema.natural,
       granted: schema.object(
         LeaseId,
-        schema.record({
-          ttl: schema.natural,
-          at: schema.natural,
-          stamp: schema.natural,
-          keys: schema.subset(schema.string)
-        })
+        schema.record({ ttl: schema.natural, at: schema.natural, stamp: schema.natural })
       ),
-      renewals: schema.map(schema.natural, LeaseId)
+      renewals: schema.map(schema.natural, LeaseId),
+      attached: schema.map(schema.tuple(LeaseId, schema.string), schema.oneOf(true))
     }),
     results: schema.record({ size: schema.natural, recent: ResultTable, earlier: ResultTable })
   });
@@ -2951,8 +2943,14 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       NoLeases: [noLeases, [], schema.record({
         stamp: schema.oneOf(0),
         granted: schema.tuple(),
-        renewals: schema.tuple()
-      }) as Schema<{ readonly stamp: 0; readonly granted: readonly []; readonly renewals: readonly [] }>],
+        renewals: schema.tuple(),
+        attached: schema.tuple()
+      }) as Schema<{
+        readonly stamp: 0;
+        readonly granted: readonly [];
+        readonly renewals: readonly [];
+        readonly attached: readonly []
+      }>],
       WithRevisions: [withRevisions, ['xsm']],
       Pair: [pair, ['key', 'value', 'created', 'modified', 'version', 'lease'], schema.record({
         key: schema.any,
@@ -3049,7 +3047,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       TicksPerSecond: [ticksPerSecond, [], schema.integer],
       LeasesOf: [leasesOf, ['xsm']],
       HasLease: [hasLease, ['xsm', 'id'], schema.boolean],
-      InOrder: [inOrder, ['set']],
+      AttachedToFirst: [attachedToFirst, ['leases', 'n']],
+      KeyCount: [keyCount, ['leases', 'id'], schema.integer],
+      LeasedKeys: [leasedKeys, ['leases', 'id']],
       ByRemainingTime: [byRemainingTime, ['granted']],
       Stamped: [stamped, ['xsm', 'id', 'lease']],
       Granted: [granted, ['xsm', 'id', 'ttl', 'at']],
@@ -3567,7 +3567,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get network(): Plain {
         return fromValue(makeFunction(
           nodeSet(iface),
-          () => record$79(/* bag: */ emptyBag, /* enabled: */ true),
+          () => record$78(/* bag: */ emptyBag, /* enabled: */ true),
           $85_13
         ));
       },
@@ -3784,7 +3784,12 @@ const record$17 = (
   voters: Value,
   leaving: Value
 ): Value => makeRecord(shape$17, [cluster, incarnations, index, leaving, servers, voters]);
-const literal$3 = recordMaker(['stamp', 'granted', 'renewals'])([0, emptyTuple, emptyTuple]);
+const literal$3 = recordMaker(['stamp', 'granted', 'renewals', 'attached'])([
+  0,
+  emptyTuple,
+  emptyTuple,
+  emptyTuple
+]);
 const shape$18 = recordShape(['created', 'history', 'leases', 'results', 'revision', 'updated']);
 const record$18 = (
   revision: Value,
@@ -3849,124 +3854,116 @@ const record$30 = (count: Value, pairs: Value, more: Value): Value => makeRecord
   shape$30,
   [count, more, pairs]
 );
-const shape$31 = recordShape(['granted', 'renewals', 'stamp']);
-const record$31 = (stamp: Value, granted_2: Value, renewals: Value): Value => makeRecord(
-  shape$31,
-  [granted_2, renewals, stamp]
-);
-const shape$32 = recordShape(['at', 'keys', 'stamp', 'ttl']);
-const record$32 = (ttl: Value, at: Value, stamp: Value, keys: Value): Value => makeRecord(
-  shape$32,
-  [at, keys, stamp, ttl]
-);
-const shape$33 = recordShape(['kind', 'revision']);
-const record$33 = (kind: Value, revision: Value): Value => makeRecord(shape$33, [kind, revision]);
-const shape$34 = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
-const record$34 = (kind: Value, revision: Value, count: Value, pairs: Value, more: Value): Value => makeRecord(
-  shape$34,
+const shape$31 = recordShape(['at', 'stamp', 'ttl']);
+const record$31 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$31, [at, stamp, ttl]);
+const shape$32 = recordShape(['kind', 'revision']);
+const record$32 = (kind: Value, revision: Value): Value => makeRecord(shape$32, [kind, revision]);
+const shape$33 = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
+const record$33 = (kind: Value, revision: Value, count: Value, pairs: Value, more: Value): Value => makeRecord(
+  shape$33,
   [count, kind, more, pairs, revision]
 );
-const shape$35 = recordShape(['at', 'keys', 'kind', 'revision', 'ttl']);
-const record$35 = (kind: Value, revision: Value, ttl: Value, at: Value, keys: Value): Value => makeRecord(
-  shape$35,
+const shape$34 = recordShape(['at', 'keys', 'kind', 'revision', 'ttl']);
+const record$34 = (kind: Value, revision: Value, ttl: Value, at: Value, keys: Value): Value => makeRecord(
+  shape$34,
   [at, keys, kind, revision, ttl]
 );
-const shape$36 = recordShape(['first', 'kind', 'revision']);
-const record$36 = (kind: Value, revision: Value, first: Value): Value => makeRecord(
-  shape$36,
+const shape$35 = recordShape(['first', 'kind', 'revision']);
+const record$35 = (kind: Value, revision: Value, first: Value): Value => makeRecord(
+  shape$35,
   [first, kind, revision]
 );
-const shape$37 = recordShape(['ok', 'op', 'ops']);
-const record$37 = (op: Value, ok: Value, ops: Value): Value => makeRecord(shape$37, [ok, op, ops]);
+const shape$36 = recordShape(['ok', 'op', 'ops']);
+const record$36 = (op: Value, ok: Value, ops: Value): Value => makeRecord(shape$36, [ok, op, ops]);
 const literal$6 = makeSet(['renew', 'revoke', 'lease']);
-const shape$38 = recordShape(['kind', 'ok', 'results', 'revision']);
-const record$38 = (kind: Value, revision: Value, ok: Value, results: Value): Value => makeRecord(
-  shape$38,
+const shape$37 = recordShape(['kind', 'ok', 'results', 'revision']);
+const record$37 = (kind: Value, revision: Value, ok: Value, results: Value): Value => makeRecord(
+  shape$37,
   [kind, ok, results, revision]
 );
-const shape$39 = recordShape(['ids', 'kind', 'revision']);
-const record$39 = (kind: Value, revision: Value, ids: Value): Value => makeRecord(
-  shape$39,
+const shape$38 = recordShape(['ids', 'kind', 'revision']);
+const record$38 = (kind: Value, revision: Value, ids: Value): Value => makeRecord(
+  shape$38,
   [ids, kind, revision]
 );
-const shape$40 = recordShape(['earlier', 'recent', 'size']);
-const record$40 = (size: Value, recent: Value, earlier: Value): Value => makeRecord(
-  shape$40,
+const shape$39 = recordShape(['earlier', 'recent', 'size']);
+const record$39 = (size: Value, recent: Value, earlier: Value): Value => makeRecord(
+  shape$39,
   [earlier, recent, size]
 );
-const shape$41 = recordShape(['results', 'size']);
-const record$41 = (size: Value, results: Value): Value => makeRecord(shape$41, [results, size]);
+const shape$40 = recordShape(['results', 'size']);
+const record$40 = (size: Value, results: Value): Value => makeRecord(shape$40, [results, size]);
 const literal$7 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
-const shape$42 = recordShape(['idx', 'nonce', 'ok', 'session']);
-const record$42 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
-  shape$42,
+const shape$41 = recordShape(['idx', 'nonce', 'ok', 'session']);
+const record$41 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
+  shape$41,
   [idx, nonce, ok, session]
 );
-const shape$43 = recordShape(['unused']);
-const record$43 = (unused: Value): Value => makeRecord(shape$43, [unused]);
-const shape$44 = recordShape(['index', 'members', 'sm', 'start', 'term']);
-const record$44 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$44,
+const shape$42 = recordShape(['unused']);
+const record$42 = (unused: Value): Value => makeRecord(shape$42, [unused]);
+const shape$43 = recordShape(['index', 'members', 'sm', 'start', 'term']);
+const record$43 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$43,
   [index, members_2, sm, start, term]
 );
-const shape$45 = recordShape(['index', 'term']);
-const record$45 = (index: Value, term: Value): Value => makeRecord(shape$45, [index, term]);
+const shape$44 = recordShape(['index', 'term']);
+const record$44 = (index: Value, term: Value): Value => makeRecord(shape$44, [index, term]);
 const literal$8 = recordMaker(['index', 'term'])([0, 0]);
-const shape$46 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
-const record$46 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
-  shape$46,
+const shape$45 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
+const record$45 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
+  shape$45,
   [from_, isLast, part, snapshot, to]
 );
-const shape$47 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
-const record$47 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
-  shape$47,
+const shape$46 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
+const record$46 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
+  shape$46,
   [data, index, part, sessions, term]
 );
 const literal$9 = makeSet(['revision', 'created', 'updated', 'history', 'leases', 'results']);
-const shape$48 = recordShape(['data', 'opened', 'sessions']);
-const record$48 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
-  shape$48,
+const shape$47 = recordShape(['data', 'opened', 'sessions']);
+const record$47 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
+  shape$47,
   [data, opened, sessions]
 );
-const shape$49 = recordShape(['changes', 'kind', 'revision']);
-const record$49 = (kind: Value, revision: Value, changes: Value): Value => makeRecord(
-  shape$49,
+const shape$48 = recordShape(['changes', 'kind', 'revision']);
+const record$48 = (kind: Value, revision: Value, changes: Value): Value => makeRecord(
+  shape$48,
   [changes, kind, revision]
 );
-const shape$50 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
-const record$50 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$50,
+const shape$49 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
+const record$49 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$49,
   [mcmd, mdest, msource, mtype]
 );
-const shape$51 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
-const record$51 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$51,
+const shape$50 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
+const record$50 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$50,
   [mcluster, mcmd, mdest, msource, mtype]
 );
-const shape$52 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
-const record$52 = (
+const shape$51 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
+const record$51 = (
   mtype: Value,
   msuccess: Value,
   mresponse: Value,
   mleaderHint: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$52, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
-const shape$53 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
-const record$53 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$53,
+): Value => makeRecord(shape$51, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
+const shape$52 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
+const record$52 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
+  shape$52,
   [idx, key, ok, session, value]
 );
-const shape$54 = recordShape(['results']);
-const record$54 = (results: Value): Value => makeRecord(shape$54, [results]);
-const shape$55 = recordShape(['found']);
-const record$55 = (found_2: Value): Value => makeRecord(shape$55, [found_2]);
-const shape$56 = recordShape(['opened']);
-const record$56 = (opened: Value): Value => makeRecord(shape$56, [opened]);
-const shape$57 = recordShape(['mservers']);
-const record$57 = (mservers: Value): Value => makeRecord(shape$57, [mservers]);
-const shape$58 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
-const record$58 = (
+const shape$53 = recordShape(['results']);
+const record$53 = (results: Value): Value => makeRecord(shape$53, [results]);
+const shape$54 = recordShape(['found']);
+const record$54 = (found_2: Value): Value => makeRecord(shape$54, [found_2]);
+const shape$55 = recordShape(['opened']);
+const record$55 = (opened: Value): Value => makeRecord(shape$55, [opened]);
+const shape$56 = recordShape(['mservers']);
+const record$56 = (mservers: Value): Value => makeRecord(shape$56, [mservers]);
+const shape$57 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
+const record$57 = (
   client: Value,
   session: Value,
   idx: Value,
@@ -3974,10 +3971,10 @@ const record$58 = (
   key: Value,
   ok: Value,
   value: Value
-): Value => makeRecord(shape$58, [client, idx, key, ok, session, type_, value]);
-const shape$59 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
-const record$59 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
-  shape$59,
+): Value => makeRecord(shape$57, [client, idx, key, ok, session, type_, value]);
+const shape$58 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
+const record$58 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
+  shape$58,
   [client, failure_2, idx, isInDoubt]
 );
 const literal$10 = makeSet(['=', '!=', '<', '>']);
@@ -4002,77 +3999,78 @@ const literal$28 = makeSet(['pairs']);
 const literal$29 = makeSet(['changes']);
 const literal$30 = makeSet(['repeated']);
 const literal$31 = makeSet(['error']);
-const literal$32 = makeSet([1]);
-const literal$33 = makeSet([2]);
-const literal$34 = makeSet([3]);
-const literal$35 = makeSet(['a', 'b']);
-const shape$60 = recordShape(['dropped', 'entries']);
-const record$60 = (dropped: Value, entries: Value): Value => makeRecord(shape$60, [dropped, entries]);
-const shape$61 = recordShape(['levels', 'new', 'old']);
-const record$61 = (old: Value, new_: Value, levels: Value): Value => makeRecord(shape$61, [levels, new_, old]);
-const shape$62 = recordShape(['cluster', 'isMember', 'isOld']);
-const record$62 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
-  shape$62,
+const literal$32 = makeSet([true]);
+const literal$33 = makeSet([1]);
+const literal$34 = makeSet([2]);
+const literal$35 = makeSet([3]);
+const literal$36 = makeSet(['a', 'b']);
+const shape$59 = recordShape(['dropped', 'entries']);
+const record$59 = (dropped: Value, entries: Value): Value => makeRecord(shape$59, [dropped, entries]);
+const shape$60 = recordShape(['levels', 'new', 'old']);
+const record$60 = (old: Value, new_: Value, levels: Value): Value => makeRecord(shape$60, [levels, new_, old]);
+const shape$61 = recordShape(['cluster', 'isMember', 'isOld']);
+const record$61 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
+  shape$61,
   [cluster, isMember_2, isOld]
 );
-const literal$36 = recordMaker(['end', 'start'])([emptyTuple, 2]);
-const literal$37 = recordMaker(['ops'])([
+const literal$37 = recordMaker(['end', 'start'])([emptyTuple, 2]);
+const literal$38 = recordMaker(['ops'])([
   makeTuple(recordMaker(['op', 'id', 'ttl', 'at'])(['grant', 'lease', 1, 0]))
 ]);
-const shape$63 = recordShape(['server', 'value']);
-const record$63 = (value: Value, server: Value): Value => makeRecord(shape$63, [server, value]);
-const shape$64 = recordShape(['from', 'limit']);
-const record$64 = (from_: Value, limit: Value): Value => makeRecord(shape$64, [from_, limit]);
-const literal$38 = recordMaker(['expected'])([emptyTuple]);
-const shape$65 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
-const record$65 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$65,
+const shape$62 = recordShape(['server', 'value']);
+const record$62 = (value: Value, server: Value): Value => makeRecord(shape$62, [server, value]);
+const shape$63 = recordShape(['from', 'limit']);
+const record$63 = (from_: Value, limit: Value): Value => makeRecord(shape$63, [from_, limit]);
+const literal$39 = recordMaker(['expected'])([emptyTuple]);
+const shape$64 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$64 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$64,
   [key, nonce, session, type_, value]
 );
-const shape$66 = recordShape(['once', 'value']);
-const record$66 = (value: Value, once_2: Value): Value => makeRecord(shape$66, [once_2, value]);
-const shape$67 = recordShape(['digest', 'key']);
-const record$67 = (key: Value, digest: Value): Value => makeRecord(shape$67, [digest, key]);
-const shape$68 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$68 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$68,
+const shape$65 = recordShape(['once', 'value']);
+const record$65 = (value: Value, once_2: Value): Value => makeRecord(shape$65, [once_2, value]);
+const shape$66 = recordShape(['digest', 'key']);
+const record$66 = (key: Value, digest: Value): Value => makeRecord(shape$66, [digest, key]);
+const shape$67 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$67 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$67,
   [data, isLast, last, sessions]
 );
-const literal$39 = makeTuple('data');
-const literal$40 = makeTuple('sessions');
-const shape$69 = recordShape(['store']);
-const record$69 = (store: Value): Value => makeRecord(shape$69, [store]);
-const shape$70 = recordShape(['members']);
-const record$70 = (members_2: Value): Value => makeRecord(shape$70, [members_2]);
-const shape$71 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
-const record$71 = (session: Value, idx: Value, type_: Value, key: Value, value: Value, once_2: Value): Value => makeRecord(
-  shape$71,
+const literal$40 = makeTuple('data');
+const literal$41 = makeTuple('sessions');
+const shape$68 = recordShape(['store']);
+const record$68 = (store: Value): Value => makeRecord(shape$68, [store]);
+const shape$69 = recordShape(['members']);
+const record$69 = (members_2: Value): Value => makeRecord(shape$69, [members_2]);
+const shape$70 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
+const record$70 = (session: Value, idx: Value, type_: Value, key: Value, value: Value, once_2: Value): Value => makeRecord(
+  shape$70,
   [idx, key, once_2, session, type_, value]
 );
 const rates$1 = { clock: [1, 1] } as const;
-const shape$72 = recordShape(['stamps']);
-const record$72 = (stamps: Value): Value => makeRecord(shape$72, [stamps]);
+const shape$71 = recordShape(['stamps']);
+const record$71 = (stamps: Value): Value => makeRecord(shape$71, [stamps]);
 const rates$2 = { quota: [-1, 0, 'step'] } as const;
 const rates$3 = { quota: [-1, -1, 'step'] } as const;
 const rates$4 = { quota: [1, 1] } as const;
-const shape$73 = recordShape(['room']);
-const record$73 = (room: Value): Value => makeRecord(shape$73, [room]);
-const shape$74 = recordShape(['cmd', 'cnt']);
-const record$74 = (cmd: Value, cnt: Value): Value => makeRecord(shape$74, [cmd, cnt]);
-const shape$75 = recordShape(['refusal']);
-const record$75 = (refusal_2: Value): Value => makeRecord(shape$75, [refusal_2]);
-const shape$76 = recordShape(['cmd', 'dropped']);
-const record$76 = (cmd: Value, dropped: Value): Value => makeRecord(shape$76, [cmd, dropped]);
-const literal$41 = recordMaker(['entries'])([emptyTuple]);
-const shape$77 = recordShape(['members', 'sm', 'start']);
-const record$77 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$77,
+const shape$72 = recordShape(['room']);
+const record$72 = (room: Value): Value => makeRecord(shape$72, [room]);
+const shape$73 = recordShape(['cmd', 'cnt']);
+const record$73 = (cmd: Value, cnt: Value): Value => makeRecord(shape$73, [cmd, cnt]);
+const shape$74 = recordShape(['refusal']);
+const record$74 = (refusal_2: Value): Value => makeRecord(shape$74, [refusal_2]);
+const shape$75 = recordShape(['cmd', 'dropped']);
+const record$75 = (cmd: Value, dropped: Value): Value => makeRecord(shape$75, [cmd, dropped]);
+const literal$42 = recordMaker(['entries'])([emptyTuple]);
+const shape$76 = recordShape(['members', 'sm', 'start']);
+const record$76 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$76,
   [members_2, sm, start]
 );
-const shape$78 = recordShape(['name', 'since']);
-const record$78 = (name: Value, since: Value): Value => makeRecord(shape$78, [name, since]);
-const shape$79 = recordShape(['bag', 'enabled']);
-const record$79 = (bag: Value, enabled: Value): Value => makeRecord(shape$79, [bag, enabled]);
+const shape$77 = recordShape(['name', 'since']);
+const record$77 = (name: Value, since: Value): Value => makeRecord(shape$77, [name, since]);
+const shape$78 = recordShape(['bag', 'enabled']);
+const record$78 = (bag: Value, enabled: Value): Value => makeRecord(shape$78, [bag, enabled]);
 
 const label$AServerRequestVote_serverRequestVoteLoop = 0;
 const label$AServerRequestVote_requestVoteLoop = 1;
@@ -6075,10 +6073,10 @@ export function reattached(iface: ArchetypeInterface, leases: Value, key: Value,
   const detached = lazy(
     () => equals(from_, noLease(iface), $RaftRevisions_85_22)
       ? leases
-      : exceptPath(
+      : except(
         leases,
-        ['granted', from_, 'keys'],
-        (old) => differenceWith(old, key, $RaftRevisions_85_92),
+        'attached',
+        (old) => withoutKey(iface, old, makeTuple(from_, key)),
         $RaftRevisions_85_54
       )
   );
@@ -6086,10 +6084,10 @@ export function reattached(iface: ArchetypeInterface, leases: Value, key: Value,
     ? leases
     : equals(to, noLease(iface), $RaftRevisions_87_14)
       ? detached()
-      : exceptPath(
+      : except(
         detached(),
-        ['granted', to, 'keys'],
-        (old) => unionWith(old, key, $RaftRevisions_87_84),
+        'attached',
+        (old) => mergeWithPair(makeTuple(to, key), true, old, $RaftRevisions_87_76),
         $RaftRevisions_87_46
       );
 }
@@ -6225,24 +6223,21 @@ export function deletedFrom(iface: ArchetypeInterface, xsm: Value, keys: Value, 
 export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_112_41), $RaftRevisions_112_38),
-      (n) => applyFunction(keys, n, $RaftRevisions_112_22),
-      $RaftRevisions_112_21
+      interval(1, len(keys, $RaftRevisions_112_38), $RaftRevisions_112_35),
+      (n) => applyFunction(keys, n, $RaftRevisions_112_19),
+      $RaftRevisions_112_18
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_113_30), gone(), $RaftRevisions_113_30b),
+    difference(domain(f, $RaftRevisions_113_27), gone(), $RaftRevisions_113_27b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_113_50),
-    $RaftRevisions_113_21
-  );
-  const granted_2 = lazy(
-    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_114_21), 'granted', $RaftRevisions_114_21b)
+    (key) => applyFunction(f, key, $RaftRevisions_113_47),
+    $RaftRevisions_113_18
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_115_9), changeWeight(iface), $RaftRevisions_115_9b),
-    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_115_37), 'room', $RaftRevisions_115_37b),
-    $RaftRevisions_115_9c
+    multiply(len(keys, $RaftRevisions_114_9), changeWeight(iface), $RaftRevisions_114_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_114_37), 'room', $RaftRevisions_114_37b),
+    $RaftRevisions_114_9c
   )
     ? deletedFrom(iface, xsm, keys, 1, revision)
     : except(
@@ -6250,45 +6245,44 @@ export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revi
         except(
           except(
             except(
-              except(xsm, 'revision', revision, $RaftRevisions_116_11),
+              except(xsm, 'revision', revision, $RaftRevisions_115_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_116_11
+              $RaftRevisions_115_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_116_11
+            $RaftRevisions_115_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_116_11
+          $RaftRevisions_115_11
         ),
-        ['leases', 'granted'],
-        () => makeFunction(
-          domain(granted_2(), $RaftRevisions_117_50),
-          (id) => except(
-            applyFunction(granted_2(), id, $RaftRevisions_117_70),
-            'keys',
-            (old_2) => difference(old_2, gone(), $RaftRevisions_117_98),
-            $RaftRevisions_117_69
+        ['leases', 'attached'],
+        (old) => makeFunction(
+          setFilter(
+            domain(old, $RaftRevisions_116_59),
+            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_116_70), gone(), $RaftRevisions_116_70b),
+            $RaftRevisions_116_52
           ),
-          $RaftRevisions_117_42
+          () => true,
+          $RaftRevisions_116_43
         ),
-        $RaftRevisions_116_11
+        $RaftRevisions_115_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_118_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_117_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_118_73), 'next', $RaftRevisions_118_73b),
-          $RaftRevisions_118_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_117_73), 'next', $RaftRevisions_117_73b),
+          $RaftRevisions_117_35
         ),
         'oldest',
-        () => add(revision, 1, $RaftRevisions_118_102),
-        $RaftRevisions_118_35
+        () => add(revision, 1, $RaftRevisions_117_102),
+        $RaftRevisions_117_35
       ),
-      $RaftRevisions_116_11
+      $RaftRevisions_115_11
     );
 }
 
@@ -6819,120 +6813,173 @@ export function selectionCost(iface: ArchetypeInterface, xsm: Value, op: Value):
 }
 
 /**
- * TicksPerSecond, RaftLeases.tla:13
+ * TicksPerSecond, RaftLeases.tla:14
  * The unit of the leader's clock. Models use a larger one.
  */
 export function ticksPerSecond(_iface: ArchetypeInterface): Value {
   return 1000;
 }
 
-/** LeasesOf, RaftLeases.tla:15 */
+/** LeasesOf, RaftLeases.tla:16 */
 export function leasesOf(iface: ArchetypeInterface, xsm: Value): Value {
-  return hasRevisions(iface, xsm) ? fieldOf(xsm, 'leases', $RaftLeases_15_44) : noLeases(iface);
+  return hasRevisions(iface, xsm) ? fieldOf(xsm, 'leases', $RaftLeases_16_44) : noLeases(iface);
 }
 
-/** HasLease, RaftLeases.tla:17 */
+/** HasLease, RaftLeases.tla:18 */
 export function hasLease(_iface: ArchetypeInterface, xsm: Value, id: Value): boolean {
   return inDomain(
     id,
-    fieldOf(fieldOf(xsm, 'leases', $RaftLeases_17_36), 'granted', $RaftLeases_17_36b),
-    $RaftLeases_17_29,
-    $RaftLeases_17_22
-  );
-}
-
-/** InOrder, RaftLeases.tla:19 */
-export function inOrder(iface: ArchetypeInterface, set_: Value): Value {
-  return makeFunction(
-    interval(1, cardinality(set_, $RaftLeases_19_27), $RaftLeases_19_24),
-    (n) => keyAt(iface, set_, n),
-    $RaftLeases_19_17
+    fieldOf(fieldOf(xsm, 'leases', $RaftLeases_18_36), 'granted', $RaftLeases_18_36b),
+    $RaftLeases_18_29,
+    $RaftLeases_18_22
   );
 }
 
 /**
- * ByRemainingTime, RaftLeases.tla:22
+ * AttachedToFirst, RaftLeases.tla:21
+ * The number of keys that the first n leases have.
+ */
+export function attachedToFirst(iface: ArchetypeInterface, leases: Value, n: Value): Value {
+  return equals(
+    n,
+    cardinality(domain(fieldOf(leases, 'granted', $RaftLeases_22_29), $RaftLeases_22_22), $RaftLeases_22_10),
+    $RaftLeases_22_6
+  )
+    ? cardinality(
+      domain(fieldOf(leases, 'attached', $RaftLeases_22_69), $RaftLeases_22_62),
+      $RaftLeases_22_50
+    )
+    : rank(
+      iface,
+      domain(fieldOf(leases, 'attached', $RaftLeases_23_20), $RaftLeases_23_13),
+      makeTuple(
+        keyAt(
+          iface,
+          domain(fieldOf(leases, 'granted', $RaftLeases_23_52), $RaftLeases_23_45),
+          add(n, 1, $RaftLeases_23_68)
+        ),
+        noValue(iface)
+      )
+    );
+}
+
+/** KeyCount, RaftLeases.tla:25 */
+export function keyCount(iface: ArchetypeInterface, leases: Value, id: Value): Value {
+  const n = rank(iface, domain(fieldOf(leases, 'granted', $RaftLeases_26_24), $RaftLeases_26_17), id);
+  return subtract(
+    attachedToFirst(iface, leases, add(n, 1, $RaftLeases_26_71)),
+    attachedToFirst(iface, leases, n),
+    $RaftLeases_26_47
+  );
+}
+
+/**
+ * LeasedKeys, RaftLeases.tla:29
+ * The keys of a lease, in order.
+ */
+export function leasedKeys(iface: ArchetypeInterface, leases: Value, id: Value): Value {
+  const skipped = lazy(
+    () => rank(
+      iface,
+      domain(fieldOf(leases, 'attached', $RaftLeases_30_30), $RaftLeases_30_23),
+      makeTuple(id, noValue(iface))
+    )
+  );
+  return makeFunction(
+    interval(1, keyCount(iface, leases, id), $RaftLeases_31_13),
+    (n) => applyFunction(
+      keyAt(
+        iface,
+        domain(fieldOf(leases, 'attached', $RaftLeases_31_54), $RaftLeases_31_47),
+        add(skipped(), n, $RaftLeases_31_71)
+      ),
+      2,
+      $RaftLeases_31_41
+    ),
+    $RaftLeases_31_6
+  );
+}
+
+/**
+ * ByRemainingTime, RaftLeases.tla:34
  * The ids, by the remaining time that their leases show. In seconds, no `at` makes the sum overflow.
  */
 export function byRemainingTime(iface: ArchetypeInterface, granted_2: Value): Value {
   const ends = setMap(
-    domain(granted_2, $RaftLeases_24_25),
+    domain(granted_2, $RaftLeases_36_25),
     (id) => makeTuple(
       add(
         divide(
-          fieldOf(applyFunction(granted_2, id, $RaftLeases_23_18), 'at', $RaftLeases_23_18b),
+          fieldOf(applyFunction(granted_2, id, $RaftLeases_35_18), 'at', $RaftLeases_35_18b),
           1000,
-          $RaftLeases_23_18c
+          $RaftLeases_35_18c
         ),
-        fieldOf(applyFunction(granted_2, id, $RaftLeases_23_45), 'ttl', $RaftLeases_23_45b),
-        $RaftLeases_23_18d
+        fieldOf(applyFunction(granted_2, id, $RaftLeases_35_45), 'ttl', $RaftLeases_35_45b),
+        $RaftLeases_35_18d
       ),
       modulo(
-        fieldOf(applyFunction(granted_2, id, $RaftLeases_23_62), 'at', $RaftLeases_23_62b),
+        fieldOf(applyFunction(granted_2, id, $RaftLeases_35_62), 'at', $RaftLeases_35_62b),
         1000,
-        $RaftLeases_23_62c
+        $RaftLeases_35_62c
       ),
-      fieldOf(applyFunction(granted_2, id, $RaftLeases_23_85), 'stamp', $RaftLeases_23_85b),
+      fieldOf(applyFunction(granted_2, id, $RaftLeases_35_85), 'stamp', $RaftLeases_35_85b),
       id
     ),
-    $RaftLeases_23_15
+    $RaftLeases_35_15
   );
   return makeFunction(
-    interval(1, cardinality(ends, $RaftLeases_25_16), $RaftLeases_25_13),
-    (n) => applyFunction(keyAt(iface, ends, n), 4, $RaftLeases_25_38),
-    $RaftLeases_25_6
+    interval(1, cardinality(ends, $RaftLeases_37_16), $RaftLeases_37_13),
+    (n) => applyFunction(keyAt(iface, ends, n), 4, $RaftLeases_37_38),
+    $RaftLeases_37_6
   );
 }
 
 /**
- * Stamped, RaftLeases.tla:28
+ * Stamped, RaftLeases.tla:40
  * Gives a lease the next stamp. A new one has the stamp 0 so far.
  */
 export function stamped(iface: ArchetypeInterface, xsm: Value, id: Value, lease: Value): Value {
   const stamp = lazy(
     () => add(
-      fieldOf(fieldOf(xsm, 'leases', $RaftLeases_29_16), 'stamp', $RaftLeases_29_16b),
+      fieldOf(fieldOf(xsm, 'leases', $RaftLeases_41_16), 'stamp', $RaftLeases_41_16b),
       1,
-      $RaftLeases_29_16c
+      $RaftLeases_41_16c
     )
   );
   return except(
     xsm,
     'leases',
-    (old) => record$31(
-      /* stamp: */ stamp(),
-      /* granted: */ mergeWithPair(
-        id,
-        except(lease, 'stamp', () => stamp(), $RaftLeases_30_66),
-        fieldOf(old, 'granted', $RaftLeases_30_101),
-        $RaftLeases_30_59
+    (old) => except(
+      except(
+        except(old, 'stamp', () => stamp(), $RaftLeases_42_29),
+        'granted',
+        (old_2) => mergeWithPair(
+          id,
+          except(lease, 'stamp', () => stamp(), $RaftLeases_42_75),
+          old_2,
+          $RaftLeases_42_68
+        ),
+        $RaftLeases_42_29
       ),
-      /* renewals: */ mergeWithPair(
+      'renewals',
+      (old_2) => mergeWithPair(
         stamp(),
         id,
-        withoutKey(
-          iface,
-          fieldOf(old, 'renewals', $RaftLeases_31_71),
-          fieldOf(lease, 'stamp', $RaftLeases_31_83)
-        ),
-        $RaftLeases_31_43
-      )
+        withoutKey(iface, old_2, fieldOf(lease, 'stamp', $RaftLeases_43_83)),
+        $RaftLeases_43_52
+      ),
+      $RaftLeases_42_29
     ),
-    $RaftLeases_30_6
+    $RaftLeases_42_6
   );
 }
 
-/** Granted, RaftLeases.tla:33 */
+/** Granted, RaftLeases.tla:45 */
 export function granted(iface: ArchetypeInterface, xsm: Value, id: Value, ttl: Value, at: Value): Value {
-  return stamped(
-    iface,
-    xsm,
-    id,
-    record$32(/* ttl: */ ttl, /* at: */ at, /* stamp: */ 0, /* keys: */ emptySet)
-  );
+  return stamped(iface, xsm, id, record$31(/* ttl: */ ttl, /* at: */ at, /* stamp: */ 0));
 }
 
-/** Renewed, RaftLeases.tla:35 */
+/** Renewed, RaftLeases.tla:47 */
 export function renewed(iface: ArchetypeInterface, xsm: Value, id: Value, at: Value): Value {
   return stamped$lazy(
     iface,
@@ -6941,67 +6988,69 @@ export function renewed(iface: ArchetypeInterface, xsm: Value, id: Value, at: Va
     lazy(
       () => except(
         applyFunction(
-          fieldOf(fieldOf(xsm, 'leases', $RaftLeases_35_43), 'granted', $RaftLeases_35_43b),
+          fieldOf(fieldOf(xsm, 'leases', $RaftLeases_47_43), 'granted', $RaftLeases_47_43b),
           id,
-          $RaftLeases_35_43c
+          $RaftLeases_47_43c
         ),
         'at',
         at,
-        $RaftLeases_35_42
+        $RaftLeases_47_42
       )
     )
   );
 }
 
 /**
- * Revoked, RaftLeases.tla:38
+ * Revoked, RaftLeases.tla:50
  * All keys of the lease go at one revision.
  */
 export function revoked(iface: ArchetypeInterface, xsm: Value, id: Value): Value {
-  const lease = applyFunction(
-    fieldOf(fieldOf(xsm, 'leases', $RaftLeases_39_16), 'granted', $RaftLeases_39_16b),
-    id,
-    $RaftLeases_39_16c
+  const lease = lazy(
+    () => applyFunction(
+      fieldOf(fieldOf(xsm, 'leases', $RaftLeases_51_16), 'granted', $RaftLeases_51_16b),
+      id,
+      $RaftLeases_51_16c
+    )
   );
   return exceptPath(
     exceptPath(
       deleted$lazy(
         iface,
         xsm,
-        inOrder(iface, fieldOf(lease, 'keys', $RaftLeases_40_28)),
-        lazy(() => add(fieldOf(xsm, 'revision', $RaftLeases_40_41), 1, $RaftLeases_40_41b))
+        leasedKeys(iface, fieldOf(xsm, 'leases', $RaftLeases_52_31), id),
+        lazy(() => add(fieldOf(xsm, 'revision', $RaftLeases_52_48), 1, $RaftLeases_52_48b))
       ),
       ['leases', 'granted'],
       (old) => withoutKey(iface, old, id),
-      $RaftLeases_40_6
+      $RaftLeases_52_6
     ),
     ['leases', 'renewals'],
-    (old) => withoutKey(iface, old, fieldOf(lease, 'stamp', $RaftLeases_41_88)),
-    $RaftLeases_40_6
+    (old) => withoutKey(iface, old, fieldOf(lease(), 'stamp', $RaftLeases_53_88)),
+    $RaftLeases_52_6
   );
 }
 
-/** Expired, RaftLeases.tla:45 */
+/** Expired, RaftLeases.tla:57 */
 export function expired(iface: ArchetypeInterface, xsm: Value, stamps: Value): Value {
   let next_xsm = xsm;
   let next_stamps = stamps;
   for (;;) {
     const xsm = next_xsm;
     const stamps = next_stamps;
-    if (equals(stamps, emptyTuple, $RaftLeases_46_6)) {
+    if (equals(stamps, emptyTuple, $RaftLeases_58_6)) {
       return xsm;
     }
-    const renewals = fieldOf(fieldOf(xsm, 'leases', $RaftLeases_47_24), 'renewals', $RaftLeases_47_24b);
-    next_xsm = inDomain(head(stamps, $RaftLeases_48_22), renewals, $RaftLeases_48_39, $RaftLeases_48_22b)
-      ? revoked(iface, xsm, applyFunction(renewals, head(stamps, $RaftLeases_48_82), $RaftLeases_48_73))
+    const renewals = fieldOf(fieldOf(xsm, 'leases', $RaftLeases_59_24), 'renewals', $RaftLeases_59_24b);
+    next_xsm = inDomain(head(stamps, $RaftLeases_60_22), renewals, $RaftLeases_60_39, $RaftLeases_60_22b)
+      ? revoked(iface, xsm, applyFunction(renewals, head(stamps, $RaftLeases_60_82), $RaftLeases_60_73))
       : xsm;
-    next_stamps = tail(stamps, $RaftLeases_48_107);
+    next_stamps = tail(stamps, $RaftLeases_60_107);
     continue;
   }
 }
 
 /**
- * WithDeadlines, RaftLeases.tla:53
+ * WithDeadlines, RaftLeases.tla:65
  * Adds deadlines for the stamps after `timed`. Those of outdated stamps are dropped once they are the majority.
  */
 export function withDeadlines(
@@ -7011,25 +7060,25 @@ export function withDeadlines(
   timed: Value,
   now: Value
 ): Value {
-  const stamps = domain(fieldOf(leases, 'renewals', $RaftLeases_54_25), $RaftLeases_54_18);
+  const stamps = domain(fieldOf(leases, 'renewals', $RaftLeases_66_25), $RaftLeases_66_18);
   const new_ = setMap(
     interval(
-      add(rank(iface, stamps, add(timed, 1, $RaftLeases_55_58)), 1, $RaftLeases_55_45),
-      cardinality(stamps, $RaftLeases_55_75),
-      $RaftLeases_55_44
+      add(rank(iface, stamps, add(timed, 1, $RaftLeases_67_58)), 1, $RaftLeases_67_45),
+      cardinality(stamps, $RaftLeases_67_75),
+      $RaftLeases_67_44
     ),
     (n) => keyAt(iface, stamps, n),
-    $RaftLeases_55_18
+    $RaftLeases_67_18
   );
   const current = greaterThan(
-    cardinality(deadlines, $RaftLeases_56_21),
-    multiply(2, cardinality(stamps, $RaftLeases_56_50), $RaftLeases_56_46),
-    $RaftLeases_56_21b
+    cardinality(deadlines, $RaftLeases_68_21),
+    multiply(2, cardinality(stamps, $RaftLeases_68_50), $RaftLeases_68_46),
+    $RaftLeases_68_21b
   )
     ? setFilter(
       deadlines,
-      (d) => memberOf(applyFunction(d, 2, $RaftLeases_56_94), stamps, $RaftLeases_56_94b),
-      $RaftLeases_56_75
+      (d) => memberOf(applyFunction(d, 2, $RaftLeases_68_94), stamps, $RaftLeases_68_94b),
+      $RaftLeases_68_75
     )
     : deadlines;
   return union(
@@ -7043,69 +7092,69 @@ export function withDeadlines(
             ticksPerSecond(iface),
             fieldOf(
               applyFunction(
-                fieldOf(leases, 'granted', $RaftLeases_58_45),
-                applyFunction(fieldOf(leases, 'renewals', $RaftLeases_58_60), s, $RaftLeases_58_60b),
-                $RaftLeases_58_45b
+                fieldOf(leases, 'granted', $RaftLeases_70_45),
+                applyFunction(fieldOf(leases, 'renewals', $RaftLeases_70_60), s, $RaftLeases_70_60b),
+                $RaftLeases_70_45b
               ),
               'ttl',
-              $RaftLeases_58_45c
+              $RaftLeases_70_45c
             ),
-            $RaftLeases_58_28
+            $RaftLeases_70_28
           ),
-          $RaftLeases_58_22
+          $RaftLeases_70_22
         ),
         s
       ),
-      $RaftLeases_58_19
+      $RaftLeases_70_19
     ),
-    $RaftLeases_58_6
+    $RaftLeases_70_6
   );
 }
 
-/** OverdueAfter, RaftLeases.tla:63 */
+/** OverdueAfter, RaftLeases.tla:75 */
 export function overdueAfter(iface: ArchetypeInterface, deadlines: Value, now: Value, found_2: Value): Value {
   let next_found_2 = found_2;
   for (;;) {
     const found_2 = next_found_2;
     if (equals(
-      len(found_2, $RaftLeases_64_6),
-      lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_64_36)),
-      $RaftLeases_64_6b
+      len(found_2, $RaftLeases_76_6),
+      lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_76_36)),
+      $RaftLeases_76_6b
     )) {
       return found_2;
     }
-    const next = keyAt(iface, deadlines, add(len(found_2, $RaftLeases_65_37), 1, $RaftLeases_65_37b));
-    if (greaterThan(now, applyFunction(next, 1, $RaftLeases_66_20), $RaftLeases_66_14)) {
-      next_found_2 = append(found_2, next, $RaftLeases_66_62);
+    const next = keyAt(iface, deadlines, add(len(found_2, $RaftLeases_77_37), 1, $RaftLeases_77_37b));
+    if (greaterThan(now, applyFunction(next, 1, $RaftLeases_78_20), $RaftLeases_78_14)) {
+      next_found_2 = append(found_2, next, $RaftLeases_78_62);
       continue;
     }
     return found_2;
   }
 }
 
-/** Overdue, RaftLeases.tla:68 */
+/** Overdue, RaftLeases.tla:80 */
 export function overdue(iface: ArchetypeInterface, deadlines: Value, now: Value): Value {
   return overdueAfter(iface, deadlines, now, emptyTuple);
 }
 
 /**
- * CurrentStamps, RaftLeases.tla:71
+ * CurrentStamps, RaftLeases.tla:83
  * The stamps of those deadlines that their leases still have.
  */
 export function currentStamps(_iface: ArchetypeInterface, overdue_2: Value, leases: Value): Value {
   return selectSeq(
     makeFunction(
-      interval(1, len(overdue_2, $RaftLeases_72_23), $RaftLeases_72_20),
-      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_72_40), 2, $RaftLeases_72_40b),
-      $RaftLeases_72_13
+      interval(1, len(overdue_2, $RaftLeases_84_23), $RaftLeases_84_20),
+      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_84_40), 2, $RaftLeases_84_40b),
+      $RaftLeases_84_13
     ),
     (stamp) => inDomain(
       stamp,
-      fieldOf(leases, 'renewals', $RaftLeases_72_88),
-      $RaftLeases_72_81,
-      $RaftLeases_72_71
+      fieldOf(leases, 'renewals', $RaftLeases_84_88),
+      $RaftLeases_84_81,
+      $RaftLeases_84_71
     ),
-    $RaftLeases_72_3
+    $RaftLeases_84_3
   );
 }
 
@@ -7162,7 +7211,7 @@ export function pairWeight(_iface: ArchetypeInterface): Value {
 
 /** Succeeded, RaftOperations.tla:24 */
 export function succeeded(_iface: ArchetypeInterface, xsm: Value): Value {
-  return record$33(/* kind: */ 'done', /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_24_54));
+  return record$32(/* kind: */ 'done', /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_24_54));
 }
 
 /** Failed, RaftOperations.tla:25 */
@@ -7176,7 +7225,7 @@ export function failed(_iface: ArchetypeInterface, xsm: Value, cause: Value): Va
 
 /** Found, RaftOperations.tla:27 */
 export function found(_iface: ArchetypeInterface, xsm: Value, count: Value, pairs: Value, more: Value): Value {
-  return record$34(
+  return record$33(
     /* kind: */ 'pairs',
     /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_28_35),
     /* count: */ count,
@@ -7199,13 +7248,13 @@ export function foundLease(iface: ArchetypeInterface, xsm: Value, id: Value, wit
     id,
     $RaftOperations_33_16c
   );
-  return record$35(
+  return record$34(
     /* kind: */ 'lease',
     /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_34_38),
     /* ttl: */ fieldOf(lease, 'ttl', $RaftOperations_34_60),
     /* at: */ fieldOf(lease, 'at', $RaftOperations_34_78),
     /* keys: */ asBoolean(withKeys, $RaftOperations_35_19)
-      ? inOrder(iface, fieldOf(lease, 'keys', $RaftOperations_35_41))
+      ? leasedKeys(iface, fieldOf(xsm, 'leases', $RaftOperations_35_44), id)
       : emptyTuple
   );
 }
@@ -7215,7 +7264,7 @@ export function foundLease(iface: ArchetypeInterface, xsm: Value, id: Value, wit
  * A new watch may start at revision `first`.
  */
 export function foundHistory(iface: ArchetypeInterface, xsm: Value): Value {
-  return record$36(
+  return record$35(
     /* kind: */ 'history',
     /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_39_37),
     /* first: */ greater(
@@ -7344,7 +7393,7 @@ export function decided(iface: ArchetypeInterface, op: Value, xsm: Value): Value
   const list_2 = ok
     ? fieldOf(op, 'success', $RaftOperations_68_31)
     : fieldOf(op, 'failure', $RaftOperations_68_47);
-  return record$37(
+  return record$36(
     /* op: */ 'list',
     /* ok: */ ok,
     /* ops: */ makeFunction(
@@ -7391,186 +7440,179 @@ export function costOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value 
           : equals(fieldOf(op, 'op', $RaftOperations_79_8), 'lease', $RaftOperations_79_8b)
             ? asBoolean(fieldOf(op, 'withKeys', $RaftOperations_79_31), $RaftOperations_79_31) &&
               hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_79_60))
-              ? cardinality(
-                fieldOf(
-                  applyFunction(
-                    fieldOf(fieldOf(xsm, 'leases', $RaftOperations_80_45), 'granted', $RaftOperations_80_45b),
-                    fieldOf(op, 'id', $RaftOperations_80_64),
-                    $RaftOperations_80_45c
-                  ),
-                  'keys',
-                  $RaftOperations_80_45d
-                ),
-                $RaftOperations_80_33
+              ? keyCount(
+                iface,
+                fieldOf(xsm, 'leases', $RaftOperations_79_81),
+                fieldOf(op, 'id', $RaftOperations_79_93)
               )
               : 0
-            : equals(fieldOf(op, 'op', $RaftOperations_81_8), 'leases', $RaftOperations_81_8b)
+            : equals(fieldOf(op, 'op', $RaftOperations_80_8), 'leases', $RaftOperations_80_8b)
               ? cardinality(
                 domain(
-                  fieldOf(fieldOf(xsm, 'leases', $RaftOperations_81_47), 'granted', $RaftOperations_81_47b),
-                  $RaftOperations_81_40
+                  fieldOf(fieldOf(xsm, 'leases', $RaftOperations_80_47), 'granted', $RaftOperations_80_47b),
+                  $RaftOperations_80_40
                 ),
-                $RaftOperations_81_28
+                $RaftOperations_80_28
               )
               : 0;
 }
 
-/** LacksKey, RaftOperations.tla:84 */
+/** LacksKey, RaftOperations.tla:83 */
 export function lacksKey(_iface: ArchetypeInterface, op: Value, xsm: Value): boolean {
-  return equals(fieldOf(op, 'op', $RaftOperations_84_22), 'put', $RaftOperations_84_22b) &&
-    (asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_84_40), $RaftOperations_84_40) ||
-      asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_84_57), $RaftOperations_84_57)) &&
+  return equals(fieldOf(op, 'op', $RaftOperations_83_22), 'put', $RaftOperations_83_22b) &&
+    (asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_83_40), $RaftOperations_83_40) ||
+      asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_83_57), $RaftOperations_83_57)) &&
     !inDomain(
-      fieldOf(op, 'key', $RaftOperations_84_75),
-      fieldOf(xsm, 'data', $RaftOperations_84_96),
-      $RaftOperations_84_89,
-      $RaftOperations_84_75b
+      fieldOf(op, 'key', $RaftOperations_83_75),
+      fieldOf(xsm, 'data', $RaftOperations_83_96),
+      $RaftOperations_83_89,
+      $RaftOperations_83_75b
     );
 }
 
-/** FaultOf, RaftOperations.tla:89 */
+/** FaultOf, RaftOperations.tla:88 */
 export function faultOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
-  if (equals(fieldOf(op, 'op', $RaftOperations_90_8), 'put', $RaftOperations_90_8b)) {
-    return notEquals(fieldOf(op, 'lease', $RaftOperations_91_13), noLease(iface), $RaftOperations_91_13b) &&
-      !hasLease(iface, xsm, fieldOf(op, 'lease', $RaftOperations_91_50))
+  if (equals(fieldOf(op, 'op', $RaftOperations_89_8), 'put', $RaftOperations_89_8b)) {
+    return notEquals(fieldOf(op, 'lease', $RaftOperations_90_13), noLease(iface), $RaftOperations_90_13b) &&
+      !hasLease(iface, xsm, fieldOf(op, 'lease', $RaftOperations_90_50))
       ? noSuchLease(iface)
       : lacksKey(iface, op, xsm) ? noSuchKey(iface) : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_93_8), 'range', $RaftOperations_93_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_92_8), 'range', $RaftOperations_92_8b)) {
     return greaterThan(
-      fieldOf(op, 'revision', $RaftOperations_94_13),
-      fieldOf(xsm, 'revision', $RaftOperations_94_27),
-      $RaftOperations_94_13b
+      fieldOf(op, 'revision', $RaftOperations_93_13),
+      fieldOf(xsm, 'revision', $RaftOperations_93_27),
+      $RaftOperations_93_13b
     )
       ? futureRevision(iface)
-      : greaterThan(fieldOf(op, 'revision', $RaftOperations_95_18), 0, $RaftOperations_95_18b) &&
+      : greaterThan(fieldOf(op, 'revision', $RaftOperations_94_18), 0, $RaftOperations_94_18b) &&
         lessThan(
-          fieldOf(op, 'revision', $RaftOperations_95_37),
+          fieldOf(op, 'revision', $RaftOperations_94_37),
           greater(
             iface,
             subtract(
-              fieldOf(fieldOf(xsm, 'history', $RaftOperations_95_59), 'oldest', $RaftOperations_95_59b),
+              fieldOf(fieldOf(xsm, 'history', $RaftOperations_94_59), 'oldest', $RaftOperations_94_59b),
               1,
-              $RaftOperations_95_59c
+              $RaftOperations_94_59c
             ),
-            fieldOf(fieldOf(xsm, 'history', $RaftOperations_95_83), 'compacted', $RaftOperations_95_83b)
+            fieldOf(fieldOf(xsm, 'history', $RaftOperations_94_83), 'compacted', $RaftOperations_94_83b)
           ),
-          $RaftOperations_95_37b
+          $RaftOperations_94_37b
         )
         ? pastRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_97_8), 'list', $RaftOperations_97_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_96_8), 'list', $RaftOperations_96_8b)) {
     const Nth = (n: Value): Value => lacksKey(
       iface,
-      applyFunction(fieldOf(op, 'ops', $RaftOperations_98_36), n, $RaftOperations_98_36b),
+      applyFunction(fieldOf(op, 'ops', $RaftOperations_97_36), n, $RaftOperations_97_36b),
       xsm
     )
       ? noSuchKey(iface)
       : faultOf(
         iface,
-        applyFunction(fieldOf(op, 'ops', $RaftOperations_98_80), n, $RaftOperations_98_80b),
+        applyFunction(fieldOf(op, 'ops', $RaftOperations_97_80), n, $RaftOperations_97_80b),
         xsm
       );
     const faults = selectSeq(
       makeFunction(
         interval(
           1,
-          len(fieldOf(op, 'ops', $RaftOperations_99_48), $RaftOperations_99_44),
-          $RaftOperations_99_41
+          len(fieldOf(op, 'ops', $RaftOperations_98_48), $RaftOperations_98_44),
+          $RaftOperations_98_41
         ),
         (n) => Nth(n),
-        $RaftOperations_99_34
+        $RaftOperations_98_34
       ),
-      (f) => notEquals(f, noValue(iface), $RaftOperations_99_80),
-      $RaftOperations_99_24
+      (f) => notEquals(f, noValue(iface), $RaftOperations_98_80),
+      $RaftOperations_98_24
     );
     return head(
       concat(
         concat(
           selectSeq(
             faults,
-            (f) => equals(f, noSuchKey(iface), $RaftOperations_100_47) ||
-              equals(f, noSuchLease(iface), $RaftOperations_100_64),
-            $RaftOperations_100_18
+            (f) => equals(f, noSuchKey(iface), $RaftOperations_99_47) ||
+              equals(f, noSuchLease(iface), $RaftOperations_99_64),
+            $RaftOperations_99_18
           ),
           faults,
-          $RaftOperations_100_18b
+          $RaftOperations_99_18b
         ),
         makeTuple(noValue(iface)),
-        $RaftOperations_100_18c
+        $RaftOperations_99_18c
       ),
-      $RaftOperations_100_13
+      $RaftOperations_99_13
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_101_8), 'compact', $RaftOperations_101_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_100_8), 'compact', $RaftOperations_100_8b)) {
     return lessOrEqual(
-      fieldOf(op, 'revision', $RaftOperations_102_13),
-      fieldOf(fieldOf(xsm, 'history', $RaftOperations_102_28), 'compacted', $RaftOperations_102_28b),
-      $RaftOperations_102_13b
+      fieldOf(op, 'revision', $RaftOperations_101_13),
+      fieldOf(fieldOf(xsm, 'history', $RaftOperations_101_28), 'compacted', $RaftOperations_101_28b),
+      $RaftOperations_101_13b
     )
       ? pastRevision(iface)
       : greaterThan(
-        fieldOf(op, 'revision', $RaftOperations_103_18),
-        fieldOf(xsm, 'revision', $RaftOperations_103_32),
-        $RaftOperations_103_18b
+        fieldOf(op, 'revision', $RaftOperations_102_18),
+        fieldOf(xsm, 'revision', $RaftOperations_102_32),
+        $RaftOperations_102_18b
       )
         ? futureRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_104_8), 'grant', $RaftOperations_104_8b)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_104_44))
+  if (equals(fieldOf(op, 'op', $RaftOperations_103_8), 'grant', $RaftOperations_103_8b)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_103_44))
       ? leaseExists(iface)
       : noValue(iface);
   }
-  if (memberOf(fieldOf(op, 'op', $RaftOperations_105_8), literal$6, $RaftOperations_105_8b)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_105_67))
+  if (memberOf(fieldOf(op, 'op', $RaftOperations_104_8), literal$6, $RaftOperations_104_8b)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_104_67))
       ? noValue(iface)
       : noSuchLease(iface);
   }
   return noValue(iface);
 }
 
-/** Performed, RaftOperations.tla:111 */
+/** Performed, RaftOperations.tla:110 */
 export function performed(iface: ArchetypeInterface, op: Value, start: Value, xsm: Value): Value {
-  if (equals(fieldOf(op, 'op', $RaftOperations_112_8), 'put', $RaftOperations_112_8b)) {
-    const before = pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_113_36));
+  if (equals(fieldOf(op, 'op', $RaftOperations_111_8), 'put', $RaftOperations_111_8b)) {
+    const before = pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_112_36));
     const after = stored$lazy(
       iface,
       xsm,
       before,
-      lazy(() => fieldOf(op, 'key', $RaftOperations_114_44)),
+      lazy(() => fieldOf(op, 'key', $RaftOperations_113_44)),
       lazy(
-        () => asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_114_55), $RaftOperations_114_55)
-          ? fieldOf(before, 'value', $RaftOperations_114_74)
-          : fieldOf(op, 'value', $RaftOperations_114_92)
+        () => asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_113_55), $RaftOperations_113_55)
+          ? fieldOf(before, 'value', $RaftOperations_113_74)
+          : fieldOf(op, 'value', $RaftOperations_113_92)
       ),
       lazy(
-        () => asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_115_34), $RaftOperations_115_34)
-          ? fieldOf(before, 'lease', $RaftOperations_115_53)
-          : fieldOf(op, 'lease', $RaftOperations_115_71)
+        () => asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_114_34), $RaftOperations_114_34)
+          ? fieldOf(before, 'lease', $RaftOperations_114_53)
+          : fieldOf(op, 'lease', $RaftOperations_114_71)
       ),
-      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_115_81), 1, $RaftOperations_115_81b))
+      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_114_81), 1, $RaftOperations_114_81b))
     );
     return makeTuple(
       after,
-      asBoolean(fieldOf(op, 'withPairs', $RaftOperations_116_25), $RaftOperations_116_25)
+      asBoolean(fieldOf(op, 'withPairs', $RaftOperations_115_25), $RaftOperations_115_25)
         ? foundPair(iface, after, before)
         : succeeded(iface, after)
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_117_8), 'get', $RaftOperations_117_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_116_8), 'get', $RaftOperations_116_8b)) {
     return makeTuple(
       xsm,
-      foundPair(iface, xsm, pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_117_59)))
+      foundPair(iface, xsm, pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_116_59)))
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_118_8), 'range', $RaftOperations_118_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_117_8), 'range', $RaftOperations_117_8b)) {
     const selection_2 = paged(
       iface,
       selection(
         iface,
-        equals(fieldOf(op, 'revision', $RaftOperations_120_46), 0, $RaftOperations_120_46b) ? xsm : start,
+        equals(fieldOf(op, 'revision', $RaftOperations_119_46), 0, $RaftOperations_119_46b) ? xsm : start,
         op
       ),
       op
@@ -7580,145 +7622,145 @@ export function performed(iface: ArchetypeInterface, op: Value, start: Value, xs
       found(
         iface,
         xsm,
-        fieldOf(selection_2, 'count', $RaftOperations_121_31),
-        fieldOf(selection_2, 'pairs', $RaftOperations_121_48),
-        fieldOf(selection_2, 'more', $RaftOperations_121_65)
+        fieldOf(selection_2, 'count', $RaftOperations_120_31),
+        fieldOf(selection_2, 'pairs', $RaftOperations_120_48),
+        fieldOf(selection_2, 'more', $RaftOperations_120_65)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_122_8), 'delete', $RaftOperations_122_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_121_8), 'delete', $RaftOperations_121_8b)) {
     const keys = keysIn(
       iface,
-      domain(fieldOf(xsm, 'data', $RaftOperations_123_37), $RaftOperations_123_30),
+      domain(fieldOf(xsm, 'data', $RaftOperations_122_37), $RaftOperations_122_30),
       op
     );
     const after = deleted$lazy(
       iface,
       xsm,
       keys,
-      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_124_42), 1, $RaftOperations_124_42b))
+      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_123_42), 1, $RaftOperations_123_42b))
     );
     return makeTuple(
       after,
       found(
         iface,
         after,
-        len(keys, $RaftOperations_125_35),
-        asBoolean(fieldOf(op, 'withPairs', $RaftOperations_125_49), $RaftOperations_125_49)
+        len(keys, $RaftOperations_124_35),
+        asBoolean(fieldOf(op, 'withPairs', $RaftOperations_124_49), $RaftOperations_124_49)
           ? pairsAt(iface, xsm, keys)
           : emptyTuple,
         false
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_126_8), 'list', $RaftOperations_126_8b)) {
-    const all = performedAll(iface, fieldOf(op, 'ops', $RaftOperations_127_34), start, xsm, emptyTuple);
+  if (equals(fieldOf(op, 'op', $RaftOperations_125_8), 'list', $RaftOperations_125_8b)) {
+    const all = performedAll(iface, fieldOf(op, 'ops', $RaftOperations_126_34), start, xsm, emptyTuple);
     return makeTuple(
-      applyFunction(all, 1, $RaftOperations_128_15),
-      record$38(
+      applyFunction(all, 1, $RaftOperations_127_15),
+      record$37(
         /* kind: */ 'txn',
         /* revision: */ fieldOf(
-          applyFunction(all, 1, $RaftOperations_128_53),
+          applyFunction(all, 1, $RaftOperations_127_53),
           'revision',
-          $RaftOperations_128_53b
+          $RaftOperations_127_53b
         ),
-        /* ok: */ fieldOf(op, 'ok', $RaftOperations_128_77),
-        /* results: */ applyFunction(all, 2, $RaftOperations_128_96)
+        /* ok: */ fieldOf(op, 'ok', $RaftOperations_127_77),
+        /* results: */ applyFunction(all, 2, $RaftOperations_127_96)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_129_8), 'compact', $RaftOperations_129_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_128_8), 'compact', $RaftOperations_128_8b)) {
     return makeTuple(
       exceptPath(
         xsm,
         ['history', 'compacted'],
-        () => fieldOf(op, 'revision', $RaftOperations_129_65),
-        $RaftOperations_129_31
+        () => fieldOf(op, 'revision', $RaftOperations_128_65),
+        $RaftOperations_128_31
       ),
       succeeded(iface, xsm)
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_130_8), 'history', $RaftOperations_130_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_129_8), 'history', $RaftOperations_129_8b)) {
     return makeTuple(xsm, foundHistory(iface, xsm));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_131_8), 'grant', $RaftOperations_131_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_130_8), 'grant', $RaftOperations_130_8b)) {
     const after = granted$lazy(
       iface,
       xsm,
-      lazy(() => fieldOf(op, 'id', $RaftOperations_131_54)),
-      lazy(() => fieldOf(op, 'ttl', $RaftOperations_131_61)),
-      lazy(() => fieldOf(op, 'at', $RaftOperations_131_69))
+      lazy(() => fieldOf(op, 'id', $RaftOperations_130_54)),
+      lazy(() => fieldOf(op, 'ttl', $RaftOperations_130_61)),
+      lazy(() => fieldOf(op, 'at', $RaftOperations_130_69))
     );
-    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_131_106), false));
+    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_130_106), false));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_132_8), 'renew', $RaftOperations_132_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_131_8), 'renew', $RaftOperations_131_8b)) {
     const after = renewed$lazy(
       iface,
       xsm,
-      lazy(() => fieldOf(op, 'id', $RaftOperations_132_54)),
-      lazy(() => fieldOf(op, 'at', $RaftOperations_132_61))
+      lazy(() => fieldOf(op, 'id', $RaftOperations_131_54)),
+      lazy(() => fieldOf(op, 'at', $RaftOperations_131_61))
     );
-    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_132_98), false));
+    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_131_98), false));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_133_8), 'revoke', $RaftOperations_133_8b)) {
-    const after = revoked(iface, xsm, fieldOf(op, 'id', $RaftOperations_133_54));
+  if (equals(fieldOf(op, 'op', $RaftOperations_132_8), 'revoke', $RaftOperations_132_8b)) {
+    const after = revoked(iface, xsm, fieldOf(op, 'id', $RaftOperations_132_54));
     return makeTuple(after, succeeded(iface, after));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_134_8), 'lease', $RaftOperations_134_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_133_8), 'lease', $RaftOperations_133_8b)) {
     return makeTuple(
       xsm,
       foundLease(
         iface,
         xsm,
-        fieldOf(op, 'id', $RaftOperations_134_51),
-        fieldOf(op, 'withKeys', $RaftOperations_134_58)
+        fieldOf(op, 'id', $RaftOperations_133_51),
+        fieldOf(op, 'withKeys', $RaftOperations_133_58)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_135_8), 'leases', $RaftOperations_135_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_134_8), 'leases', $RaftOperations_134_8b)) {
     return makeTuple(
       xsm,
-      record$39(
+      record$38(
         /* kind: */ 'leases',
-        /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_136_50),
+        /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_135_50),
         /* ids: */ byRemainingTime(
           iface,
-          fieldOf(fieldOf(xsm, 'leases', $RaftOperations_136_88), 'granted', $RaftOperations_136_88b)
+          fieldOf(fieldOf(xsm, 'leases', $RaftOperations_135_88), 'granted', $RaftOperations_135_88b)
         )
       )
     );
   }
-  return fail('case-without-match', 'no arm of this CASE applies', [], $RaftOperations_112_3);
+  return fail('case-without-match', 'no arm of this CASE applies', [], $RaftOperations_111_3);
 }
 
-/** PerformedAll, RaftOperations.tla:138 */
+/** PerformedAll, RaftOperations.tla:137 */
 export function performedAll(iface: ArchetypeInterface, ops: Value, start: Value, xsm: Value, results: Value): Value {
   let next_xsm = xsm;
   let next_results = results;
   for (;;) {
     const xsm = next_xsm;
     const results = next_results;
-    if (equals(len(results, $RaftOperations_139_6), len(ops, $RaftOperations_139_21), $RaftOperations_139_6b)) {
+    if (equals(len(results, $RaftOperations_138_6), len(ops, $RaftOperations_138_21), $RaftOperations_138_6b)) {
       return makeTuple(xsm, results);
     }
     const next = performed(
       iface,
       applyFunction(
         ops,
-        add(len(results, $RaftOperations_140_34), 1, $RaftOperations_140_34b),
-        $RaftOperations_140_30
+        add(len(results, $RaftOperations_139_34), 1, $RaftOperations_139_34b),
+        $RaftOperations_139_30
       ),
       start,
       xsm
     );
-    next_xsm = applyFunction(next, 1, $RaftOperations_141_36);
-    next_results = append(results, applyFunction(next, 2, $RaftOperations_141_61), $RaftOperations_141_45);
+    next_xsm = applyFunction(next, 1, $RaftOperations_140_36);
+    next_results = append(results, applyFunction(next, 2, $RaftOperations_140_61), $RaftOperations_140_45);
     continue;
   }
 }
 
 /**
- * Executed, RaftOperations.tla:144
+ * Executed, RaftOperations.tla:143
  * Executes one operation. Returns <<the state machine, the result, a weight for the result and the work>>.
  */
 export function executed(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
@@ -7726,56 +7768,56 @@ export function executed(iface: ArchetypeInterface, op: Value, xsm: Value): Valu
   const decided_2 = lazy(() => decided(iface, op, xsm));
   const fault = lazy(() => faultOf(iface, decided_2(), xsm));
   const performed_2 = lazy(() => performed(iface, decided_2(), xsm, xsm));
-  const weight = lazy(() => weightOf(iface, applyFunction(performed_2(), 2, $RaftOperations_149_31)));
+  const weight = lazy(() => weightOf(iface, applyFunction(performed_2(), 2, $RaftOperations_148_31)));
   const Refused = (cause: Value, work: Value): Value => makeTuple(
     xsm,
     failed(iface, xsm, cause),
-    multiply(pairWeight(iface), add(1, work, $RaftOperations_150_72), $RaftOperations_150_58)
+    multiply(pairWeight(iface), add(1, work, $RaftOperations_149_72), $RaftOperations_149_58)
   );
-  return greaterThan(cost, maxCost(iface), $RaftOperations_151_9)
+  return greaterThan(cost, maxCost(iface), $RaftOperations_150_9)
     ? Refused(tooLarge(iface), 0)
-    : notEquals(fault(), noValue(iface), $RaftOperations_152_14)
+    : notEquals(fault(), noValue(iface), $RaftOperations_151_14)
       ? Refused(fault(), cost)
-      : greaterThan(weight(), maxResult(iface), $RaftOperations_153_14)
+      : greaterThan(weight(), maxResult(iface), $RaftOperations_152_14)
         ? Refused(tooLarge(iface), maxCost(iface))
         : makeTuple(
-          applyFunction(performed_2(), 1, $RaftOperations_154_13),
-          applyFunction(performed_2(), 2, $RaftOperations_154_27),
-          greater(iface, weight(), multiply(pairWeight(iface), cost, $RaftOperations_154_57))
+          applyFunction(performed_2(), 1, $RaftOperations_153_13),
+          applyFunction(performed_2(), 2, $RaftOperations_153_27),
+          greater(iface, weight(), multiply(pairWeight(iface), cost, $RaftOperations_153_57))
         );
 }
 
-/** MayGrow, RaftOperations.tla:158 */
+/** MayGrow, RaftOperations.tla:157 */
 export function mayGrow(iface: ArchetypeInterface, op: Value, data: Value): boolean {
-  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'put', $RaftOperations_159_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_158_8), 'put', $RaftOperations_158_8b)) {
     return !inDomain(
-      fieldOf(op, 'key', $RaftOperations_159_25),
+      fieldOf(op, 'key', $RaftOperations_158_25),
       data,
-      $RaftOperations_159_36,
-      $RaftOperations_159_25b
+      $RaftOperations_158_36,
+      $RaftOperations_158_25b
     ) ||
       greaterThan(
-        len(fieldOf(op, 'value', $RaftOperations_159_55), $RaftOperations_159_51),
+        len(fieldOf(op, 'value', $RaftOperations_158_55), $RaftOperations_158_51),
         len(
-          applyFunction(data, fieldOf(op, 'key', $RaftOperations_159_76), $RaftOperations_159_71),
-          $RaftOperations_159_67
+          applyFunction(data, fieldOf(op, 'key', $RaftOperations_158_76), $RaftOperations_158_71),
+          $RaftOperations_158_67
         ),
-        $RaftOperations_159_51b
+        $RaftOperations_158_51b
       );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_160_8), 'txn', $RaftOperations_160_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'txn', $RaftOperations_159_8b)) {
     const ops = concat(
-      fieldOf(op, 'success', $RaftOperations_160_36),
-      fieldOf(op, 'failure', $RaftOperations_160_50),
-      $RaftOperations_160_36b
+      fieldOf(op, 'success', $RaftOperations_159_36),
+      fieldOf(op, 'failure', $RaftOperations_159_50),
+      $RaftOperations_159_36b
     );
     return exists(
-      interval(1, len(ops, $RaftOperations_160_76), $RaftOperations_160_73),
-      (n) => mayGrow(iface, applyFunction(ops, n, $RaftOperations_160_95), data),
-      $RaftOperations_160_64
+      interval(1, len(ops, $RaftOperations_159_76), $RaftOperations_159_73),
+      (n) => mayGrow(iface, applyFunction(ops, n, $RaftOperations_159_95), data),
+      $RaftOperations_159_64
     );
   }
-  return equals(fieldOf(op, 'op', $RaftOperations_161_17), 'grant', $RaftOperations_161_17b);
+  return equals(fieldOf(op, 'op', $RaftOperations_160_17), 'grant', $RaftOperations_160_17b);
 }
 
 /**
@@ -7876,7 +7918,7 @@ export function withResults(
       $RaftBatches_26_17b
     )
   );
-  const own = lazy(() => singletonFunction(client, record$41(/* size: */ weight, /* results: */ results)));
+  const own = lazy(() => singletonFunction(client, record$40(/* size: */ weight, /* results: */ results)));
   return except(
     xsm,
     'results',
@@ -7887,7 +7929,7 @@ export function withResults(
         (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
         $RaftBatches_29_35
       )
-      : record$40(
+      : record$39(
         /* size: */ weight,
         /* recent: */ own(),
         /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
@@ -8011,7 +8053,7 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
         : 1
   );
   const session = lazy(
-    () => record$42(
+    () => record$41(
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
@@ -8071,7 +8113,7 @@ export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
-    record$43(
+    record$42(
       /* unused: */ makeFunction(
         unused,
         (c) => fieldOf(
@@ -8142,7 +8184,7 @@ export function inSession(iface: ArchetypeInterface, xentry: Value, xsm: Value, 
       : nil(iface)
   );
   const session = lazy(
-    () => record$42(
+    () => record$41(
       /* session: */ fieldOf(cmd(), 'session', $RaftStateMachine_47_31),
       /* idx: */ fieldOf(cmd(), 'idx', $RaftStateMachine_47_52),
       /* ok: */ ok,
@@ -8451,10 +8493,10 @@ export function newSnapshot(
   members_2: Value,
   xsm: Value
 ): Value {
-  return record$44(
+  return record$43(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* start: */ record$45(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
+    /* start: */ record$44(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
     /* members: */ members_2,
     /* sm: */ xsm
   );
@@ -8462,7 +8504,7 @@ export function newSnapshot(
 
 /** EmptySnapshot, RaftSnapshots.tla:11 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[24] ??= record$44(
+  return (iface.memo[24] ??= record$43(
     /* index: */ 0,
     /* term: */ 0,
     /* start: */ literal$8,
@@ -8524,7 +8566,7 @@ export function restoredSnapshot(iface: ArchetypeInterface, name: Value, saved: 
  * A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
-  return record$46(
+  return record$45(
     /* snapshot: */ snapshot,
     /* part: */ 0,
     /* from: */ emptyTuple,
@@ -8582,7 +8624,7 @@ export function afterSending(_iface: ArchetypeInterface, transfer: Value, conten
  * A follower collects the parts, up to number `part`, of the snapshot at `index` from the leader of `term`.
  */
 export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): Value {
-  return record$47(
+  return record$46(
     /* index: */ index,
     /* term: */ term,
     /* part: */ 0,
@@ -8634,94 +8676,103 @@ export function withRowsOf(_iface: ArchetypeInterface, old: Value, store: Value)
       exceptPath(
         exceptPath(
           exceptPath(
-            except(
+            exceptPath(
               except(
-                store,
-                'created',
+                except(
+                  store,
+                  'created',
+                  (old_2) => mergeFunctions(
+                    fieldOf(old, 'created', $RaftSnapshots_53_29),
+                    old_2,
+                    $RaftSnapshots_53_29b
+                  ),
+                  $RaftSnapshots_53_3
+                ),
+                'updated',
                 (old_2) => mergeFunctions(
-                  fieldOf(old, 'created', $RaftSnapshots_53_29),
+                  fieldOf(old, 'updated', $RaftSnapshots_53_59),
                   old_2,
-                  $RaftSnapshots_53_29b
+                  $RaftSnapshots_53_59b
                 ),
                 $RaftSnapshots_53_3
               ),
-              'updated',
+              ['history', 'changes'],
               (old_2) => mergeFunctions(
-                fieldOf(old, 'updated', $RaftSnapshots_53_59),
+                fieldOf(fieldOf(old, 'history', $RaftSnapshots_54_37), 'changes', $RaftSnapshots_54_37b),
                 old_2,
-                $RaftSnapshots_53_59b
+                $RaftSnapshots_54_37c
               ),
               $RaftSnapshots_53_3
             ),
-            ['history', 'changes'],
+            ['leases', 'granted'],
             (old_2) => mergeFunctions(
-              fieldOf(fieldOf(old, 'history', $RaftSnapshots_54_37), 'changes', $RaftSnapshots_54_37b),
+              fieldOf(fieldOf(old, 'leases', $RaftSnapshots_55_36), 'granted', $RaftSnapshots_55_36b),
               old_2,
-              $RaftSnapshots_54_37c
+              $RaftSnapshots_55_36c
             ),
             $RaftSnapshots_53_3
           ),
-          ['leases', 'granted'],
+          ['leases', 'renewals'],
           (old_2) => mergeFunctions(
-            fieldOf(fieldOf(old, 'leases', $RaftSnapshots_55_36), 'granted', $RaftSnapshots_55_36b),
+            fieldOf(fieldOf(old, 'leases', $RaftSnapshots_55_81), 'renewals', $RaftSnapshots_55_81b),
             old_2,
-            $RaftSnapshots_55_36c
+            $RaftSnapshots_55_81c
           ),
           $RaftSnapshots_53_3
         ),
-        ['leases', 'renewals'],
+        ['leases', 'attached'],
         (old_2) => mergeFunctions(
-          fieldOf(fieldOf(old, 'leases', $RaftSnapshots_55_81), 'renewals', $RaftSnapshots_55_81b),
+          fieldOf(fieldOf(old, 'leases', $RaftSnapshots_56_37), 'attached', $RaftSnapshots_56_37b),
           old_2,
-          $RaftSnapshots_55_81c
+          $RaftSnapshots_56_37c
         ),
         $RaftSnapshots_53_3
       ),
       ['results', 'recent'],
       (old_2) => mergeFunctions(
-        fieldOf(fieldOf(old, 'results', $RaftSnapshots_56_36), 'recent', $RaftSnapshots_56_36b),
+        fieldOf(fieldOf(old, 'results', $RaftSnapshots_57_36), 'recent', $RaftSnapshots_57_36b),
         old_2,
-        $RaftSnapshots_56_36c
+        $RaftSnapshots_57_36c
       ),
       $RaftSnapshots_53_3
     ),
     ['results', 'earlier'],
     (old_2) => mergeFunctions(
-      fieldOf(fieldOf(old, 'results', $RaftSnapshots_56_81), 'earlier', $RaftSnapshots_56_81b),
+      fieldOf(fieldOf(old, 'results', $RaftSnapshots_57_81), 'earlier', $RaftSnapshots_57_81b),
       old_2,
-      $RaftSnapshots_56_81c
+      $RaftSnapshots_57_81c
     ),
     $RaftSnapshots_53_3
   );
 }
 
 /**
- * WithPart, RaftSnapshots.tla:59
+ * WithPart, RaftSnapshots.tla:60
  * The state machine that consists of the parts so far and one more. The last part has all of its fields.
  */
 export function withPart(iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
   const xsm = mergeFunctions(
-    record$48(
+    record$47(
       /* data: */ mergeFunctions(
-        fieldOf(had, 'data', $RaftSnapshots_60_24),
-        fieldOf(content, 'data', $RaftSnapshots_60_36),
-        $RaftSnapshots_60_24b
+        fieldOf(had, 'data', $RaftSnapshots_61_24),
+        fieldOf(content, 'data', $RaftSnapshots_61_36),
+        $RaftSnapshots_61_24b
       ),
       /* sessions: */ mergeFunctions(
-        fieldOf(had, 'sessions', $RaftSnapshots_60_63),
-        fieldOf(content, 'sessions', $RaftSnapshots_60_79),
-        $RaftSnapshots_60_63b
+        fieldOf(had, 'sessions', $RaftSnapshots_61_63),
+        fieldOf(content, 'sessions', $RaftSnapshots_61_79),
+        $RaftSnapshots_61_63b
       ),
       /* opened: */ opened
     ),
-    inDomain('store', content, $RaftSnapshots_61_32, $RaftSnapshots_61_20)
+    inDomain('store', content, $RaftSnapshots_62_32, $RaftSnapshots_62_20)
       ? withRowsOf$lazy(
         iface,
         lazy(() => withRevisions(iface, had)),
-        fieldOf(content, 'store', $RaftSnapshots_61_83)
+        fieldOf(content, 'store', $RaftSnapshots_62_83)
       )
       : emptyTuple,
-    $RaftSnapshots_60_14
+    $RaftSnapshots_61_14
   );
   const old = lazy(() => receiptsOf(iface, had));
   return !hasReceipts(iface, content)
@@ -8731,124 +8782,120 @@ export function withPart(iface: ArchetypeInterface, had: Value, content: Value, 
       record$25(
         /* receipts: */ except(
           except(
-            fieldOf(content, 'receipts', $RaftSnapshots_64_33),
+            fieldOf(content, 'receipts', $RaftSnapshots_65_33),
             'recent',
             (old_2) => mergeFunctions(
-              fieldOf(old(), 'recent', $RaftSnapshots_64_68),
+              fieldOf(old(), 'recent', $RaftSnapshots_65_68),
               old_2,
-              $RaftSnapshots_64_68b
+              $RaftSnapshots_65_68b
             ),
-            $RaftSnapshots_64_32
+            $RaftSnapshots_65_32
           ),
           'earlier',
           (old_2) => mergeFunctions(
-            fieldOf(old(), 'earlier', $RaftSnapshots_64_97),
+            fieldOf(old(), 'earlier', $RaftSnapshots_65_97),
             old_2,
-            $RaftSnapshots_64_97b
+            $RaftSnapshots_65_97b
           ),
-          $RaftSnapshots_64_32
+          $RaftSnapshots_65_32
         )
       ),
-      $RaftSnapshots_64_11
+      $RaftSnapshots_65_11
     );
 }
 
 /**
- * IsCoherent, RaftSnapshots.tla:67
+ * IsCoherent, RaftSnapshots.tla:68
  * The tables refer only to rows that exist. The types of messages cannot say that, and operations rely on it.
  */
 export function isCoherent(iface: ArchetypeInterface, xsm: Value): boolean {
   return !hasRevisions(iface, xsm) ||
     (() => {
-      const history = fieldOf(xsm, 'history', $RaftSnapshots_69_20);
-      const leases = lazy(() => fieldOf(xsm, 'leases', $RaftSnapshots_70_20));
+      const history = fieldOf(xsm, 'history', $RaftSnapshots_70_20);
+      const leases = lazy(() => fieldOf(xsm, 'leases', $RaftSnapshots_71_20));
       return lessOrEqual(
-        fieldOf(history, 'first', $RaftSnapshots_71_11),
-        fieldOf(history, 'next', $RaftSnapshots_71_28),
-        $RaftSnapshots_71_11b
+        fieldOf(history, 'first', $RaftSnapshots_72_11),
+        fieldOf(history, 'next', $RaftSnapshots_72_28),
+        $RaftSnapshots_72_11b
       ) &&
         equals(
           cardinality(
-            domain(fieldOf(history, 'changes', $RaftSnapshots_71_63), $RaftSnapshots_71_56),
-            $RaftSnapshots_71_44
+            domain(fieldOf(history, 'changes', $RaftSnapshots_72_63), $RaftSnapshots_72_56),
+            $RaftSnapshots_72_44
           ),
           subtract(
-            fieldOf(history, 'next', $RaftSnapshots_71_82),
-            fieldOf(history, 'first', $RaftSnapshots_71_97),
-            $RaftSnapshots_71_82b
+            fieldOf(history, 'next', $RaftSnapshots_72_82),
+            fieldOf(history, 'first', $RaftSnapshots_72_97),
+            $RaftSnapshots_72_82b
           ),
-          $RaftSnapshots_71_44b
+          $RaftSnapshots_72_44b
         ) &&
         forAll(
-          domain(fieldOf(history, 'changes', $RaftSnapshots_72_27), $RaftSnapshots_72_20),
-          (n) => lessOrEqual(fieldOf(history, 'first', $RaftSnapshots_72_45), n, $RaftSnapshots_72_45b) &&
-            lessThan(n, fieldOf(history, 'next', $RaftSnapshots_72_71), $RaftSnapshots_72_67),
-          $RaftSnapshots_72_11
+          domain(fieldOf(history, 'changes', $RaftSnapshots_73_27), $RaftSnapshots_73_20),
+          (n) => lessOrEqual(fieldOf(history, 'first', $RaftSnapshots_73_45), n, $RaftSnapshots_73_45b) &&
+            lessThan(n, fieldOf(history, 'next', $RaftSnapshots_73_71), $RaftSnapshots_73_67),
+          $RaftSnapshots_73_11
         ) &&
         forAll(
-          domain(fieldOf(xsm, 'updated', $RaftSnapshots_73_29), $RaftSnapshots_73_22),
+          domain(fieldOf(xsm, 'updated', $RaftSnapshots_74_29), $RaftSnapshots_74_22),
           (key) => equals(
             fieldOf(
-              applyFunction(fieldOf(xsm, 'updated', $RaftSnapshots_73_43), key, $RaftSnapshots_73_43b),
+              applyFunction(fieldOf(xsm, 'updated', $RaftSnapshots_74_43), key, $RaftSnapshots_74_43b),
               'lease',
-              $RaftSnapshots_73_43c
+              $RaftSnapshots_74_43c
             ),
             noLease(iface),
-            $RaftSnapshots_73_43d
+            $RaftSnapshots_74_43d
           ) ||
             hasLease(
               iface,
               xsm,
               fieldOf(
-                applyFunction(fieldOf(xsm, 'updated', $RaftSnapshots_73_93), key, $RaftSnapshots_73_93b),
+                applyFunction(fieldOf(xsm, 'updated', $RaftSnapshots_74_93), key, $RaftSnapshots_74_93b),
                 'lease',
-                $RaftSnapshots_73_93c
+                $RaftSnapshots_74_93c
               )
-            ),
-          $RaftSnapshots_73_11
-        ) &&
-        forAll(
-          domain(fieldOf(leases(), 'renewals', $RaftSnapshots_74_31), $RaftSnapshots_74_24),
-          (stamp) => hasLease(
-            iface,
-            xsm,
-            applyFunction(fieldOf(leases(), 'renewals', $RaftSnapshots_75_27), stamp, $RaftSnapshots_75_27b)
-          ) &&
-            equals(
-              fieldOf(
-                applyFunction(
-                  fieldOf(leases(), 'granted', $RaftSnapshots_75_54),
-                  applyFunction(
-                    fieldOf(leases(), 'renewals', $RaftSnapshots_75_69),
-                    stamp,
-                    $RaftSnapshots_75_69b
-                  ),
-                  $RaftSnapshots_75_54b
-                ),
-                'stamp',
-                $RaftSnapshots_75_54c
-              ),
-              stamp,
-              $RaftSnapshots_75_54d
             ),
           $RaftSnapshots_74_11
         ) &&
         forAll(
-          domain(fieldOf(leases(), 'granted', $RaftSnapshots_76_28), $RaftSnapshots_76_21),
-          (id) => forAll(
+          domain(fieldOf(leases(), 'renewals', $RaftSnapshots_75_31), $RaftSnapshots_75_24),
+          (stamp) => hasLease(
+            iface,
+            xsm,
+            applyFunction(fieldOf(leases(), 'renewals', $RaftSnapshots_76_27), stamp, $RaftSnapshots_76_27b)
+          ) &&
+            equals(
+              fieldOf(
+                applyFunction(
+                  fieldOf(leases(), 'granted', $RaftSnapshots_76_54),
+                  applyFunction(
+                    fieldOf(leases(), 'renewals', $RaftSnapshots_76_69),
+                    stamp,
+                    $RaftSnapshots_76_69b
+                  ),
+                  $RaftSnapshots_76_54b
+                ),
+                'stamp',
+                $RaftSnapshots_76_54c
+              ),
+              stamp,
+              $RaftSnapshots_76_54d
+            ),
+          $RaftSnapshots_75_11
+        ) &&
+        forAll(
+          domain(fieldOf(leases(), 'attached', $RaftSnapshots_77_29), $RaftSnapshots_77_22),
+          (row) => equals(
             fieldOf(
-              applyFunction(fieldOf(leases(), 'granted', $RaftSnapshots_76_56), id, $RaftSnapshots_76_56b),
-              'keys',
-              $RaftSnapshots_76_56c
+              pairAt(iface, xsm, applyFunction(row, 2, $RaftSnapshots_77_59)),
+              'lease',
+              $RaftSnapshots_77_47
             ),
-            (key) => equals(
-              fieldOf(pairAt(iface, xsm, key), 'lease', $RaftSnapshots_76_82),
-              id,
-              $RaftSnapshots_76_82b
-            ),
-            $RaftSnapshots_76_45
+            applyFunction(row, 1, $RaftSnapshots_77_75),
+            $RaftSnapshots_77_47b
           ),
-          $RaftSnapshots_76_11
+          $RaftSnapshots_77_11
         );
     })();
 }
@@ -9034,7 +9081,7 @@ export function watchResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): 
     $RaftWatches_19_9b
   )
     ? foundHistory(iface, xsm)
-    : record$49(
+    : record$48(
       /* kind: */ 'changes',
       /* revision: */ last(),
       /* changes: */ changesIn$lazy(
@@ -9198,8 +9245,8 @@ export function clientRequest(
     ? common
     : mergeFunctions(common, without(iface, req, 'nonce'), $RaftClients_21_60);
   return equals(cluster, unknown_(iface), $RaftClients_22_9)
-    ? record$50(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
-    : record$51(
+    ? record$49(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
+    : record$50(
       /* mtype: */ tag,
       /* mcmd: */ cmd,
       /* mcluster: */ cluster,
@@ -9229,10 +9276,10 @@ export function clientResponse(
   source: Value,
   dest: Value
 ): Value {
-  return record$52(
+  return record$51(
     /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $RaftClients_30_26)),
     /* msuccess: */ success,
-    /* mresponse: */ record$53(
+    /* mresponse: */ record$52(
       /* session: */ fieldOf(cmd, 'session', $RaftClients_31_31),
       /* idx: */ fieldOf(cmd, 'idx', $RaftClients_31_52),
       /* key: */ fieldOf(cmd, 'key', $RaftClients_31_69),
@@ -9267,7 +9314,7 @@ export function resultsResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$54(/* results: */ results), $RaftClients_37_88),
+    (old) => mergeFunctions(old, record$53(/* results: */ results), $RaftClients_37_88),
     $RaftClients_37_3
   );
 }
@@ -9333,7 +9380,7 @@ export function readResponse(
           'mresponse',
           (old) => mergeFunctions(
             old,
-            record$55(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_45_95), xsmDomain)),
+            record$54(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_45_95), xsmDomain)),
             $RaftClients_45_66
           ),
           $RaftClients_45_35
@@ -9355,7 +9402,7 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$56(/* opened: */ session), $RaftClients_50_88),
+    (old) => mergeFunctions(old, record$55(/* opened: */ session), $RaftClients_50_88),
     $RaftClients_50_3
   );
 }
@@ -9465,7 +9512,7 @@ export function withServers(iface: ArchetypeInterface, response: Value, members_
     ? response
     : mergeFunctions(
       response,
-      record$57(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_77_85)),
+      record$56(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_77_85)),
       $RaftClients_77_59
     );
 }
@@ -9503,7 +9550,7 @@ export function redirection(iface: ArchetypeInterface, request: Value, hint: Val
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
   const result = fieldOf(response, 'mresponse', $RaftClients_88_17);
-  const common = record$58(
+  const common = record$57(
     /* client: */ client,
     /* session: */ fieldOf(result, 'session', $RaftClients_89_49),
     /* idx: */ fieldOf(result, 'idx', $RaftClients_89_73),
@@ -9517,13 +9564,13 @@ export function answer(iface: ArchetypeInterface, client: Value, req: Value, res
   return equals(fieldOf(req, 'type', $RaftClients_92_9), list(iface), $RaftClients_92_9b)
     ? mergeFunctions(
       common,
-      record$55(/* found: */ fieldOf(result, 'found', $RaftClients_92_51)),
+      record$54(/* found: */ fieldOf(result, 'found', $RaftClients_92_51)),
       $RaftClients_92_30
     )
     : inDomain('results', result, $RaftClients_93_28, $RaftClients_93_14)
       ? mergeFunctions(
         common,
-        record$54(/* results: */ fieldOf(result, 'results', $RaftClients_93_70)),
+        record$53(/* results: */ fieldOf(result, 'results', $RaftClients_93_70)),
         $RaftClients_93_47
       )
       : common;
@@ -9534,7 +9581,7 @@ export function answer(iface: ArchetypeInterface, client: Value, req: Value, res
  * The answer after a failure. Unless the client is in doubt, the request never takes effect.
  */
 export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
-  return record$59(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
+  return record$58(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
 }
 
 /** IsFailure, RaftClients.tla:98 */
@@ -10306,21 +10353,16 @@ export function storePart(iface: ArchetypeInterface): Value {
         $RaftTypes_147_13
       ),
       makeRecordSet(
-        ['stamp', 'granted', 'renewals'],
+        ['stamp', 'granted', 'renewals', 'attached'],
         [
           Nat,
           finiteMap$lazy(
             iface,
             leaseId(iface),
-            lazy(
-              () => makeRecordSet(
-                ['ttl', 'at', 'stamp', 'keys'],
-                [Nat, Nat, Nat, powerSet(Str, $RaftTypes_148_91)],
-                $RaftTypes_148_53
-              )
-            )
+            lazy(() => makeRecordSet(['ttl', 'at', 'stamp'], [Nat, Nat, Nat], $RaftTypes_148_53))
           ),
-          finiteMap$lazy(iface, Nat, lazy(() => leaseId(iface)))
+          finiteMap$lazy(iface, Nat, lazy(() => leaseId(iface))),
+          finiteMap(iface, cartesianProduct([leaseId(iface), Str], $RaftTypes_149_68), literal$32)
         ],
         $RaftTypes_148_12
       ),
@@ -11044,17 +11086,17 @@ export function never_(_iface: ArchetypeInterface): boolean {
 
 /** FirstServer, ModelEnvironment.tla:58 */
 export function firstServer(_iface: ArchetypeInterface): Value {
-  return literal$32;
+  return literal$33;
 }
 
 /** SecondServer, ModelEnvironment.tla:59 */
 export function secondServer(_iface: ArchetypeInterface): Value {
-  return literal$33;
+  return literal$34;
 }
 
 /** ThirdServer, ModelEnvironment.tla:60 */
 export function thirdServer(_iface: ArchetypeInterface): Value {
-  return literal$34;
+  return literal$35;
 }
 
 /** AllServers, ModelEnvironment.tla:61 */
@@ -11069,7 +11111,7 @@ export function oneOperator(_iface: ArchetypeInterface): Value {
 
 /** TwoKeys, ModelEnvironment.tla:63 */
 export function twoKeys(_iface: ArchetypeInterface): Value {
-  return literal$35;
+  return literal$36;
 }
 
 /** OneReceipt, ModelEnvironment.tla:64 */
@@ -11081,7 +11123,7 @@ export function oneReceipt(_iface: ArchetypeInterface): Value {
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
   return (iface.memo[84] ??= makeFunction(
     serverSet(iface),
-    (i) => record$60(
+    (i) => record$59(
       /* dropped: */ fieldOf(
         applyFunction(initialLogs(iface), i, $ModelEnvironment_68_60),
         'index',
@@ -11132,8 +11174,8 @@ export function initialLevels(iface: ArchetypeInterface): Value {
 /** InitialVersions, ModelEnvironment.tla:72 */
 export function initialVersions(iface: ArchetypeInterface): Value {
   return (iface.memo[88] ??= allAreNew(iface)
-    ? record$61(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
-    : record$61(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
+    ? record$60(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
+    : record$60(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
 }
 
 /** InitialKnownServers, ModelEnvironment.tla:74 */
@@ -11141,7 +11183,7 @@ export function initialKnownServers(iface: ArchetypeInterface): Value {
   return (iface.memo[89] ??= perServer$lazy(
     iface,
     lazy(
-      () => record$62(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
+      () => record$61(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
     )
   ));
 }
@@ -11171,7 +11213,7 @@ export function value1(_iface: ArchetypeInterface): Value {
  * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
-  const request = record$65(
+  const request = record$64(
     /* session: */ 1,
     /* nonce: */ 1,
     /* type: */ type_,
@@ -11185,30 +11227,30 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
       : noValue(iface)
   );
   return equals(type_, compareAndSet(iface), $ModelEnvironment_87_11)
-    ? mergeFunctions(request, literal$38, $ModelEnvironment_87_35)
+    ? mergeFunctions(request, literal$39, $ModelEnvironment_87_35)
     : equals(type_, list(iface), $ModelEnvironment_88_11)
       ? mergeFunctions(
         except(request, 'key', noValue(iface), $ModelEnvironment_88_26),
-        record$64(/* from: */ noValue(iface), /* limit: */ 2),
+        record$63(/* from: */ noValue(iface), /* limit: */ 2),
         $ModelEnvironment_88_26b
       )
       : equals(type_, changeServer(iface), $ModelEnvironment_89_11)
         ? equals(n, 1, $ModelEnvironment_89_37) &&
           notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_89_46)
           ? mergeFunctions(
-            record$63(/* value: */ 'address', /* server: */ numServers(iface)),
+            record$62(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
             $ModelEnvironment_90_39
           )
           : mergeFunctions(
-            record$63(/* value: */ removed(iface), /* server: */ 1),
+            record$62(/* value: */ removed(iface), /* server: */ 1),
             request,
             $ModelEnvironment_91_39
           )
         : equals(type_, batch(iface), $ModelEnvironment_92_11)
-          ? mergeFunctions(request, literal$37, $ModelEnvironment_92_27)
+          ? mergeFunctions(request, literal$38, $ModelEnvironment_92_27)
           : equals(type_, watch(iface), $ModelEnvironment_93_11)
-            ? mergeFunctions(request, literal$36, $ModelEnvironment_93_27)
+            ? mergeFunctions(request, literal$37, $ModelEnvironment_93_27)
             : request;
 }
 
@@ -11222,9 +11264,9 @@ export function keyed(iface: ArchetypeInterface, request: Value): Value {
     : setMap(
       idempotencyKeys(iface),
       (k) => mergeFunctions(
-        record$66(
+        record$65(
           /* value: */ value1(iface),
-          /* once: */ record$67(
+          /* once: */ record$66(
             /* key: */ k,
             /* digest: */ concat(
               fieldOf(request, 'type', $ModelEnvironment_99_60),
@@ -11311,7 +11353,7 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
         $ModelEnvironment_114_35
       )
       : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_115_8), logDrop(iface), $ModelEnvironment_115_8b)
-        ? record$60(
+        ? record$59(
           /* dropped: */ add(
             fieldOf(disk, 'dropped', $ModelEnvironment_115_48),
             fieldOf(command_2, 'cnt', $ModelEnvironment_115_63),
@@ -11329,7 +11371,7 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
           logReset(iface),
           $ModelEnvironment_117_8b
         )
-          ? record$60(
+          ? record$59(
             /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_117_48),
             /* entries: */ emptyTuple
           )
@@ -11347,18 +11389,18 @@ export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value 
  */
 export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): Value {
   return equals(after, emptyTuple, $ModelEnvironment_125_6)
-    ? record$68(
+    ? record$67(
       /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_126_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$39,
+      /* last: */ literal$40,
       /* isLast: */ false
     )
     : mergeFunctions(
       mergeFunctions(
-        record$68(
+        record$67(
           /* data: */ emptyTuple,
           /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_127_37),
-          /* last: */ literal$40,
+          /* last: */ literal$41,
           /* isLast: */ true
         ),
         hasReceipts(iface, xsm)
@@ -11366,7 +11408,7 @@ export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): 
           : emptyTuple,
         $ModelEnvironment_127_8
       ),
-      hasRevisions(iface, xsm) ? record$69(/* store: */ storeOf(iface, xsm)) : emptyTuple,
+      hasRevisions(iface, xsm) ? record$68(/* store: */ storeOf(iface, xsm)) : emptyTuple,
       $ModelEnvironment_127_8b
     );
 }
@@ -11488,7 +11530,7 @@ export function foundedLogs(iface: ArchetypeInterface): Value {
   const first = lazy(
     () => mergeFunctions(
       command(iface, members(iface)),
-      record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_161_49)),
+      record$69(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_161_49)),
       $ModelEnvironment_161_16
     )
   );
@@ -11515,7 +11557,7 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_168_68)),
+              record$69(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_168_68)),
               $ModelEnvironment_168_35
             )
           ),
@@ -11526,13 +11568,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
               1,
               $ModelEnvironment_169_42b
             ),
-            /* cmd: */ record$71(
+            /* cmd: */ record$70(
               /* session: */ 0,
               /* idx: */ 1,
               /* type: */ put(iface),
               /* key: */ key1(iface),
               /* value: */ 'acknowledged',
-              /* once: */ record$67(/* key: */ 'a', /* digest: */ put(iface))
+              /* once: */ record$66(/* key: */ 'a', /* digest: */ put(iface))
             )
           )
         ),
@@ -11576,7 +11618,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$70(/* members: */ grown()),
+              record$69(/* members: */ grown()),
               $ModelEnvironment_179_76
             )
           )
@@ -11779,10 +11821,10 @@ function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Va
   const detached = lazy(
     () => equals(from_, noLease(iface), $RaftRevisions_85_22)
       ? leases
-      : exceptPath(
+      : except(
         leases,
-        ['granted', from_, 'keys'],
-        (old) => differenceWith(old, key(), $RaftRevisions_85_92),
+        'attached',
+        (old) => withoutKey(iface, old, makeTuple(from_, key())),
         $RaftRevisions_85_54
       )
   );
@@ -11790,10 +11832,10 @@ function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Va
     ? leases
     : equals(to, noLease(iface), $RaftRevisions_87_14)
       ? detached()
-      : exceptPath(
+      : except(
         detached(),
-        ['granted', to, 'keys'],
-        (old) => unionWith(old, key(), $RaftRevisions_87_84),
+        'attached',
+        (old) => mergeWithPair(makeTuple(to, key()), true, old, $RaftRevisions_87_76),
         $RaftRevisions_87_46
       );
 }
@@ -11930,34 +11972,36 @@ function pageEnd$lazy(iface: ArchetypeInterface, pairs: Value, n: Value, length:
 function stamped$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, lease: () => Value): Value {
   const stamp = lazy(
     () => add(
-      fieldOf(fieldOf(xsm, 'leases', $RaftLeases_29_16), 'stamp', $RaftLeases_29_16b),
+      fieldOf(fieldOf(xsm, 'leases', $RaftLeases_41_16), 'stamp', $RaftLeases_41_16b),
       1,
-      $RaftLeases_29_16c
+      $RaftLeases_41_16c
     )
   );
   return except(
     xsm,
     'leases',
-    (old) => record$31(
-      /* stamp: */ stamp(),
-      /* granted: */ mergeWithPair(
-        id(),
-        except(lease(), 'stamp', () => stamp(), $RaftLeases_30_66),
-        fieldOf(old, 'granted', $RaftLeases_30_101),
-        $RaftLeases_30_59
+    (old) => except(
+      except(
+        except(old, 'stamp', () => stamp(), $RaftLeases_42_29),
+        'granted',
+        (old_2) => mergeWithPair(
+          id(),
+          except(lease(), 'stamp', () => stamp(), $RaftLeases_42_75),
+          old_2,
+          $RaftLeases_42_68
+        ),
+        $RaftLeases_42_29
       ),
-      /* renewals: */ mergeWithPair(
+      'renewals',
+      (old_2) => mergeWithPair(
         stamp(),
         id(),
-        withoutKey(
-          iface,
-          fieldOf(old, 'renewals', $RaftLeases_31_71),
-          fieldOf(lease(), 'stamp', $RaftLeases_31_83)
-        ),
-        $RaftLeases_31_43
-      )
+        withoutKey(iface, old_2, fieldOf(lease(), 'stamp', $RaftLeases_43_83)),
+        $RaftLeases_43_52
+      ),
+      $RaftLeases_42_29
     ),
-    $RaftLeases_30_6
+    $RaftLeases_42_6
   );
 }
 
@@ -11965,24 +12009,21 @@ function stamped$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, le
 function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: () => Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_112_41), $RaftRevisions_112_38),
-      (n) => applyFunction(keys, n, $RaftRevisions_112_22),
-      $RaftRevisions_112_21
+      interval(1, len(keys, $RaftRevisions_112_38), $RaftRevisions_112_35),
+      (n) => applyFunction(keys, n, $RaftRevisions_112_19),
+      $RaftRevisions_112_18
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_113_30), gone(), $RaftRevisions_113_30b),
+    difference(domain(f, $RaftRevisions_113_27), gone(), $RaftRevisions_113_27b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_113_50),
-    $RaftRevisions_113_21
-  );
-  const granted_2 = lazy(
-    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_114_21), 'granted', $RaftRevisions_114_21b)
+    (key) => applyFunction(f, key, $RaftRevisions_113_47),
+    $RaftRevisions_113_18
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_115_9), changeWeight(iface), $RaftRevisions_115_9b),
-    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_115_37), 'room', $RaftRevisions_115_37b),
-    $RaftRevisions_115_9c
+    multiply(len(keys, $RaftRevisions_114_9), changeWeight(iface), $RaftRevisions_114_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_114_37), 'room', $RaftRevisions_114_37b),
+    $RaftRevisions_114_9c
   )
     ? deletedFrom$lazy(iface, xsm, keys, 1, revision)
     : except(
@@ -11990,45 +12031,44 @@ function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revisi
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $RaftRevisions_116_11),
+              except(xsm, 'revision', () => revision(), $RaftRevisions_115_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_116_11
+              $RaftRevisions_115_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_116_11
+            $RaftRevisions_115_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_116_11
+          $RaftRevisions_115_11
         ),
-        ['leases', 'granted'],
-        () => makeFunction(
-          domain(granted_2(), $RaftRevisions_117_50),
-          (id) => except(
-            applyFunction(granted_2(), id, $RaftRevisions_117_70),
-            'keys',
-            (old_2) => difference(old_2, gone(), $RaftRevisions_117_98),
-            $RaftRevisions_117_69
+        ['leases', 'attached'],
+        (old) => makeFunction(
+          setFilter(
+            domain(old, $RaftRevisions_116_59),
+            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_116_70), gone(), $RaftRevisions_116_70b),
+            $RaftRevisions_116_52
           ),
-          $RaftRevisions_117_42
+          () => true,
+          $RaftRevisions_116_43
         ),
-        $RaftRevisions_116_11
+        $RaftRevisions_115_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_118_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_117_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_118_73), 'next', $RaftRevisions_118_73b),
-          $RaftRevisions_118_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_117_73), 'next', $RaftRevisions_117_73b),
+          $RaftRevisions_117_35
         ),
         'oldest',
-        () => add(revision(), 1, $RaftRevisions_118_102),
-        $RaftRevisions_118_35
+        () => add(revision(), 1, $RaftRevisions_117_102),
+        $RaftRevisions_117_35
       ),
-      $RaftRevisions_116_11
+      $RaftRevisions_115_11
     );
 }
 
@@ -12137,12 +12177,7 @@ function granted$lazy(
   ttl: () => Value,
   at: () => Value
 ): Value {
-  return stamped$lazy(
-    iface,
-    xsm,
-    id,
-    lazy(() => record$32(/* ttl: */ ttl(), /* at: */ at(), /* stamp: */ 0, /* keys: */ emptySet))
-  );
+  return stamped$lazy(iface, xsm, id, lazy(() => record$31(/* ttl: */ ttl(), /* at: */ at(), /* stamp: */ 0)));
 }
 
 /** Renewed, with arguments that are evaluated only when needed. */
@@ -12154,13 +12189,13 @@ function renewed$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, at
     lazy(
       () => except(
         applyFunction(
-          fieldOf(fieldOf(xsm, 'leases', $RaftLeases_35_43), 'granted', $RaftLeases_35_43b),
+          fieldOf(fieldOf(xsm, 'leases', $RaftLeases_47_43), 'granted', $RaftLeases_47_43b),
           id(),
-          $RaftLeases_35_43c
+          $RaftLeases_47_43c
         ),
         'at',
         () => at(),
-        $RaftLeases_35_42
+        $RaftLeases_47_42
       )
     )
   );
@@ -12276,7 +12311,7 @@ function withResults$lazy(
     )
   );
   const own = lazy(
-    () => singletonFunction(client(), record$41(/* size: */ weight(), /* results: */ results()))
+    () => singletonFunction(client(), record$40(/* size: */ weight(), /* results: */ results()))
   );
   return except(
     xsm,
@@ -12288,7 +12323,7 @@ function withResults$lazy(
         (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
         $RaftBatches_29_35
       )
-      : record$40(
+      : record$39(
         /* size: */ weight(),
         /* recent: */ own(),
         /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
@@ -12299,35 +12334,35 @@ function withResults$lazy(
 
 /** MayGrow, with arguments that are evaluated only when needed. */
 function mayGrow$lazy(iface: ArchetypeInterface, op: Value, data: () => Value): boolean {
-  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'put', $RaftOperations_159_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_158_8), 'put', $RaftOperations_158_8b)) {
     return !inDomain(
-      fieldOf(op, 'key', $RaftOperations_159_25),
+      fieldOf(op, 'key', $RaftOperations_158_25),
       data(),
-      $RaftOperations_159_36,
-      $RaftOperations_159_25b
+      $RaftOperations_158_36,
+      $RaftOperations_158_25b
     ) ||
       greaterThan(
-        len(fieldOf(op, 'value', $RaftOperations_159_55), $RaftOperations_159_51),
+        len(fieldOf(op, 'value', $RaftOperations_158_55), $RaftOperations_158_51),
         len(
-          applyFunction(data(), fieldOf(op, 'key', $RaftOperations_159_76), $RaftOperations_159_71),
-          $RaftOperations_159_67
+          applyFunction(data(), fieldOf(op, 'key', $RaftOperations_158_76), $RaftOperations_158_71),
+          $RaftOperations_158_67
         ),
-        $RaftOperations_159_51b
+        $RaftOperations_158_51b
       );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_160_8), 'txn', $RaftOperations_160_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'txn', $RaftOperations_159_8b)) {
     const ops = concat(
-      fieldOf(op, 'success', $RaftOperations_160_36),
-      fieldOf(op, 'failure', $RaftOperations_160_50),
-      $RaftOperations_160_36b
+      fieldOf(op, 'success', $RaftOperations_159_36),
+      fieldOf(op, 'failure', $RaftOperations_159_50),
+      $RaftOperations_159_36b
     );
     return exists(
-      interval(1, len(ops, $RaftOperations_160_76), $RaftOperations_160_73),
-      (n) => mayGrow$lazy(iface, applyFunction(ops, n, $RaftOperations_160_95), data),
-      $RaftOperations_160_64
+      interval(1, len(ops, $RaftOperations_159_76), $RaftOperations_159_73),
+      (n) => mayGrow$lazy(iface, applyFunction(ops, n, $RaftOperations_159_95), data),
+      $RaftOperations_159_64
     );
   }
-  return equals(fieldOf(op, 'op', $RaftOperations_161_17), 'grant', $RaftOperations_161_17b);
+  return equals(fieldOf(op, 'op', $RaftOperations_160_17), 'grant', $RaftOperations_160_17b);
 }
 
 /** WithRoom, with arguments that are evaluated only when needed. */
@@ -12433,62 +12468,71 @@ function withRowsOf$lazy(_iface: ArchetypeInterface, old: () => Value, store: Va
       exceptPath(
         exceptPath(
           exceptPath(
-            except(
+            exceptPath(
               except(
-                store,
-                'created',
+                except(
+                  store,
+                  'created',
+                  (old_2) => mergeFunctions(
+                    fieldOf(old(), 'created', $RaftSnapshots_53_29),
+                    old_2,
+                    $RaftSnapshots_53_29b
+                  ),
+                  $RaftSnapshots_53_3
+                ),
+                'updated',
                 (old_2) => mergeFunctions(
-                  fieldOf(old(), 'created', $RaftSnapshots_53_29),
+                  fieldOf(old(), 'updated', $RaftSnapshots_53_59),
                   old_2,
-                  $RaftSnapshots_53_29b
+                  $RaftSnapshots_53_59b
                 ),
                 $RaftSnapshots_53_3
               ),
-              'updated',
+              ['history', 'changes'],
               (old_2) => mergeFunctions(
-                fieldOf(old(), 'updated', $RaftSnapshots_53_59),
+                fieldOf(fieldOf(old(), 'history', $RaftSnapshots_54_37), 'changes', $RaftSnapshots_54_37b),
                 old_2,
-                $RaftSnapshots_53_59b
+                $RaftSnapshots_54_37c
               ),
               $RaftSnapshots_53_3
             ),
-            ['history', 'changes'],
+            ['leases', 'granted'],
             (old_2) => mergeFunctions(
-              fieldOf(fieldOf(old(), 'history', $RaftSnapshots_54_37), 'changes', $RaftSnapshots_54_37b),
+              fieldOf(fieldOf(old(), 'leases', $RaftSnapshots_55_36), 'granted', $RaftSnapshots_55_36b),
               old_2,
-              $RaftSnapshots_54_37c
+              $RaftSnapshots_55_36c
             ),
             $RaftSnapshots_53_3
           ),
-          ['leases', 'granted'],
+          ['leases', 'renewals'],
           (old_2) => mergeFunctions(
-            fieldOf(fieldOf(old(), 'leases', $RaftSnapshots_55_36), 'granted', $RaftSnapshots_55_36b),
+            fieldOf(fieldOf(old(), 'leases', $RaftSnapshots_55_81), 'renewals', $RaftSnapshots_55_81b),
             old_2,
-            $RaftSnapshots_55_36c
+            $RaftSnapshots_55_81c
           ),
           $RaftSnapshots_53_3
         ),
-        ['leases', 'renewals'],
+        ['leases', 'attached'],
         (old_2) => mergeFunctions(
-          fieldOf(fieldOf(old(), 'leases', $RaftSnapshots_55_81), 'renewals', $RaftSnapshots_55_81b),
+          fieldOf(fieldOf(old(), 'leases', $RaftSnapshots_56_37), 'attached', $RaftSnapshots_56_37b),
           old_2,
-          $RaftSnapshots_55_81c
+          $RaftSnapshots_56_37c
         ),
         $RaftSnapshots_53_3
       ),
       ['results', 'recent'],
       (old_2) => mergeFunctions(
-        fieldOf(fieldOf(old(), 'results', $RaftSnapshots_56_36), 'recent', $RaftSnapshots_56_36b),
+        fieldOf(fieldOf(old(), 'results', $RaftSnapshots_57_36), 'recent', $RaftSnapshots_57_36b),
         old_2,
-        $RaftSnapshots_56_36c
+        $RaftSnapshots_57_36c
       ),
       $RaftSnapshots_53_3
     ),
     ['results', 'earlier'],
     (old_2) => mergeFunctions(
-      fieldOf(fieldOf(old(), 'results', $RaftSnapshots_56_81), 'earlier', $RaftSnapshots_56_81b),
+      fieldOf(fieldOf(old(), 'results', $RaftSnapshots_57_81), 'earlier', $RaftSnapshots_57_81b),
       old_2,
-      $RaftSnapshots_56_81c
+      $RaftSnapshots_57_81c
     ),
     $RaftSnapshots_53_3
   );
@@ -12505,7 +12549,7 @@ function resultsResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$54(/* results: */ results()), $RaftClients_37_88),
+    (old) => mergeFunctions(old, record$53(/* results: */ results()), $RaftClients_37_88),
     $RaftClients_37_3
   );
 }
@@ -12521,7 +12565,7 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$56(/* opened: */ session()), $RaftClients_50_88),
+    (old) => mergeFunctions(old, record$55(/* opened: */ session()), $RaftClients_50_88),
     $RaftClients_50_3
   );
 }
@@ -12707,17 +12751,17 @@ function appliedResponse$lazy(
 function currentStamps$lazy(_iface: ArchetypeInterface, overdue_2: Value, leases: () => Value): Value {
   return selectSeq(
     makeFunction(
-      interval(1, len(overdue_2, $RaftLeases_72_23), $RaftLeases_72_20),
-      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_72_40), 2, $RaftLeases_72_40b),
-      $RaftLeases_72_13
+      interval(1, len(overdue_2, $RaftLeases_84_23), $RaftLeases_84_20),
+      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_84_40), 2, $RaftLeases_84_40b),
+      $RaftLeases_84_13
     ),
     (stamp) => inDomain(
       stamp,
-      fieldOf(leases(), 'renewals', $RaftLeases_72_88),
-      $RaftLeases_72_81,
-      $RaftLeases_72_71
+      fieldOf(leases(), 'renewals', $RaftLeases_84_88),
+      $RaftLeases_84_81,
+      $RaftLeases_84_71
     ),
-    $RaftLeases_72_3
+    $RaftLeases_84_3
   );
 }
 
@@ -13021,7 +13065,7 @@ function inSession$lazy(iface: ArchetypeInterface, xentry: () => Value, xsm: Val
       : nil(iface)
   );
   const session = lazy(
-    () => record$42(
+    () => record$41(
       /* session: */ fieldOf(cmd(), 'session', $RaftStateMachine_47_31),
       /* idx: */ fieldOf(cmd(), 'idx', $RaftStateMachine_47_52),
       /* ok: */ ok(),
@@ -13106,7 +13150,7 @@ function readResponse$lazy(
           'mresponse',
           (old) => mergeFunctions(
             old,
-            record$55(
+            record$54(
               /* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $RaftClients_45_95), xsmDomain())
             ),
             $RaftClients_45_66
@@ -14857,22 +14901,22 @@ function AServerExpireLeases_serverExpireLeasesLoop(
         const found_2 = emptyTuple;
         const OverdueAfter = (found_3: Value): Value => {
           if (equals(
-            len(found_3, $RaftLeases_64_6),
-            lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_64_36)),
-            $RaftLeases_64_6b
+            len(found_3, $RaftLeases_76_6),
+            lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_76_36)),
+            $RaftLeases_76_6b
           )) {
             return found_3;
           }
-          const next = keyAt(iface, deadlines, add(len(found_3, $RaftLeases_65_37), 1, $RaftLeases_65_37b));
+          const next = keyAt(iface, deadlines, add(len(found_3, $RaftLeases_77_37), 1, $RaftLeases_77_37b));
           return timedComparison(
             iface,
             rates$1,
             greaterThan,
             now,
-            applyFunction(next, 1, $RaftLeases_66_20),
-            $RaftLeases_66_14
+            applyFunction(next, 1, $RaftLeases_78_20),
+            $RaftLeases_78_14
           )
-            ? OverdueAfter(append(found_3, next, $RaftLeases_66_62))
+            ? OverdueAfter(append(found_3, next, $RaftLeases_78_62))
             : found_3;
         };
         const overdue_2 = OverdueAfter(found_2);
@@ -14904,7 +14948,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
                 () => internalEntry(
                   iface,
                   currentTerm,
-                  mergeFunctions(command(iface, expire(iface)), record$72(/* stamps: */ stamps), $774_49)
+                  mergeFunctions(command(iface, expire(iface)), record$71(/* stamps: */ stamps), $774_49)
                 )
               )
             )
@@ -14960,7 +15004,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
               () => internalEntry(
                 iface,
                 currentTerm,
-                mergeFunctions(command(iface, resize(iface)), record$73(/* room: */ room()), $780_24)
+                mergeFunctions(command(iface, resize(iface)), record$72(/* room: */ room()), $780_24)
               )
             )
           )
@@ -15048,7 +15092,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$74(
+      record$73(
         /* cmd: */ logDrop(iface),
         /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $806_58), $806_50)
       )
@@ -15211,7 +15255,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               () => record$2(
                 /* term: */ currentTerm,
                 /* client: */ clusterClient(iface),
-                /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $876_46)
+                /* cmd: */ mergeFunctions(command_2(), record$69(/* members: */ indexed), $876_46)
               )
             )
           )
@@ -15328,8 +15372,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* term: */ currentTerm_2,
                     /* client: */ fieldOf(request, 'msource', $936_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$75(/* refusal: */ refusal_2()), $936_44),
-                      record$70(/* members: */ indexed),
+                      mergeFunctions(cmd(), record$74(/* refusal: */ refusal_2()), $936_44),
+                      record$69(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15439,7 +15483,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$70(/* members: */ indexed),
+                      record$69(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15550,7 +15594,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$70(/* members: */ indexed),
+                      record$69(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15650,7 +15694,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     () => record$2(
                       /* term: */ currentTerm_3,
                       /* client: */ clusterClient(iface),
-                      /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $876_46)
+                      /* cmd: */ mergeFunctions(command_2(), record$69(/* members: */ indexed), $876_46)
                     )
                   )
                 )
@@ -15729,7 +15773,7 @@ function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): numb
   // raftkvs.tla:1041
   if (!iface.write(frame.cluster, name)) return BLOCKED;
   // raftkvs.tla:1042
-  if (!iface.write(frame.plog, record$76(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  if (!iface.write(frame.plog, record$75(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
   // raftkvs.tla:1043
   if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, saved))) return BLOCKED;
   return DONE;
@@ -15888,7 +15932,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
-                () => record$45(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
+                () => record$44(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
               );
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
               if (commitIndex === undefined) return BLOCKED;
@@ -15925,11 +15969,11 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$76(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
+                record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
               ))
                 return BLOCKED;
               // raftkvs.tla:821
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $821_17)))
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$42, $821_17)))
                 return BLOCKED;
               // raftkvs.tla:822
               if (!iface.writeAt(
@@ -15937,7 +15981,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 srvId,
                 mergeFunctions(
                   last(),
-                  record$77(
+                  record$76(
                     /* start: */ last(),
                     /* members: */ alone(),
                     /* sm: */ applyFunction(applied(), 1, $1031_26)
@@ -16947,7 +16991,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeWithPair(
                             fieldOf(m, 'msource', $1118_22),
-                            record$78(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
+                            record$77(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
                             $979_27
                           )
@@ -17346,7 +17390,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$74(
+                        record$73(
                           /* cmd: */ logPop(iface),
                           /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $458_81)
                         )
@@ -17496,7 +17540,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   const content = applyFunction(fieldOf(m, 'mcontent', $834_28), 1, $834_28b);
                   const new_ = withPart(iface, had(), content, fieldOf(m, 'mopened', $834_72));
                   const last = lazy(
-                    () => record$45(
+                    () => record$44(
                       /* index: */ fieldOf(m, 'mindex', $835_36),
                       /* term: */ fieldOf(m, 'mindexTerm', $835_55)
                     )
@@ -17524,11 +17568,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$76(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
+                      record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
                     ))
                       return BLOCKED;
                     // raftkvs.tla:821
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $821_17)))
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$42, $821_17)))
                       return BLOCKED;
                     // raftkvs.tla:822
                     if (!iface.writeAt(
@@ -17536,7 +17580,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       srvId,
                       mergeFunctions(
                         last(),
-                        record$77(
+                        record$76(
                           /* start: */ last(),
                           /* members: */ fieldOf(m, 'mmembers', $840_23),
                           /* sm: */ new_
@@ -19160,7 +19204,6 @@ const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
 const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
-const $RaftLeases_15_44 = site('RaftLeases.tla', 15, 44, 'xsm.leases');
 const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
 const $RaftWatches_16_21 = site('RaftWatches.tla', 16, 21, 'first = history.next');
@@ -19182,16 +19225,12 @@ const $RaftSnapshots_17_6 = site('RaftSnapshots.tla', 17, 6, 'saved @@ [xsm EXCE
 const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'weight >= MaxAnswer');
 const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
 const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
-const $RaftLeases_17_22 = site('RaftLeases.tla', 17, 22, 'id \\in DOMAIN xsm.leases.granted');
 const $RaftRanges_22_32 = site('RaftRanges.tla', 22, 32, 'range.key');
 const $RaftRanges_22_32b = site('RaftRanges.tla', 22, 32, 'range.key \\in keys');
 const $RaftSnapshots_17_15 = site('RaftSnapshots.tla', 17, 15, '[xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE save...');
-const $RaftLeases_17_29 = site('RaftLeases.tla', 17, 29, 'DOMAIN xsm.leases.granted');
 const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
-const $RaftLeases_17_36 = site('RaftLeases.tla', 17, 36, 'xsm.leases');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
-const $RaftLeases_17_36b = site('RaftLeases.tla', 17, 36, 'xsm.leases.granted');
 const $RaftBatches_18_56 = site('RaftBatches.tla', 18, 56, 'xsm.history');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
 const $RaftBatches_18_56b = site('RaftBatches.tla', 18, 56, 'xsm.history.size');
@@ -19206,11 +19245,8 @@ const $RaftWatches_17_57 = site('RaftWatches.tla', 17, 57, 'history.changes');
 const $RaftWatches_17_57b = site('RaftWatches.tla', 17, 57, 'history.changes[first]');
 const $RaftWatches_17_57c = site('RaftWatches.tla', 17, 57, 'history.changes[first].offset');
 const $RaftWatches_17_57d = site('RaftWatches.tla', 17, 57, 'history.changes[first].offset + MaxAnswer');
-const $RaftLeases_19_17 = site('RaftLeases.tla', 19, 17, '[n \\in 1..Cardinality(set) |-> KeyAt(set, n)]');
 const $RaftBase_31_20 = site('RaftBase.tla', 31, 20, 'CHOOSE e \\in s : TRUE');
-const $RaftLeases_19_24 = site('RaftLeases.tla', 19, 24, '1..Cardinality(set)');
 const $RaftMessages_31_22 = site('RaftMessages.tla', 31, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $RaftLeases_19_27 = site('RaftLeases.tla', 19, 27, 'Cardinality(set)');
 const $RaftClients_21_60 = site('RaftClients.tla', 21, 60, 'common @@ Without(req, "nonce")');
 const $RaftSnapshots_17_80 = site('RaftSnapshots.tla', 17, 80, 'saved.revision');
 const $RaftSnapshots_17_80b = site('RaftSnapshots.tla', 17, 80, 'saved.revision + 1');
@@ -19228,6 +19264,7 @@ const $RaftWatches_17_107 = site('RaftWatches.tla', 17, 107, 'history.next');
 const $RaftRanges_23_55 = site('RaftRanges.tla', 23, 55, '1..CountIn(keys, range)');
 const $RaftClients_22_9 = site('RaftClients.tla', 22, 9, 'cluster = Unknown');
 const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'ops[Len(results) + 1]');
+const $RaftLeases_16_44 = site('RaftLeases.tla', 16, 44, 'xsm.leases');
 const $RaftBatches_19_33 = site('RaftBatches.tla', 19, 33, 'Len(results)');
 const $RaftBatches_19_33b = site('RaftBatches.tla', 19, 33, 'Len(results) + 1');
 const $RaftReceipts_21_9 = site('RaftReceipts.tla', 21, 9, 'key \\in DOMAIN receipts.recent');
@@ -19251,8 +19288,12 @@ const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
 const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
 const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[key]');
 const $RaftOperations_25_55 = site('RaftOperations.tla', 25, 55, 'xsm.revision');
+const $RaftLeases_18_22 = site('RaftLeases.tla', 18, 22, 'id \\in DOMAIN xsm.leases.granted');
 const $RaftWatches_18_48 = site('RaftWatches.tla', 18, 48, 'xsm.revision');
 const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
+const $RaftLeases_18_29 = site('RaftLeases.tla', 18, 29, 'DOMAIN xsm.leases.granted');
+const $RaftLeases_18_36 = site('RaftLeases.tla', 18, 36, 'xsm.leases');
+const $RaftLeases_18_36b = site('RaftLeases.tla', 18, 36, 'xsm.leases.granted');
 const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
 const $RaftReplication_21_29 = site('RaftReplication.tla', 21, 29, 'Len(write.value)');
 const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
@@ -19287,13 +19328,8 @@ const $RaftWatches_19_9b = site('RaftWatches.tla', 19, 9, 'cmd.start < history.o
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
 const $RaftWatches_19_21 = site('RaftWatches.tla', 19, 21, 'history.oldest');
 const $RaftLevels_21_38 = site('RaftLevels.tla', 21, 38, 'DOMAIN xsm.sessions');
-const $RaftLeases_23_15 = site('RaftLeases.tla', 23, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
 const $RaftMessages_33_22 = site('RaftMessages.tla', 33, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
-const $RaftLeases_23_18 = site('RaftLeases.tla', 23, 18, 'granted[id]');
 const $RaftLevels_21_45 = site('RaftLevels.tla', 21, 45, 'xsm.sessions');
-const $RaftLeases_23_18b = site('RaftLeases.tla', 23, 18, 'granted[id].at');
-const $RaftLeases_23_18c = site('RaftLeases.tla', 23, 18, 'granted[id].at \\div 1000');
-const $RaftLeases_23_18d = site('RaftLeases.tla', 23, 18, 'granted[id].at \\div 1000 + granted[id].ttl');
 const $RaftSnapshots_21_15 = site('RaftSnapshots.tla', 21, 15, '[EmptyLog EXCEPT !.index = 1, !.term = 1]');
 const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
 const $RaftOperations_28_35 = site('RaftOperations.tla', 28, 35, 'xsm.revision');
@@ -19307,19 +19343,18 @@ const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterC
 const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
 const $RaftReplication_23_15 = site('RaftReplication.tla', 23, 15, 'cmd.ops');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
-const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'granted[id]');
-const $RaftLeases_23_45b = site('RaftLeases.tla', 23, 45, 'granted[id].ttl');
+const $RaftLeases_22_6 = site('RaftLeases.tla', 22, 6, 'n = Cardinality(DOMAIN leases.granted)');
 const $RaftReplication_23_31 = site('RaftReplication.tla', 23, 31, 'cmd.ops');
 const $RaftReplication_23_31b = site('RaftReplication.tla', 23, 31, 'cmd.ops[1]');
 const $RaftReplication_23_31c = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op');
 const $RaftReplication_23_31d = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op = "txn"');
+const $RaftLeases_22_10 = site('RaftLeases.tla', 22, 10, 'Cardinality(DOMAIN leases.granted)');
 const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
 const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
 const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
-const $RaftLeases_23_62 = site('RaftLeases.tla', 23, 62, 'granted[id]');
-const $RaftLeases_23_62b = site('RaftLeases.tla', 23, 62, 'granted[id].at');
-const $RaftLeases_23_62c = site('RaftLeases.tla', 23, 62, 'granted[id].at % 1000');
+const $RaftLeases_22_22 = site('RaftLeases.tla', 22, 22, 'DOMAIN leases.granted');
 const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
+const $RaftLeases_22_29 = site('RaftLeases.tla', 22, 29, 'leases.granted');
 const $RaftRevisions_24_58 = site('RaftRevisions.tla', 24, 58, 'quota \\div 3');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
 const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
@@ -19327,11 +19362,12 @@ const $RaftReplication_23_57b = site('RaftReplication.tla', 23, 57, 'cmd.ops[1]'
 const $RaftReplication_23_57c = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op');
 const $RaftReplication_23_57d = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op = "put"');
 const $RaftSnapshots_22_15 = site('RaftSnapshots.tla', 22, 15, '[InitialMembers EXCEPT !.index = 1, !.cluster = name]');
-const $RaftLeases_23_85 = site('RaftLeases.tla', 23, 85, 'granted[id]');
-const $RaftLeases_23_85b = site('RaftLeases.tla', 23, 85, 'granted[id].stamp');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
+const $RaftLeases_22_50 = site('RaftLeases.tla', 22, 50, 'Cardinality(DOMAIN leases.attached)');
 const $RaftClients_26_8 = site('RaftClients.tla', 26, 8, 'type = Put');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
+const $RaftLeases_22_62 = site('RaftLeases.tla', 22, 62, 'DOMAIN leases.attached');
+const $RaftLeases_22_69 = site('RaftLeases.tla', 22, 69, 'leases.attached');
 const $RaftRevisions_26_22 = site('RaftRevisions.tla', 26, 22, '"revision" \\in DOMAIN xsm');
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
 const $RaftOperations_30_28 = site('RaftOperations.tla', 30, 28, 'pair.version');
@@ -19345,24 +19381,23 @@ const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value'
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
 const $RaftClients_26_43 = site('RaftClients.tla', 26, 43, 'type = Get');
 const $RaftWatches_20_87 = site('RaftWatches.tla', 20, 87, 'cmd.start');
-const $RaftLeases_24_25 = site('RaftLeases.tla', 24, 25, 'DOMAIN granted');
 const $RaftRanges_29_18 = site('RaftRanges.tla', 29, 18, 'PositionOf(history, first) - 1');
+const $RaftLeases_23_13 = site('RaftLeases.tla', 23, 13, 'DOMAIN leases.attached');
 const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'xsm.results');
+const $RaftLeases_23_20 = site('RaftLeases.tla', 23, 20, 'leases.attached');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
-const $RaftLeases_25_6 = site('RaftLeases.tla', 25, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
-const $RaftLeases_25_13 = site('RaftLeases.tla', 25, 13, '1..Cardinality(ends)');
-const $RaftLeases_25_16 = site('RaftLeases.tla', 25, 16, 'Cardinality(ends)');
+const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'DOMAIN leases.granted');
 const $RaftBatches_26_17 = site('RaftBatches.tla', 26, 17, 'had.size');
 const $RaftBatches_26_17b = site('RaftBatches.tla', 26, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftWatches_22_30 = site('RaftWatches.tla', 22, 30, 'result.kind');
+const $RaftLeases_23_52 = site('RaftLeases.tla', 23, 52, 'leases.granted');
 const $RaftWatches_22_30b = site('RaftWatches.tla', 22, 30, 'result.kind = "changes"');
 const $RaftReceipts_27_47 = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftReceipts_27_47b = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest');
 const $RaftReceipts_27_47c = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
-const $RaftLeases_25_38 = site('RaftLeases.tla', 25, 38, 'KeyAt(ends, n)[4]');
 const $RaftLevels_24_26 = site('RaftLevels.tla', 24, 26, 'ClusterClient \\in DOMAIN xsm.sessions');
 const $RaftRanges_30_18 = site('RaftRanges.tla', 30, 18, '[n \\in 1..(PositionOf(history, last + 1) - 1 - skipped) |-> history.c...');
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
@@ -19371,6 +19406,7 @@ const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(fou
 const $RaftBatches_26_31 = site('RaftBatches.tla', 26, 31, 'client \\in DOMAIN had.recent');
 const $RaftRanges_30_25 = site('RaftRanges.tla', 30, 25, '1..(PositionOf(history, last + 1) - 1 - skipped)');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
+const $RaftLeases_23_68 = site('RaftLeases.tla', 23, 68, 'n + 1');
 const $RaftRanges_30_29 = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1');
 const $RaftRanges_30_29b = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1 - skipped');
 const $RaftBatches_26_42 = site('RaftBatches.tla', 26, 42, 'DOMAIN had.recent');
@@ -19406,27 +19442,27 @@ const $RaftOperations_33_16b = site('RaftOperations.tla', 33, 16, 'xsm.leases.gr
 const $RaftOperations_33_16c = site('RaftOperations.tla', 33, 16, 'xsm.leases.granted[id]');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
 const $RaftWatches_22_100 = site('RaftWatches.tla', 22, 100, 'xsm.revision');
+const $RaftLeases_26_17 = site('RaftLeases.tla', 26, 17, 'DOMAIN leases.granted');
 const $RaftTypes_32_8 = site('RaftTypes.tla', 32, 8, '[op: {"range"}, key: STRING, end: RangeEnd, revision: Nat, limit: Nat...');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftRanges_30_94 = site('RaftRanges.tla', 30, 94, 'skipped + n');
+const $RaftLeases_26_24 = site('RaftLeases.tla', 26, 24, 'leases.granted');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
 const $RaftMessages_37_63 = site('RaftMessages.tla', 37, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftRanges_31_6 = site('RaftRanges.tla', 31, 6, 'SelectSeq(all, LAMBDA change : IsInRange(change.pair.key, range))');
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
+const $RaftLeases_26_47 = site('RaftLeases.tla', 26, 47, 'AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)');
 const $RaftLog_28_17 = site('RaftLog.tla', 28, 17, '"once" \\in DOMAIN cmd');
 const $RaftOperations_34_38 = site('RaftOperations.tla', 34, 38, 'xsm.revision');
+const $RaftLeases_26_71 = site('RaftLeases.tla', 26, 71, 'n + 1');
 const $RaftLog_28_28 = site('RaftLog.tla', 28, 28, 'DOMAIN cmd');
-const $RaftLeases_29_16 = site('RaftLeases.tla', 29, 16, 'xsm.leases');
-const $RaftLeases_29_16b = site('RaftLeases.tla', 29, 16, 'xsm.leases.stamp');
-const $RaftLeases_29_16c = site('RaftLeases.tla', 29, 16, 'xsm.leases.stamp + 1');
 const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
 const $RaftRanges_31_47 = site('RaftRanges.tla', 31, 47, 'change.pair');
 const $RaftRanges_31_47b = site('RaftRanges.tla', 31, 47, 'change.pair.key');
 const $RaftBatches_28_6 = site('RaftBatches.tla', 28, 6, '[xsm EXCEPT !.results = IF others < KeptResults(xsm) THEN [had EXCEPT...');
 const $RaftOperations_34_60 = site('RaftOperations.tla', 34, 60, 'lease.ttl');
-const $RaftLeases_30_6 = site('RaftLeases.tla', 30, 6, '[xsm EXCEPT !.leases = [stamp |-> stamp, granted |-> (id :> [lease EX...');
 const $RaftOperations_34_78 = site('RaftOperations.tla', 34, 78, 'lease.at');
 const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
 const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
@@ -19436,7 +19472,6 @@ const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DO
 const $RaftLog_30_27 = site('RaftLog.tla', 30, 27, 'cmd.type');
 const $RaftLog_30_27b = site('RaftLog.tla', 30, 27, 'cmd.type = Get');
 const $RaftBatches_28_33 = site('RaftBatches.tla', 28, 33, 'others < KeptResults(xsm)');
-const $RaftRevisions_33_8 = site('RaftRevisions.tla', 33, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
 const $RaftWatches_25_23 = site('RaftWatches.tla', 25, 23, 'cmd.value');
 const $RaftWatches_25_23b = site('RaftWatches.tla', 25, 23, 'cmd.value = "urgent"');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
@@ -19445,6 +19480,7 @@ const $RaftReplication_29_6b = site('RaftReplication.tla', 29, 6, 'from + 1 >= l
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
 const $RaftLog_30_45 = site('RaftLog.tla', 30, 45, 'cmd.type');
 const $RaftLog_30_45b = site('RaftLog.tla', 30, 45, 'cmd.type = List');
+const $RaftRevisions_33_8 = site('RaftRevisions.tla', 33, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
 const $RaftOperations_35_19 = site('RaftOperations.tla', 35, 19, 'withKeys');
 const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
 const $RaftWatches_25_47 = site('RaftWatches.tla', 25, 47, 'cmd.start');
@@ -19456,11 +19492,9 @@ const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.serve
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
 const $RaftLog_30_64 = site('RaftLog.tla', 30, 64, 'cmd.type');
 const $RaftLog_30_64b = site('RaftLog.tla', 30, 64, 'cmd.type = Query');
-const $RaftLeases_30_59 = site('RaftLeases.tla', 30, 59, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @.granted');
-const $RaftOperations_35_41 = site('RaftOperations.tla', 35, 41, 'lease.keys');
 const $RaftWatches_25_60 = site('RaftWatches.tla', 25, 60, 'xsm.revision');
 const $RaftReceipts_33_18 = site('RaftReceipts.tla', 33, 18, 'ReceiptFor(cmd, xsm)[1]');
-const $RaftLeases_30_66 = site('RaftLeases.tla', 30, 66, '[lease EXCEPT !.stamp = stamp]');
+const $RaftOperations_35_44 = site('RaftOperations.tla', 35, 44, 'xsm.leases');
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
 const $RaftLog_30_84 = site('RaftLog.tla', 30, 84, 'cmd.type');
 const $RaftLog_30_84b = site('RaftLog.tla', 30, 84, 'cmd.type = Watch');
@@ -19469,10 +19503,11 @@ const $RaftReplication_30_18 = site('RaftReplication.tla', 30, 18, 'EntryAt(xlog
 const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftLevels_27_39 = site('RaftLevels.tla', 27, 39, 'DOMAIN versions');
 const $RaftReplication_30_32 = site('RaftReplication.tla', 30, 32, 'from + 1');
+const $RaftLeases_30_23 = site('RaftLeases.tla', 30, 23, 'DOMAIN leases.attached');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
-const $RaftLeases_30_101 = site('RaftLeases.tla', 30, 101, '@.granted');
+const $RaftLeases_30_30 = site('RaftLeases.tla', 30, 30, 'leases.attached');
 const $RaftLevels_27_60 = site('RaftLevels.tla', 27, 60, 'versions.levels');
 const $RaftReplication_30_52 = site('RaftReplication.tla', 30, 52, 'from + 1');
 const $RaftClients_31_31 = site('RaftClients.tla', 31, 31, 'cmd.session');
@@ -19488,47 +19523,50 @@ const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
 const $RaftClients_31_52 = site('RaftClients.tla', 31, 52, 'cmd.idx');
 const $RaftLevels_27_88 = site('RaftLevels.tla', 27, 88, 'versions.current');
+const $RaftLeases_31_6 = site('RaftLeases.tla', 31, 6, '[n \\in 1..KeyCount(leases, id) |-> KeyAt(DOMAIN leases.attached, skip...');
 const $RaftReplication_30_83 = site('RaftReplication.tla', 30, 83, 'from + 1');
+const $RaftLeases_31_13 = site('RaftLeases.tla', 31, 13, '1..KeyCount(leases, id)');
 const $RaftClients_31_69 = site('RaftClients.tla', 31, 69, 'cmd.key');
 const $RaftReceipts_34_65 = site('RaftReceipts.tla', 34, 65, 'xsm.revision');
-const $RaftLeases_31_43 = site('RaftLeases.tla', 31, 43, '(stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
 const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
+const $RaftLeases_31_41 = site('RaftLeases.tla', 31, 41, 'KeyAt(DOMAIN leases.attached, skipped + n)[2]');
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
 const $RaftWatches_28_33 = site('RaftWatches.tla', 28, 33, '[request EXCEPT !.mcmd.start = Greater(@, revision + 1)]');
-const $RaftLeases_31_71 = site('RaftLeases.tla', 31, 71, '@.renewals');
-const $RaftOperations_39_37 = site('RaftOperations.tla', 39, 37, 'xsm.revision');
+const $RaftLeases_31_47 = site('RaftLeases.tla', 31, 47, 'DOMAIN leases.attached');
+const $RaftLeases_31_54 = site('RaftLeases.tla', 31, 54, 'leases.attached');
 const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
-const $RaftLeases_31_83 = site('RaftLeases.tla', 31, 83, 'lease.stamp');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
+const $RaftOperations_39_37 = site('RaftOperations.tla', 39, 37, 'xsm.revision');
 const $RaftLog_32_27 = site('RaftLog.tla', 32, 27, 'cmd.type');
 const $RaftLog_32_27b = site('RaftLog.tla', 32, 27, 'cmd.type = Get');
+const $RaftLeases_31_71 = site('RaftLeases.tla', 31, 71, 'skipped + n');
 const $RaftMessages_42_41 = site('RaftMessages.tla', 42, 41, 'DOMAIN message');
 const $RaftRanges_39_6 = site('RaftRanges.tla', 39, 6, 'field = "lease"');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
 const $RaftBatches_30_81 = site('RaftBatches.tla', 30, 81, 'had.recent');
 const $RaftLevels_30_6 = site('RaftLevels.tla', 30, 6, 'server \\in DOMAIN LevelsIn(versions)');
-const $RaftOperations_39_69 = site('RaftOperations.tla', 39, 69, 'xsm.history');
 const $RaftWatches_28_75 = site('RaftWatches.tla', 28, 75, 'revision + 1');
-const $RaftOperations_39_69b = site('RaftOperations.tla', 39, 69, 'xsm.history.oldest');
 const $RaftLog_32_46 = site('RaftLog.tla', 32, 46, 'cmd.type');
 const $RaftLog_32_46b = site('RaftLog.tla', 32, 46, 'cmd.type = Put');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftReceipts_35_40 = site('RaftReceipts.tla', 35, 40, 'receipt.ok');
+const $RaftOperations_39_69 = site('RaftOperations.tla', 39, 69, 'xsm.history');
+const $RaftOperations_39_69b = site('RaftOperations.tla', 39, 69, 'xsm.history.oldest');
 const $RaftRanges_39_25 = site('RaftRanges.tla', 39, 25, 'IsNegative(a) # IsNegative(b)');
 const $RaftLevels_30_17 = site('RaftLevels.tla', 30, 17, 'DOMAIN LevelsIn(versions)');
-const $RaftRevisions_35_54 = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data');
-const $RaftRevisions_35_54b = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data = {}');
 const $RaftOperations_39_89 = site('RaftOperations.tla', 39, 89, 'xsm.history');
 const $RaftOperations_39_89b = site('RaftOperations.tla', 39, 89, 'xsm.history.compacted');
-const $RaftRevisions_35_61 = site('RaftRevisions.tla', 35, 61, 'xsm.data');
 const $RaftTypes_38_3 = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
 const $RaftTypes_38_3b = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
+const $RaftRevisions_35_54 = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data');
+const $RaftRevisions_35_54b = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data = {}');
 const $RaftLevels_30_48 = site('RaftLevels.tla', 30, 48, 'LevelsIn(versions)[server]');
 const $RaftReceipts_36_28 = site('RaftReceipts.tla', 36, 28, '"revision" \\in DOMAIN receipt');
+const $RaftRevisions_35_61 = site('RaftRevisions.tla', 35, 61, 'xsm.data');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
 const $RaftReceipts_36_43 = site('RaftReceipts.tla', 36, 43, 'DOMAIN receipt');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
@@ -19541,11 +19579,11 @@ const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
 const $RaftSnapshots_32_6 = site('RaftSnapshots.tla', 32, 6, 'part >= transfer.part');
 const $RaftRanges_40_47 = site('RaftRanges.tla', 40, 47, 'field = "lease"');
-const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
-const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
 const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftSnapshots_32_14 = site('RaftSnapshots.tla', 32, 14, 'transfer.part');
+const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
 const $RaftMessages_46_3 = site('RaftMessages.tla', 46, 3, '"mcluster" \\in DOMAIN message');
+const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
 const $RaftBatches_34_17 = site('RaftBatches.tla', 34, 17, 'DOMAIN xsm.results.recent');
 const $RaftBatches_34_24 = site('RaftBatches.tla', 34, 24, 'xsm.results');
 const $RaftMessages_46_18 = site('RaftMessages.tla', 46, 18, 'DOMAIN message');
@@ -19555,31 +19593,34 @@ const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessi
 const $RaftSnapshots_32_32 = site('RaftSnapshots.tla', 32, 32, 'transfer.isLast');
 const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session');
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
-const $RaftLeases_35_42 = site('RaftLeases.tla', 35, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
-const $RaftLeases_35_43 = site('RaftLeases.tla', 35, 43, 'xsm.leases');
-const $RaftLeases_35_43b = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted');
-const $RaftLeases_35_43c = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted[id]');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
 const $RaftMessages_46_36 = site('RaftMessages.tla', 46, 36, 'message.mcluster');
 const $RaftMessages_46_36b = site('RaftMessages.tla', 46, 36, 'message.mcluster # cluster');
 const $RaftRanges_40_88 = site('RaftRanges.tla', 40, 88, 'a < b');
+const $RaftLeases_35_15 = site('RaftLeases.tla', 35, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
+const $RaftLeases_35_18 = site('RaftLeases.tla', 35, 18, 'granted[id]');
+const $RaftLeases_35_18b = site('RaftLeases.tla', 35, 18, 'granted[id].at');
+const $RaftLeases_35_18c = site('RaftLeases.tla', 35, 18, 'granted[id].at \\div 1000');
+const $RaftLeases_35_18d = site('RaftLeases.tla', 35, 18, 'granted[id].at \\div 1000 + granted[id].ttl');
 const $RaftBatches_34_48 = site('RaftBatches.tla', 34, 48, 'xsm.results');
 const $RaftBatches_34_48b = site('RaftBatches.tla', 34, 48, 'xsm.results.recent');
 const $RaftBatches_34_48c = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client]');
 const $RaftBatches_34_48d = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client].results');
-const $RaftOperations_42_80 = site('RaftOperations.tla', 42, 80, 'n + 1');
 const $RaftTypes_39_8 = site('RaftTypes.tla', 39, 8, '[op: {"delete"}, key: STRING, end: RangeEnd, withPairs: BOOLEAN]');
+const $RaftOperations_42_80 = site('RaftOperations.tla', 42, 80, 'n + 1');
 const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
 const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c]');
-const $RaftOperations_42_87 = site('RaftOperations.tla', 42, 87, 'sum + numbers[n]');
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
 const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftOperations_42_93 = site('RaftOperations.tla', 42, 93, 'numbers[n]');
+const $RaftOperations_42_87 = site('RaftOperations.tla', 42, 87, 'sum + numbers[n]');
 const $RaftSnapshots_33_11 = site('RaftSnapshots.tla', 33, 11, 'part = transfer.part - 1');
+const $RaftOperations_42_93 = site('RaftOperations.tla', 42, 93, 'numbers[n]');
 const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftSnapshots_33_18 = site('RaftSnapshots.tla', 33, 18, 'transfer.part');
 const $RaftSnapshots_33_18b = site('RaftSnapshots.tla', 33, 18, 'transfer.part - 1');
+const $RaftLeases_35_45 = site('RaftLeases.tla', 35, 45, 'granted[id]');
+const $RaftLeases_35_45b = site('RaftLeases.tla', 35, 45, 'granted[id].ttl');
 const $RaftRanges_43_3 = site('RaftRanges.tla', 43, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
@@ -19588,6 +19629,9 @@ const $RaftRanges_43_8b = site('RaftRanges.tla', 43, 8, 'test.relation = "="');
 const $RaftClients_37_3 = site('RaftClients.tla', 37, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
 const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
+const $RaftLeases_35_62 = site('RaftLeases.tla', 35, 62, 'granted[id]');
+const $RaftLeases_35_62b = site('RaftLeases.tla', 35, 62, 'granted[id].at');
+const $RaftLeases_35_62c = site('RaftLeases.tla', 35, 62, 'granted[id].at % 1000');
 const $RaftWatches_32_21 = site('RaftWatches.tla', 32, 21, 'xsm.history');
 const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftSnapshots_33_39 = site('RaftSnapshots.tla', 33, 39, 'part > 0');
@@ -19597,15 +19641,17 @@ const $RaftRanges_43_32b = site('RaftRanges.tla', 43, 32, 'pair[test.field] = te
 const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
 const $RaftRanges_43_37 = site('RaftRanges.tla', 43, 37, 'test.field');
 const $RaftSnapshots_33_53 = site('RaftSnapshots.tla', 33, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
-const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $RaftLevels_34_7 = site('RaftLevels.tla', 34, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
 const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
 const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
-const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
-const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
+const $RaftLeases_35_85 = site('RaftLeases.tla', 35, 85, 'granted[id]');
+const $RaftLeases_35_85b = site('RaftLeases.tla', 35, 85, 'granted[id].stamp');
+const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $RaftReplication_36_6 = site('RaftReplication.tla', 36, 6, 'known = Len(entries)');
 const $RaftRanges_43_51 = site('RaftRanges.tla', 43, 51, 'test.operand');
+const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
 const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].pair.key : n \\in PositionOf(history, watched + 1)...');
+const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
 const $RaftWatches_33_22 = site('RaftWatches.tla', 33, 22, 'history.changes');
 const $RaftWatches_33_22b = site('RaftWatches.tla', 33, 22, 'history.changes[n]');
 const $RaftWatches_33_22c = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair');
@@ -19618,20 +19664,18 @@ const $RaftBatches_35_54b = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier
 const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client]');
 const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
-const $RaftOperations_44_62 = site('RaftOperations.tla', 44, 62, 'items[n]');
 const $RaftRanges_44_8 = site('RaftRanges.tla', 44, 8, 'test.relation');
 const $RaftRanges_44_8b = site('RaftRanges.tla', 44, 8, 'test.relation = "!="');
+const $RaftOperations_44_62 = site('RaftOperations.tla', 44, 62, 'items[n]');
 const $RaftReplication_36_32 = site('RaftReplication.tla', 36, 32, 'prev + known');
 const $RaftSnapshots_33_92 = site('RaftSnapshots.tla', 33, 92, 'transfer.from');
-const $RaftLeases_39_16 = site('RaftLeases.tla', 39, 16, 'xsm.leases');
-const $RaftLeases_39_16b = site('RaftLeases.tla', 39, 16, 'xsm.leases.granted');
-const $RaftLeases_39_16c = site('RaftLeases.tla', 39, 16, 'xsm.leases.granted[id]');
 const $RaftStateMachine_35_60 = site('RaftStateMachine.tla', 35, 60, 'now.sessions');
 const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c]');
 const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
 const $RaftLevels_34_53 = site('RaftLevels.tla', 34, 53, '{k \\in DOMAIN members.servers : IsMember(members, k)}');
 const $RaftWatches_33_58 = site('RaftWatches.tla', 33, 58, 'PositionOf(history, watched + 1)..(history.next - 1)');
 const $RaftLevels_34_60 = site('RaftLevels.tla', 34, 60, 'DOMAIN members.servers');
+const $RaftLeases_36_25 = site('RaftLeases.tla', 36, 25, 'DOMAIN granted');
 const $RaftRanges_44_32 = site('RaftRanges.tla', 44, 32, 'pair[test.field]');
 const $RaftRanges_44_32b = site('RaftRanges.tla', 44, 32, 'pair[test.field] # test.operand');
 const $RaftReplication_37_11 = site('RaftReplication.tla', 37, 11, 'prev + known');
@@ -19641,25 +19685,25 @@ const $RaftLevels_34_67 = site('RaftLevels.tla', 34, 67, 'members.servers');
 const $RaftRanges_44_37 = site('RaftRanges.tla', 44, 37, 'test.field');
 const $RaftReceipts_41_21 = site('RaftReceipts.tla', 41, 21, 'had.count');
 const $RaftReceipts_41_21b = site('RaftReceipts.tla', 41, 21, 'had.count < MaxReceipts');
-const $RaftLeases_40_6 = site('RaftLeases.tla', 40, 6, '[Deleted(xsm, InOrder(lease.keys), xsm.revision + 1) EXCEPT !.leases....');
 const $RaftWatches_33_78 = site('RaftWatches.tla', 33, 78, 'watched + 1');
 const $RaftRanges_44_51 = site('RaftRanges.tla', 44, 51, 'test.operand');
+const $RaftLeases_37_6 = site('RaftLeases.tla', 37, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
 const $RaftTypes_41_66 = site('RaftTypes.tla', 41, 66, '[op: {"leases"}]');
+const $RaftLeases_37_13 = site('RaftLeases.tla', 37, 13, '1..Cardinality(ends)');
+const $RaftLeases_37_16 = site('RaftLeases.tla', 37, 16, 'Cardinality(ends)');
 const $RaftWatches_33_93 = site('RaftWatches.tla', 33, 93, 'history.next');
 const $RaftWatches_33_93b = site('RaftWatches.tla', 33, 93, 'history.next - 1');
-const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
-const $RaftLeases_40_28 = site('RaftLeases.tla', 40, 28, 'lease.keys');
 const $RaftReplication_37_47 = site('RaftReplication.tla', 37, 47, 'prev + known');
 const $RaftRanges_45_8 = site('RaftRanges.tla', 45, 8, 'test.relation');
 const $RaftRanges_45_8b = site('RaftRanges.tla', 45, 8, 'test.relation = "<"');
+const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
 const $RaftSnapshots_37_3 = site('RaftSnapshots.tla', 37, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
-const $RaftLeases_40_41 = site('RaftLeases.tla', 40, 41, 'xsm.revision');
-const $RaftLeases_40_41b = site('RaftLeases.tla', 40, 41, 'xsm.revision + 1');
-const $RaftOperations_48_21 = site('RaftOperations.tla', 48, 21, 'result.kind');
-const $RaftOperations_48_21b = site('RaftOperations.tla', 48, 21, 'result.kind = "done"');
+const $RaftLeases_37_38 = site('RaftLeases.tla', 37, 38, 'KeyAt(ends, n)[4]');
 const $RaftTypes_44_3 = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat]');
 const $RaftTypes_44_3b = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
 const $RaftTypes_44_3c = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
+const $RaftOperations_48_21 = site('RaftOperations.tla', 48, 21, 'result.kind');
+const $RaftOperations_48_21b = site('RaftOperations.tla', 48, 21, 'result.kind = "done"');
 const $RaftReplication_38_11 = site('RaftReplication.tla', 38, 11, 'prev + known');
 const $RaftReplication_38_11b = site('RaftReplication.tla', 38, 11, 'prev + known >= xlog.index');
 const $RaftRanges_45_39 = site('RaftRanges.tla', 45, 39, 'test.field');
@@ -19674,11 +19718,11 @@ const $RaftSnapshots_37_45 = site('RaftSnapshots.tla', 37, 45, 'transfer.to');
 const $RaftReceipts_41_102 = site('RaftReceipts.tla', 41, 102, 'had.recent');
 const $RaftReplication_38_41 = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_38_41b = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
 const $RaftRanges_45_69 = site('RaftRanges.tla', 45, 69, 'test.operand');
-const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "pairs"');
 const $RaftReplication_38_55 = site('RaftReplication.tla', 38, 55, 'prev + known');
 const $RaftReplication_38_55b = site('RaftReplication.tla', 38, 55, 'prev + known + 1');
+const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
+const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "pairs"');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
@@ -19691,86 +19735,91 @@ const $RaftReplication_38_80 = site('RaftReplication.tla', 38, 80, 'entries[know
 const $RaftReplication_38_80b = site('RaftReplication.tla', 38, 80, 'entries[known + 1].term');
 const $RaftReceipts_42_30 = site('RaftReceipts.tla', 42, 30, 'cmd.once');
 const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest');
-const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
 const $RaftSnapshots_37_90 = site('RaftSnapshots.tla', 37, 90, 'content.isLast');
 const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
 const $RaftReplication_38_88 = site('RaftReplication.tla', 38, 88, 'known + 1');
 const $RaftWatches_35_41 = site('RaftWatches.tla', 35, 41, 'history.oldest');
 const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
 const $RaftClients_41_19 = site('RaftClients.tla', 41, 19, 'cmd.type');
 const $RaftClients_41_19b = site('RaftClients.tla', 41, 19, 'cmd.type = Get');
 const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[op: {"revoke"}, id: STRING]');
 const $RaftRanges_46_39 = site('RaftRanges.tla', 46, 39, 'test.field');
-const $RaftLeases_41_88 = site('RaftLeases.tla', 41, 88, 'lease.stamp');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
-const $RaftOperations_49_80 = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key)');
-const $RaftOperations_49_80b = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key) + Len(p.value)');
 const $RaftReplication_39_8 = site('RaftReplication.tla', 39, 8, 'prev + known');
 const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'test.operand');
 const $RaftClients_41_37 = site('RaftClients.tla', 41, 37, 'cmd.key');
 const $RaftClients_41_37b = site('RaftClients.tla', 41, 37, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftOperations_49_80 = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key)');
+const $RaftOperations_49_80b = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key) + Len(p.value)');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
 const $ModelEnvironment_68_60 = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i]');
 const $ModelEnvironment_68_60b = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i].index');
-const $RaftOperations_49_93 = site('RaftOperations.tla', 49, 93, 'Len(p.key)');
 const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
-const $RaftOperations_49_97 = site('RaftOperations.tla', 49, 97, 'p.key');
 const $RaftClients_41_49 = site('RaftClients.tla', 41, 49, 'DOMAIN xsm.data');
 const $RaftRanges_46_65 = site('RaftRanges.tla', 46, 65, 'pair[test.field]');
+const $RaftOperations_49_93 = site('RaftOperations.tla', 49, 93, 'Len(p.key)');
+const $RaftLeases_41_16 = site('RaftLeases.tla', 41, 16, 'xsm.leases');
 const $RaftWatches_36_27 = site('RaftWatches.tla', 36, 27, 'xsm.revision');
+const $RaftLeases_41_16b = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp');
+const $RaftLeases_41_16c = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp + 1');
 const $RaftWatches_36_27b = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start');
 const $RaftWatches_36_27c = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
+const $RaftOperations_49_97 = site('RaftOperations.tla', 49, 97, 'p.key');
 const $RaftRanges_46_70 = site('RaftRanges.tla', 46, 70, 'test.field');
 const $RaftClients_41_56 = site('RaftClients.tla', 41, 56, 'xsm.data');
-const $RaftOperations_49_106 = site('RaftOperations.tla', 49, 106, 'Len(p.value)');
-const $RaftOperations_49_110 = site('RaftOperations.tla', 49, 110, 'p.value');
 const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
+const $RaftOperations_49_106 = site('RaftOperations.tla', 49, 106, 'Len(p.value)');
 const $RaftWatches_36_42 = site('RaftWatches.tla', 36, 42, 'cmd.start');
+const $RaftOperations_49_110 = site('RaftOperations.tla', 49, 110, 'p.value');
 const $ModelEnvironment_68_94 = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i]');
 const $ModelEnvironment_68_94b = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i].entries');
 const $RaftTypes_47_23 = site('RaftTypes.tla', 47, 23, '[op: {"txn"}, compare: Seq(Comparison), success: Seq(Ops), failure: S...');
+const $RaftLeases_42_6 = site('RaftLeases.tla', 42, 6, '[xsm EXCEPT !.leases = [@ EXCEPT !.stamp = stamp, !.granted = (id :> ...');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
-const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
 const $RaftReceipts_43_61 = site('RaftReceipts.tla', 43, 61, 'xsm.revision');
-const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "txn"');
 const $RaftReplication_40_47 = site('RaftReplication.tla', 40, 47, 'known + 1');
-const $RaftRevisions_46_6 = site('RaftRevisions.tla', 46, 6, 'key \\notin DOMAIN xsm.data');
+const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
 const $RaftTypes_47_46 = site('RaftTypes.tla', 47, 46, 'Seq(Comparison)');
+const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "txn"');
 const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $RaftRevisions_46_17 = site('RaftRevisions.tla', 46, 17, 'DOMAIN xsm.data');
+const $RaftLeases_42_29 = site('RaftLeases.tla', 42, 29, '[@ EXCEPT !.stamp = stamp, !.granted = (id :> [lease EXCEPT !.stamp =...');
 const $RaftLog_44_20 = site('RaftLog.tla', 44, 20, 'xlog.index');
 const $RaftLog_44_20b = site('RaftLog.tla', 44, 20, 'xlog.index + Len(xlog.entries)');
-const $RaftRevisions_46_24 = site('RaftRevisions.tla', 46, 24, 'xsm.data');
+const $RaftRevisions_46_6 = site('RaftRevisions.tla', 46, 6, 'key \\notin DOMAIN xsm.data');
 const $RaftWatches_37_27 = site('RaftWatches.tla', 37, 27, 'CountIn(changed, cmd) > 0');
 const $RaftReceipts_44_6 = site('RaftReceipts.tla', 44, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
 const $RaftLog_44_33 = site('RaftLog.tla', 44, 33, 'Len(xlog.entries)');
+const $RaftRevisions_46_17 = site('RaftRevisions.tla', 46, 17, 'DOMAIN xsm.data');
 const $RaftClients_42_59 = site('RaftClients.tla', 42, 59, 'xsm.data');
 const $RaftClients_42_59b = site('RaftClients.tla', 42, 59, 'xsm.data[cmd.key]');
 const $RaftTypes_47_72 = site('RaftTypes.tla', 47, 72, 'Seq(Ops)');
 const $RaftLog_44_37 = site('RaftLog.tla', 44, 37, 'xlog.entries');
-const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
 const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
+const $RaftRevisions_46_24 = site('RaftRevisions.tla', 46, 24, 'xsm.data');
 const $RaftClients_42_68 = site('RaftClients.tla', 42, 68, 'cmd.key');
+const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
 const $RaftReceipts_44_20 = site('RaftReceipts.tla', 44, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
-const $RaftRevisions_47_11 = site('RaftRevisions.tla', 47, 11, 'key \\in DOMAIN xsm.updated');
+const $RaftLeases_42_68 = site('RaftLeases.tla', 42, 68, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
 const $RaftTypes_47_91 = site('RaftTypes.tla', 47, 91, 'Seq(Ops)');
-const $RaftRevisions_47_19 = site('RaftRevisions.tla', 47, 19, 'DOMAIN xsm.updated');
+const $RaftLeases_42_75 = site('RaftLeases.tla', 42, 75, '[lease EXCEPT !.stamp = stamp]');
 const $RaftWatches_38_6 = site('RaftWatches.tla', 38, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
-const $RaftRevisions_47_26 = site('RaftRevisions.tla', 47, 26, 'xsm.updated');
 const $RaftReceipts_44_43 = site('RaftReceipts.tla', 44, 43, '@ + 1');
 const $ModelEnvironment_69_59 = site('ModelEnvironment.tla', 69, 59, 'InitialLogs[i]');
-const $RaftLeases_46_6 = site('RaftLeases.tla', 46, 6, 'stamps = <<>>');
+const $RaftRevisions_47_11 = site('RaftRevisions.tla', 47, 11, 'key \\in DOMAIN xsm.updated');
 const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
 const $RaftLog_46_25 = site('RaftLog.tla', 46, 25, 'xlog.entries');
 const $RaftLog_46_25b = site('RaftLog.tla', 46, 25, 'xlog.entries[index - xlog.index]');
+const $RaftRevisions_47_19 = site('RaftRevisions.tla', 47, 19, 'DOMAIN xsm.updated');
+const $RaftRevisions_47_26 = site('RaftRevisions.tla', 47, 26, 'xsm.updated');
 const $RaftReceipts_44_61 = site('RaftReceipts.tla', 44, 61, '(cmd.once.key :> receipt) @@ @');
 const $RaftReceipts_44_62 = site('RaftReceipts.tla', 44, 62, 'cmd.once');
 const $RaftReceipts_44_62b = site('RaftReceipts.tla', 44, 62, 'cmd.once.key');
@@ -19778,86 +19827,80 @@ const $RaftLog_46_38 = site('RaftLog.tla', 46, 38, 'index - xlog.index');
 const $RaftLog_46_46 = site('RaftLog.tla', 46, 46, 'xlog.index');
 const $RaftWatches_38_42 = site('RaftWatches.tla', 38, 42, 'watchers[client]');
 const $RaftWatches_38_42b = site('RaftWatches.tla', 38, 42, 'watchers[client].mcmd');
-const $RaftRevisions_48_20 = site('RaftRevisions.tla', 48, 20, 'xsm.updated');
-const $RaftRevisions_48_20b = site('RaftRevisions.tla', 48, 20, 'xsm.updated[key]');
 const $RaftClients_43_9 = site('RaftClients.tla', 43, 9, 'cmd.type');
 const $RaftClients_43_9b = site('RaftClients.tla', 43, 9, 'cmd.type = Query');
 const $RaftOperations_51_21 = site('RaftOperations.tla', 51, 21, 'result.kind');
 const $RaftOperations_51_21b = site('RaftOperations.tla', 51, 21, 'result.kind = "lease"');
-const $RaftLeases_47_24 = site('RaftLeases.tla', 47, 24, 'xsm.leases');
-const $RaftLeases_47_24b = site('RaftLeases.tla', 47, 24, 'xsm.leases.renewals');
+const $RaftRevisions_48_20 = site('RaftRevisions.tla', 48, 20, 'xsm.updated');
+const $RaftRevisions_48_20b = site('RaftRevisions.tla', 48, 20, 'xsm.updated[key]');
 const $RaftTypes_50_17 = site('RaftTypes.tla', 50, 17, 'KeyRead \\cup KeyWrite');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '1..NumServers');
 const $ModelEnvironment_70_26 = site('ModelEnvironment.tla', 70, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
+const $RaftLog_48_27 = site('RaftLog.tla', 48, 27, 'index = xlog.index');
+const $RaftLog_48_35 = site('RaftLog.tla', 48, 35, 'xlog.index');
+const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
+const $RaftClients_43_52 = site('RaftClients.tla', 43, 52, 'ExecutedAll(cmd.ops, xsm)[2]');
 const $RaftRevisions_48_50 = site('RaftRevisions.tla', 48, 50, 'xsm.data');
 const $RaftRevisions_48_50b = site('RaftRevisions.tla', 48, 50, 'xsm.data[key]');
-const $RaftLog_48_27 = site('RaftLog.tla', 48, 27, 'index = xlog.index');
-const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
-const $RaftLog_48_35 = site('RaftLog.tla', 48, 35, 'xlog.index');
-const $RaftRevisions_48_65 = site('RaftRevisions.tla', 48, 65, 'last.created');
-const $RaftClients_43_52 = site('RaftClients.tla', 43, 52, 'ExecutedAll(cmd.ops, xsm)[2]');
+const $RaftLeases_43_52 = site('RaftLeases.tla', 43, 52, '(stamp :> id) @@ WithoutKey(@, lease.stamp)');
 const $ModelEnvironment_70_47 = site('ModelEnvironment.tla', 70, 47, '"directory" \\o ToString(i)');
 const $RaftTypes_51_12 = site('RaftTypes.tla', 51, 12, 'KeyOperation \\cup TransactionOf(KeyOperation)');
-const $RaftRevisions_48_79 = site('RaftRevisions.tla', 48, 79, 'last.modified');
 const $RaftClients_43_64 = site('RaftClients.tla', 43, 64, 'cmd.ops');
-const $RaftLeases_48_22 = site('RaftLeases.tla', 48, 22, 'Head(stamps)');
-const $RaftLeases_48_22b = site('RaftLeases.tla', 48, 22, 'Head(stamps) \\in DOMAIN renewals');
 const $RaftLog_48_51 = site('RaftLog.tla', 48, 51, 'xlog.term');
-const $RaftOperations_51_81 = site('RaftOperations.tla', 51, 81, 'PairWeight + Len(key)');
+const $RaftRevisions_48_65 = site('RaftRevisions.tla', 48, 65, 'last.created');
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(1 * NumServers + 1)..(2 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '1 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '1 * NumServers + 1');
-const $RaftRevisions_48_94 = site('RaftRevisions.tla', 48, 94, 'last.version');
+const $RaftOperations_51_81 = site('RaftOperations.tla', 51, 81, 'PairWeight + Len(key)');
 const $RaftLog_48_66 = site('RaftLog.tla', 48, 66, 'xlog.entries');
 const $RaftLog_48_66b = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index]');
 const $RaftLog_48_66c = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index].term');
-const $RaftLeases_48_39 = site('RaftLeases.tla', 48, 39, 'DOMAIN renewals');
-const $RaftOperations_51_94 = site('RaftOperations.tla', 51, 94, 'Len(key)');
+const $RaftRevisions_48_79 = site('RaftRevisions.tla', 48, 79, 'last.modified');
+const $RaftLeases_43_83 = site('RaftLeases.tla', 43, 83, 'lease.stamp');
 const $RaftRanges_53_6 = site('RaftRanges.tla', 53, 6, 'n = 0');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
-const $RaftRevisions_48_108 = site('RaftRevisions.tla', 48, 108, 'last.lease');
+const $RaftOperations_51_94 = site('RaftOperations.tla', 51, 94, 'Len(key)');
 const $RaftLog_48_79 = site('RaftLog.tla', 48, 79, 'index - xlog.index');
+const $RaftRevisions_48_94 = site('RaftRevisions.tla', 48, 94, 'last.version');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '2 * NumServers');
 const $RaftLog_48_87 = site('RaftLog.tla', 48, 87, 'xlog.index');
 const $RaftReplication_45_6 = site('RaftReplication.tla', 45, 6, 'index <= low');
 const $ModelEnvironment_71_26 = site('ModelEnvironment.tla', 71, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ne...');
 const $RaftClients_44_14 = site('RaftClients.tla', 44, 14, 'cmd.type');
 const $RaftClients_44_14b = site('RaftClients.tla', 44, 14, 'cmd.type = Watch');
-const $RaftOperations_52_21 = site('RaftOperations.tla', 52, 21, 'result.kind');
-const $RaftOperations_52_21b = site('RaftOperations.tla', 52, 21, 'result.kind = "leases"');
-const $RaftLeases_48_73 = site('RaftLeases.tla', 48, 73, 'renewals[Head(stamps)]');
+const $RaftRevisions_48_108 = site('RaftRevisions.tla', 48, 108, 'last.lease');
 const $RaftTypes_52_12 = site('RaftTypes.tla', 52, 12, 'KeyOperation \\cup TransactionOf(Nested1)');
 const $RaftStateMachine_45_18 = site('RaftStateMachine.tla', 45, 18, 'xentry.cmd');
+const $RaftOperations_52_21 = site('RaftOperations.tla', 52, 21, 'result.kind');
+const $RaftOperations_52_21b = site('RaftOperations.tla', 52, 21, 'result.kind = "leases"');
 const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
-const $RaftLeases_48_82 = site('RaftLeases.tla', 48, 82, 'Head(stamps)');
 const $RaftRanges_54_22 = site('RaftRanges.tla', 54, 22, 'changes[n]');
 const $RaftRanges_54_22b = site('RaftRanges.tla', 54, 22, 'changes[n].pair');
 const $RaftRanges_54_22c = site('RaftRanges.tla', 54, 22, 'changes[n].pair.key');
-const $RaftRevisions_49_26 = site('RaftRevisions.tla', 49, 26, 'key \\in DOMAIN xsm.created');
 const $ModelEnvironment_71_50 = site('ModelEnvironment.tla', 71, 50, 'i \\in OutdatedServers');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
 const $RaftReplication_46_11 = site('RaftReplication.tla', 46, 11, 'TermAt(xlog, index) # term');
-const $RaftRevisions_49_34 = site('RaftRevisions.tla', 49, 34, 'DOMAIN xsm.created');
-const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
-const $RaftRevisions_49_41 = site('RaftRevisions.tla', 49, 41, 'xsm.created');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(2 * NumServers + 1)..(3 * NumServers)');
 const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '2 * NumServers');
 const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '2 * NumServers + 1');
-const $RaftLeases_48_107 = site('RaftLeases.tla', 48, 107, 'Tail(stamps)');
+const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
+const $RaftRevisions_49_26 = site('RaftRevisions.tla', 49, 26, 'key \\in DOMAIN xsm.created');
 const $RaftStateMachine_46_21 = site('RaftStateMachine.tla', 46, 21, 'client \\in DOMAIN xsm.sessions');
-const $RaftOperations_52_60 = site('RaftOperations.tla', 52, 60, 'Len(result.ids)');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
-const $RaftOperations_52_64 = site('RaftOperations.tla', 52, 64, 'result.ids');
-const $RaftRevisions_49_58 = site('RaftRevisions.tla', 49, 58, 'xsm.created');
-const $RaftRevisions_49_58b = site('RaftRevisions.tla', 49, 58, 'xsm.created[key]');
+const $RaftRevisions_49_34 = site('RaftRevisions.tla', 49, 34, 'DOMAIN xsm.created');
+const $RaftOperations_52_60 = site('RaftOperations.tla', 52, 60, 'Len(result.ids)');
 const $RaftStateMachine_46_32 = site('RaftStateMachine.tla', 46, 32, 'DOMAIN xsm.sessions');
+const $RaftOperations_52_64 = site('RaftOperations.tla', 52, 64, 'result.ids');
+const $RaftRevisions_49_41 = site('RaftRevisions.tla', 49, 41, 'xsm.created');
 const $RaftRanges_55_22 = site('RaftRanges.tla', 55, 22, 'changes[n]');
 const $RaftRanges_55_22b = site('RaftRanges.tla', 55, 22, 'changes[n].before');
 const $RaftStateMachine_46_39 = site('RaftStateMachine.tla', 46, 39, 'xsm.sessions');
 const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '3 * NumServers');
 const $RaftTypes_53_12 = site('RaftTypes.tla', 53, 12, 'KeyOperation \\cup TransactionOf(Nested2)');
 const $RaftMembership_44_61 = site('RaftMembership.tla', 44, 61, 'members.voters');
+const $RaftRevisions_49_58 = site('RaftRevisions.tla', 49, 58, 'xsm.created');
+const $RaftRevisions_49_58b = site('RaftRevisions.tla', 49, 58, 'xsm.created[key]');
 const $RaftStateMachine_46_57 = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions');
 const $RaftStateMachine_46_57b = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client]');
 const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client].nonce');
@@ -19865,8 +19908,6 @@ const $RaftSnapshots_46_6 = site('RaftSnapshots.tla', 46, 6, 'incoming.index');
 const $RaftSnapshots_46_6b = site('RaftSnapshots.tla', 46, 6, 'incoming.index = request.mindex');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
 const $RaftReplication_47_30 = site('RaftReplication.tla', 47, 30, 'index - 1');
-const $RaftRevisions_50_21 = site('RaftRevisions.tla', 50, 21, 'xsm.data');
-const $RaftRevisions_50_21b = site('RaftRevisions.tla', 50, 21, 'xsm.data[key]');
 const $RaftClients_45_14 = site('RaftClients.tla', 45, 14, 'cmd.type');
 const $RaftClients_45_14b = site('RaftClients.tla', 45, 14, 'cmd.type = List');
 const $RaftSnapshots_46_23 = site('RaftSnapshots.tla', 46, 23, 'request.mindex');
@@ -19877,7 +19918,13 @@ const $RaftConstants_45_32 = site('RaftConstants.tla', 45, 32, '(3 * NumServers 
 const $RaftConstants_45_33 = site('RaftConstants.tla', 45, 33, '3 * NumServers');
 const $RaftConstants_45_33b = site('RaftConstants.tla', 45, 33, '3 * NumServers + 1');
 const $RaftTypes_54_12 = site('RaftTypes.tla', 54, 12, 'KeyOperation \\cup TransactionOf(Nested3)');
+const $RaftRevisions_50_21 = site('RaftRevisions.tla', 50, 21, 'xsm.data');
+const $RaftRevisions_50_21b = site('RaftRevisions.tla', 50, 21, 'xsm.data[key]');
+const $RaftLeases_47_42 = site('RaftLeases.tla', 47, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
 const $RaftClients_45_35 = site('RaftClients.tla', 45, 35, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $RaftLeases_47_43 = site('RaftLeases.tla', 47, 43, 'xsm.leases');
+const $RaftLeases_47_43b = site('RaftLeases.tla', 47, 43, 'xsm.leases.granted');
+const $RaftLeases_47_43c = site('RaftLeases.tla', 47, 43, 'xsm.leases.granted[id]');
 const $RaftSnapshots_46_41 = site('RaftSnapshots.tla', 46, 41, 'incoming.term');
 const $RaftSnapshots_46_41b = site('RaftSnapshots.tla', 46, 41, 'incoming.term = request.mterm');
 const $RaftRanges_56_55 = site('RaftRanges.tla', 56, 55, 'view.keys');
@@ -19908,6 +19955,9 @@ const $RaftLog_53_83 = site('RaftLog.tla', 53, 83, 'xlog.index');
 const $RaftTypes_56_12 = site('RaftTypes.tla', 56, 12, 'KeyOperation \\cup TransactionOf(Nested5)');
 const $RaftRanges_57_48 = site('RaftRanges.tla', 57, 48, 'view.pairs');
 const $RaftStateMachine_48_31 = site('RaftStateMachine.tla', 48, 31, '(client :> session) @@ @');
+const $RaftLeases_51_16 = site('RaftLeases.tla', 51, 16, 'xsm.leases');
+const $RaftLeases_51_16b = site('RaftLeases.tla', 51, 16, 'xsm.leases.granted');
+const $RaftLeases_51_16c = site('RaftLeases.tla', 51, 16, 'xsm.leases.granted[id]');
 const $RaftRanges_57_70 = site('RaftRanges.tla', 57, 70, 'n - 1');
 const $RaftLog_55_29 = site('RaftLog.tla', 55, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftConstants_47_35 = site('RaftConstants.tla', 47, 35, 'ExploreFail');
@@ -19915,48 +19965,44 @@ const $RaftConstants_47_52 = site('RaftConstants.tla', 47, 52, '(5 * NumServers 
 const $RaftConstants_47_53 = site('RaftConstants.tla', 47, 53, '5 * NumServers');
 const $RaftConstants_47_53b = site('RaftConstants.tla', 47, 53, '5 * NumServers + 1');
 const $RaftTypes_57_12 = site('RaftTypes.tla', 57, 12, 'KeyOperation \\cup TransactionOf(Nested6)');
+const $RaftLeases_52_6 = site('RaftLeases.tla', 52, 6, '[Deleted(xsm, LeasedKeys(xsm.leases, id), xsm.revision + 1) EXCEPT !....');
 const $RaftLog_55_54 = site('RaftLog.tla', 55, 54, 'Append(@, entry)');
 const $RaftConstants_47_75 = site('RaftConstants.tla', 47, 75, '6 * NumServers');
-const $RaftLeases_54_18 = site('RaftLeases.tla', 54, 18, 'DOMAIN leases.renewals');
-const $RaftLeases_54_25 = site('RaftLeases.tla', 54, 25, 'leases.renewals');
+const $RaftLeases_52_31 = site('RaftLeases.tla', 52, 31, 'xsm.leases');
+const $RaftLeases_52_48 = site('RaftLeases.tla', 52, 48, 'xsm.revision');
+const $RaftLeases_52_48b = site('RaftLeases.tla', 52, 48, 'xsm.revision + 1');
 const $RaftSnapshots_50_17 = site('RaftSnapshots.tla', 50, 17, '[field \\in {"revision", "created", "updated", "history", "leases", "r...');
 const $RaftTypes_59_18 = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead)');
 const $RaftTypes_59_18b = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead');
 const $RaftTypes_59_18c = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead \\cup [op: {"histor...');
-const $RaftLeases_55_18 = site('RaftLeases.tla', 55, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '6 * NumServers');
 const $RaftConstants_48_33b = site('RaftConstants.tla', 48, 33, '6 * NumServers + 1');
-const $RaftRevisions_57_6 = site('RaftRevisions.tla', 57, 6, 'history.first');
-const $RaftRevisions_57_6b = site('RaftRevisions.tla', 57, 6, 'history.first = history.next');
 const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
-const $RaftOperations_59_22 = site('RaftOperations.tla', 59, 22, 'DOMAIN xsm.data');
-const $RaftLeases_55_44 = site('RaftLeases.tla', 55, 44, '(Rank(stamps, timed + 1) + 1)..Cardinality(stamps)');
 const $RaftClients_50_3 = site('RaftClients.tla', 50, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $RaftLeases_55_45 = site('RaftLeases.tla', 55, 45, 'Rank(stamps, timed + 1) + 1');
-const $RaftOperations_59_29 = site('RaftOperations.tla', 59, 29, 'xsm.data');
-const $RaftRevisions_57_22 = site('RaftRevisions.tla', 57, 22, 'history.next');
+const $RaftOperations_59_22 = site('RaftOperations.tla', 59, 22, 'DOMAIN xsm.data');
 const $RaftConstants_48_55 = site('RaftConstants.tla', 48, 55, '6 * NumServers');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
 const $RaftConstants_48_55b = site('RaftConstants.tla', 48, 55, '6 * NumServers + NumClients');
+const $RaftRevisions_57_6 = site('RaftRevisions.tla', 57, 6, 'history.first');
+const $RaftRevisions_57_6b = site('RaftRevisions.tla', 57, 6, 'history.first = history.next');
+const $RaftOperations_59_29 = site('RaftOperations.tla', 59, 29, 'xsm.data');
 const $RaftReplication_52_6 = site('RaftReplication.tla', 52, 6, 'prev > LastIndex(xlog)');
-const $RaftLeases_55_58 = site('RaftLeases.tla', 55, 58, 'timed + 1');
 const $RaftTypes_59_74 = site('RaftTypes.tla', 59, 74, '[op: {"history"}]');
+const $RaftRevisions_57_22 = site('RaftRevisions.tla', 57, 22, 'history.next');
 const $RaftRanges_61_28 = site('RaftRanges.tla', 61, 28, 'DOMAIN xsm.data');
-const $RaftLeases_55_75 = site('RaftLeases.tla', 55, 75, 'Cardinality(stamps)');
 const $RaftRanges_61_35 = site('RaftRanges.tla', 61, 35, 'xsm.data');
 const $RaftStateMachine_53_17 = site('RaftStateMachine.tla', 53, 17, 'xentry.cmd');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
-const $RaftOperations_60_9 = site('RaftOperations.tla', 60, 9, 'keys = <<>>');
 const $RaftLog_58_43 = site('RaftLog.tla', 58, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
+const $RaftOperations_60_9 = site('RaftOperations.tla', 60, 9, 'keys = <<>>');
 const $RaftSnapshots_50_99 = site('RaftSnapshots.tla', 50, 99, 'xsm[field]');
+const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
+const $RaftLeases_53_88 = site('RaftLeases.tla', 53, 88, 'lease.stamp');
 const $RaftOperations_60_26 = site('RaftOperations.tla', 60, 26, 'comparison.field');
 const $RaftOperations_60_26b = site('RaftOperations.tla', 60, 26, 'comparison.field # "value"');
-const $RaftRevisions_58_22 = site('RaftRevisions.tla', 58, 22, 'history.changes');
-const $RaftRevisions_58_22b = site('RaftRevisions.tla', 58, 22, 'history.changes[history.first]');
-const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
 const $RaftStateMachine_53_44 = site('RaftStateMachine.tla', 53, 44, 'xentry.cmd');
 const $RaftLog_58_68 = site('RaftLog.tla', 58, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7)');
@@ -19966,63 +20012,54 @@ const $RaftTypes_62_3c = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup Transa
 const $RaftTypes_62_3d = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
 const $RaftTypes_62_3e = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
-const $RaftRevisions_58_38 = site('RaftRevisions.tla', 58, 38, 'history.first');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '6 * NumServers');
 const $RaftConstants_49_33b = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients');
 const $RaftConstants_49_33c = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients + 1');
-const $RaftLeases_56_21 = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines)');
-const $RaftLeases_56_21b = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
+const $RaftRevisions_58_22 = site('RaftRevisions.tla', 58, 22, 'history.changes');
+const $RaftRevisions_58_22b = site('RaftRevisions.tla', 58, 22, 'history.changes[history.first]');
 const $RaftLog_58_81 = site('RaftLog.tla', 58, 81, 'last - xlog.index');
 const $RaftLog_58_88 = site('RaftLog.tla', 58, 88, 'xlog.index');
 const $RaftRanges_62_28 = site('RaftRanges.tla', 62, 28, 'xsm.history');
 const $RaftClients_50_88 = site('RaftClients.tla', 50, 88, '@ @@ [opened |-> session]');
+const $RaftRevisions_58_38 = site('RaftRevisions.tla', 58, 38, 'history.first');
 const $RaftSnapshots_53_3 = site('RaftSnapshots.tla', 53, 3, '[store EXCEPT !.created = old.created @@ @, !.updated = old.updated @...');
 const $RaftStateMachine_53_78 = site('RaftStateMachine.tla', 53, 78, 'xentry.cmd');
-const $RaftRevisions_59_14 = site('RaftRevisions.tla', 59, 14, 'history.size');
-const $RaftLeases_56_46 = site('RaftLeases.tla', 56, 46, '2 * Cardinality(stamps)');
-const $RaftRevisions_59_14b = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset');
-const $RaftRevisions_59_14c = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset <= history.room');
-const $RaftLeases_56_50 = site('RaftLeases.tla', 56, 50, 'Cardinality(stamps)');
 const $RaftConstants_49_68 = site('RaftConstants.tla', 49, 68, '6 * NumServers');
 const $RaftConstants_49_68b = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients');
 const $RaftConstants_49_68c = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients + NumGuests');
 const $RaftRanges_62_48 = site('RaftRanges.tla', 62, 48, 'revision + 1');
-const $RaftRevisions_59_29 = site('RaftRevisions.tla', 59, 29, 'change.offset');
 const $RaftSnapshots_53_29 = site('RaftSnapshots.tla', 53, 29, 'old.created');
 const $RaftSnapshots_53_29b = site('RaftSnapshots.tla', 53, 29, 'old.created @@ @');
-const $RaftOperations_61_11 = site('RaftOperations.tla', 61, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
+const $RaftRevisions_59_14 = site('RaftRevisions.tla', 59, 14, 'history.size');
+const $RaftRevisions_59_14b = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset');
+const $RaftRevisions_59_14c = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset <= history.room');
 const $RaftRanges_62_62 = site('RaftRanges.tla', 62, 62, 'xsm.revision');
-const $RaftLeases_56_75 = site('RaftLeases.tla', 56, 75, '{d \\in deadlines : d[2] \\in stamps}');
+const $RaftOperations_61_11 = site('RaftOperations.tla', 61, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
+const $RaftRevisions_59_29 = site('RaftRevisions.tla', 59, 29, 'change.offset');
 const $RaftOperations_61_20 = site('RaftOperations.tla', 61, 20, '1..Len(keys)');
-const $RaftRevisions_59_46 = site('RaftRevisions.tla', 59, 46, 'history.room');
 const $RaftOperations_61_23 = site('RaftOperations.tla', 61, 23, 'Len(keys)');
 const $RaftTypes_62_80 = site('RaftTypes.tla', 62, 80, '[op: {"history"}]');
 const $RaftRanges_63_9 = site('RaftRanges.tla', 63, 9, 'revision = 0');
 const $RaftSnapshots_53_59 = site('RaftSnapshots.tla', 53, 59, 'old.updated');
 const $RaftSnapshots_53_59b = site('RaftSnapshots.tla', 53, 59, 'old.updated @@ @');
-const $RaftLeases_56_94 = site('RaftLeases.tla', 56, 94, 'd[2]');
-const $RaftLeases_56_94b = site('RaftLeases.tla', 56, 94, 'd[2] \\in stamps');
-const $RaftOperations_61_54 = site('RaftOperations.tla', 61, 54, 'keys[n]');
+const $RaftRevisions_59_46 = site('RaftRevisions.tla', 59, 46, 'history.room');
 const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[op: {"compact"}, revision: Int]');
+const $RaftOperations_61_54 = site('RaftOperations.tla', 61, 54, 'keys[n]');
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-NumServers)..(-1)');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-NumServers');
-const $RaftRevisions_60_24 = site('RaftRevisions.tla', 60, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
 const $RaftReplication_55_16 = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
 const $RaftReplication_55_16b = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
 const $RaftReplication_55_16c = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $RaftLeases_58_6 = site('RaftLeases.tla', 58, 6, 'stamps = <<>>');
 const $RaftRanges_63_65 = site('RaftRanges.tla', 63, 65, 'Len(changes)');
+const $RaftRevisions_60_24 = site('RaftRevisions.tla', 60, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
 const $RaftSnapshots_54_37 = site('RaftSnapshots.tla', 54, 37, 'old.history');
 const $RaftSnapshots_54_37b = site('RaftSnapshots.tla', 54, 37, 'old.history.changes');
 const $RaftSnapshots_54_37c = site('RaftSnapshots.tla', 54, 37, 'old.history.changes @@ @');
-const $RaftLeases_58_6 = site('RaftLeases.tla', 58, 6, 'current \\cup {<<now + TicksPerSecond * leases.granted[leases.renewals...');
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
 const $RaftReplication_55_28 = site('RaftReplication.tla', 55, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftReplication_55_35 = site('RaftReplication.tla', 55, 35, 'DOMAIN s');
-const $RaftLeases_58_19 = site('RaftLeases.tla', 58, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
-const $RaftLeases_58_22 = site('RaftLeases.tla', 58, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
-const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'history.first');
 const $RaftReplication_55_46 = site('RaftReplication.tla', 55, 46, 's[k]');
-const $RaftLeases_58_28 = site('RaftLeases.tla', 58, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
 const $RaftConstants_51_32 = site('RaftConstants.tla', 51, 32, '(-2 * NumServers)..(-NumServers - 1)');
 const $RaftConstants_51_33 = site('RaftConstants.tla', 51, 33, '-2 * NumServers');
@@ -20031,73 +20068,77 @@ const $RaftRanges_65_21 = site('RaftRanges.tla', 65, 21, 'op.order');
 const $RaftRanges_65_21b = site('RaftRanges.tla', 65, 21, 'op.order = "key"');
 const $RaftTypes_67_15 = site('RaftTypes.tla', 67, 15, '[key: STRING, value: STRING, created: Nat, modified: Nat, version: Na...');
 const $RaftReplication_55_59 = site('RaftReplication.tla', 55, 59, 'Cardinality(DOMAIN s)');
-const $RaftLeases_58_45 = site('RaftLeases.tla', 58, 45, 'leases.granted');
-const $RaftLeases_58_45b = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]]');
-const $RaftLeases_58_45c = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]].ttl');
-const $RaftRevisions_60_92 = site('RaftRevisions.tla', 60, 92, '@ + 1');
+const $RaftLeases_59_24 = site('RaftLeases.tla', 59, 24, 'xsm.leases');
+const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'history.first');
+const $RaftLeases_59_24b = site('RaftLeases.tla', 59, 24, 'xsm.leases.renewals');
 const $RaftReplication_55_71 = site('RaftReplication.tla', 55, 71, 'DOMAIN s');
 const $RaftConstants_51_52 = site('RaftConstants.tla', 51, 52, '-NumServers');
 const $RaftConstants_51_52b = site('RaftConstants.tla', 51, 52, '-NumServers - 1');
 const $RaftLog_62_81 = site('RaftLog.tla', 62, 81, 'index + 1');
 const $RaftRanges_65_41 = site('RaftRanges.tla', 65, 41, 'op.filters');
 const $RaftRanges_65_41b = site('RaftRanges.tla', 65, 41, 'op.filters = <<>>');
-const $RaftLeases_58_60 = site('RaftLeases.tla', 58, 60, 'leases.renewals');
-const $RaftLeases_58_60b = site('RaftLeases.tla', 58, 60, 'leases.renewals[s]');
 const $RaftSnapshots_55_36 = site('RaftSnapshots.tla', 55, 36, 'old.leases');
 const $RaftSnapshots_55_36b = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted');
 const $RaftSnapshots_55_36c = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted @@ @');
+const $RaftRevisions_60_92 = site('RaftRevisions.tla', 60, 92, '@ + 1');
 const $RaftClients_54_17 = site('RaftClients.tla', 54, 17, 'entry.cmd');
+const $RaftLeases_60_22 = site('RaftLeases.tla', 60, 22, 'Head(stamps)');
+const $RaftLeases_60_22b = site('RaftLeases.tla', 60, 22, 'Head(stamps) \\in DOMAIN renewals');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
 const $RaftStateMachine_57_19 = site('RaftStateMachine.tla', 57, 19, 'xentry.cmd');
 const $RaftClients_55_17 = site('RaftClients.tla', 55, 17, 'entry.client');
 const $RaftConstants_52_32 = site('RaftConstants.tla', 52, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftConstants_52_33 = site('RaftConstants.tla', 52, 33, '-3 * NumServers');
 const $RaftConstants_52_34 = site('RaftConstants.tla', 52, 34, '3 * NumServers');
-const $RaftRevisions_61_51 = site('RaftRevisions.tla', 61, 51, 'change.revision');
-const $RaftRevisions_61_51b = site('RaftRevisions.tla', 61, 51, 'change.revision + 1');
+const $RaftLeases_60_39 = site('RaftLeases.tla', 60, 39, 'DOMAIN renewals');
 const $RaftSnapshots_55_81 = site('RaftSnapshots.tla', 55, 81, 'old.leases');
 const $RaftSnapshots_55_81b = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals');
 const $RaftSnapshots_55_81c = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals @@ @');
+const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
 const $RaftOperations_66_6 = site('RaftOperations.tla', 66, 6, 'op.op');
 const $RaftOperations_66_6b = site('RaftOperations.tla', 66, 6, 'op.op # "txn"');
-const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
 const $RaftConstants_52_52 = site('RaftConstants.tla', 52, 52, '-2 * NumServers');
 const $RaftConstants_52_52b = site('RaftConstants.tla', 52, 52, '-2 * NumServers - 1');
 const $RaftConstants_52_53 = site('RaftConstants.tla', 52, 53, '2 * NumServers');
+const $RaftRevisions_61_51 = site('RaftRevisions.tla', 61, 51, 'change.revision');
+const $RaftRevisions_61_51b = site('RaftRevisions.tla', 61, 51, 'change.revision + 1');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $RaftLeases_60_73 = site('RaftLeases.tla', 60, 73, 'renewals[Head(stamps)]');
 const $RaftTypes_68_15 = site('RaftTypes.tla', 68, 15, '[offset: Nat, revision: Nat, before: StoredPair, pair: StoredPair]');
 const $ModelEnvironment_86_32 = site('ModelEnvironment.tla', 86, 32, 'type \\in {Put, CompareAndSet}');
+const $RaftLeases_60_82 = site('RaftLeases.tla', 60, 82, 'Head(stamps)');
 const $ModelEnvironment_86_41 = site('ModelEnvironment.tla', 86, 41, '{Put, CompareAndSet}');
 const $RaftOperations_67_20 = site('RaftOperations.tla', 67, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
-const $RaftRevisions_63_24 = site('RaftRevisions.tla', 63, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
-const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
-const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $RaftOperations_67_36 = site('RaftOperations.tla', 67, 36, 'op.compare');
-const $RaftSnapshots_56_36 = site('RaftSnapshots.tla', 56, 36, 'old.results');
-const $RaftSnapshots_56_36b = site('RaftSnapshots.tla', 56, 36, 'old.results.recent');
-const $RaftSnapshots_56_36c = site('RaftSnapshots.tla', 56, 36, 'old.results.recent @@ @');
+const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
+const $RaftLeases_60_107 = site('RaftLeases.tla', 60, 107, 'Tail(stamps)');
+const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
+const $RaftSnapshots_56_37 = site('RaftSnapshots.tla', 56, 37, 'old.leases');
+const $RaftSnapshots_56_37b = site('RaftSnapshots.tla', 56, 37, 'old.leases.attached');
+const $RaftSnapshots_56_37c = site('RaftSnapshots.tla', 56, 37, 'old.leases.attached @@ @');
 const $RaftConstants_53_32 = site('RaftConstants.tla', 53, 32, '(-4 * NumServers)..(-3 * NumServers - 1)');
 const $RaftConstants_53_33 = site('RaftConstants.tla', 53, 33, '-4 * NumServers');
+const $RaftRevisions_63_24 = site('RaftRevisions.tla', 63, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
+const $RaftOperations_67_36 = site('RaftOperations.tla', 67, 36, 'op.compare');
 const $RaftConstants_53_34 = site('RaftConstants.tla', 53, 34, '4 * NumServers');
 const $ModelEnvironment_86_67 = site('ModelEnvironment.tla', 86, 67, 'Value1 \\o ToString(n)');
-const $RaftRevisions_63_56 = site('RaftRevisions.tla', 63, 56, '[@ EXCEPT !.room = room]');
-const $RaftOperations_67_56 = site('RaftOperations.tla', 67, 56, 'op.compare');
 const $RaftClients_57_9 = site('RaftClients.tla', 57, 9, 'client = Nil');
-const $RaftOperations_67_56b = site('RaftOperations.tla', 67, 56, 'op.compare[n]');
 const $RaftConstants_53_52 = site('RaftConstants.tla', 53, 52, '-3 * NumServers');
 const $RaftConstants_53_52b = site('RaftConstants.tla', 53, 52, '-3 * NumServers - 1');
 const $RaftConstants_53_53 = site('RaftConstants.tla', 53, 53, '3 * NumServers');
+const $RaftOperations_67_56 = site('RaftOperations.tla', 67, 56, 'op.compare');
+const $RaftOperations_67_56b = site('RaftOperations.tla', 67, 56, 'op.compare[n]');
 const $RaftClients_57_25 = site('RaftClients.tla', 57, 25, 'client = ClusterClient');
-const $RaftSnapshots_56_81 = site('RaftSnapshots.tla', 56, 81, 'old.results');
-const $RaftSnapshots_56_81b = site('RaftSnapshots.tla', 56, 81, 'old.results.earlier');
-const $RaftSnapshots_56_81c = site('RaftSnapshots.tla', 56, 81, 'old.results.earlier @@ @');
+const $RaftRevisions_63_56 = site('RaftRevisions.tla', 63, 56, '[@ EXCEPT !.room = room]');
 const $RaftTypes_71_3 = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat]');
 const $RaftTypes_71_3b = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat] \\cup [kind: {"pairs"}, revision: Nat,...');
 const $ModelEnvironment_87_11 = site('ModelEnvironment.tla', 87, 11, 'type = CompareAndSet');
 const $RaftLog_66_6 = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm');
 const $RaftLog_66_6b = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm > LastTerm(xlog)');
 const $RaftStateMachine_59_36 = site('RaftStateMachine.tla', 59, 36, 'cmd.ops');
+const $RaftSnapshots_57_36 = site('RaftSnapshots.tla', 57, 36, 'old.results');
+const $RaftSnapshots_57_36b = site('RaftSnapshots.tla', 57, 36, 'old.results.recent');
+const $RaftSnapshots_57_36c = site('RaftSnapshots.tla', 57, 36, 'old.results.recent @@ @');
 const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
 const $ModelEnvironment_87_35 = site('ModelEnvironment.tla', 87, 35, 'request @@ [expected |-> <<>>]');
 const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
@@ -20105,226 +20146,235 @@ const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision
 const $RaftLog_67_6 = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm');
 const $RaftLog_67_6b = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftStateMachine_60_31 = site('RaftStateMachine.tla', 60, 31, 'executed[1]');
-const $RaftRevisions_66_29 = site('RaftRevisions.tla', 66, 29, 'history.size');
+const $RaftSnapshots_57_81 = site('RaftSnapshots.tla', 57, 81, 'old.results');
+const $RaftSnapshots_57_81b = site('RaftSnapshots.tla', 57, 81, 'old.results.earlier');
+const $RaftSnapshots_57_81c = site('RaftSnapshots.tla', 57, 81, 'old.results.earlier @@ @');
 const $ModelEnvironment_88_11 = site('ModelEnvironment.tla', 88, 11, 'type = List');
 const $RaftStateMachine_60_44 = site('RaftStateMachine.tla', 60, 44, 'xentry.client');
+const $RaftRevisions_66_29 = site('RaftRevisions.tla', 66, 29, 'history.size');
 const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue]');
 const $ModelEnvironment_88_26b = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftRanges_70_36 = site('RaftRanges.tla', 70, 36, 'op.revision');
 const $RaftStateMachine_60_59 = site('RaftStateMachine.tla', 60, 59, 'executed[2]');
-const $RaftRevisions_66_56 = site('RaftRevisions.tla', 66, 56, 'pair.modified');
 const $RaftLog_67_47 = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex');
 const $RaftLog_67_47b = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
 const $RaftTypes_72_60 = site('RaftTypes.tla', 72, 60, 'Seq(StoredPair)');
 const $RaftReplication_60_19 = site('RaftReplication.tla', 60, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
 const $RaftStateMachine_60_72 = site('RaftStateMachine.tla', 60, 72, 'executed[3]');
-const $RaftOperations_69_53 = site('RaftOperations.tla', 69, 53, '1..Len(list)');
-const $RaftOperations_69_56 = site('RaftOperations.tla', 69, 56, 'Len(list)');
+const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
 const $RaftReplication_60_26 = site('RaftReplication.tla', 60, 26, 'DOMAIN matched');
+const $RaftOperations_69_53 = site('RaftOperations.tla', 69, 53, '1..Len(list)');
+const $RaftRevisions_66_56 = site('RaftRevisions.tla', 66, 56, 'pair.modified');
+const $RaftOperations_69_56 = site('RaftOperations.tla', 69, 56, 'Len(list)');
 const $RaftClients_59_14 = site('RaftClients.tla', 59, 14, 'client \\notin DOMAIN xsm.sessions');
-const $RaftOperations_69_78 = site('RaftOperations.tla', 69, 78, 'list[n]');
 const $RaftReplication_60_45 = site('RaftReplication.tla', 60, 45, 'matched[k]');
 const $RaftReplication_60_45b = site('RaftReplication.tla', 60, 45, 'matched[k] >= agreed');
 const $RaftRanges_71_28 = site('RaftRanges.tla', 71, 28, 'view.keys');
 const $RaftStateMachine_61_19 = site('RaftStateMachine.tla', 61, 19, 'executed[2]');
 const $RaftStateMachine_61_19b = site('RaftStateMachine.tla', 61, 19, 'executed[2][1]');
 const $RaftClients_59_28 = site('RaftClients.tla', 59, 28, 'DOMAIN xsm.sessions');
+const $RaftOperations_69_78 = site('RaftOperations.tla', 69, 78, 'list[n]');
 const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
 const $RaftReplication_60_69 = site('RaftReplication.tla', 60, 69, 'k \\notin before');
-const $RaftLeases_64_6 = site('RaftLeases.tla', 64, 6, 'Len(found)');
-const $RaftLeases_64_6b = site('RaftLeases.tla', 64, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
-const $RaftRevisions_67_17 = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key)');
-const $RaftRevisions_67_17b = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value)');
-const $RaftRevisions_67_17c = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)');
 const $RaftTypes_74_33 = site('RaftTypes.tla', 74, 33, '[kind: {"txn"}, revision: Nat, ok: BOOLEAN, results: Seq(Results)]');
 const $ModelEnvironment_89_11 = site('ModelEnvironment.tla', 89, 11, 'type = ChangeServer');
 const $RaftRanges_72_25 = site('RaftRanges.tla', 72, 25, 'view.keys');
 const $RaftStateMachine_62_22 = site('RaftStateMachine.tla', 62, 22, 'result.kind');
 const $RaftStateMachine_62_22b = site('RaftStateMachine.tla', 62, 22, 'result.kind = "txn"');
-const $RaftRevisions_67_32 = site('RaftRevisions.tla', 67, 32, 'Len(pair.key)');
-const $RaftRevisions_67_36 = site('RaftRevisions.tla', 67, 36, 'pair.key');
+const $RaftRevisions_67_17 = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key)');
+const $RaftRevisions_67_17b = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value)');
+const $RaftRevisions_67_17c = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)');
 const $RaftRanges_72_36 = site('RaftRanges.tla', 72, 36, 'op.key');
-const $RaftSnapshots_60_14 = site('RaftSnapshots.tla', 60, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
-const $RaftLeases_64_36 = site('RaftLeases.tla', 64, 36, 'Cardinality(deadlines)');
 const $RaftClients_60_24 = site('RaftClients.tla', 60, 24, 'xsm.sessions');
 const $RaftClients_60_24b = site('RaftClients.tla', 60, 24, 'xsm.sessions[client]');
-const $RaftRevisions_67_48 = site('RaftRevisions.tla', 67, 48, 'Len(pair.value)');
 const $RaftConstants_59_13 = site('RaftConstants.tla', 59, 13, 'Founders \\cup AddedServers');
-const $RaftSnapshots_60_24 = site('RaftSnapshots.tla', 60, 24, 'had.data');
-const $RaftSnapshots_60_24b = site('RaftSnapshots.tla', 60, 24, 'had.data @@ content.data');
+const $RaftRevisions_67_32 = site('RaftRevisions.tla', 67, 32, 'Len(pair.key)');
 const $ModelEnvironment_89_37 = site('ModelEnvironment.tla', 89, 37, 'n = 1');
-const $RaftRevisions_67_52 = site('RaftRevisions.tla', 67, 52, 'pair.value');
 const $RaftStateMachine_62_47 = site('RaftStateMachine.tla', 62, 47, 'result.ok');
+const $RaftRevisions_67_36 = site('RaftRevisions.tla', 67, 36, 'pair.key');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
 const $ModelEnvironment_89_46 = site('ModelEnvironment.tla', 89, 46, 'NumServers \\notin Founders');
-const $RaftSnapshots_60_36 = site('RaftSnapshots.tla', 60, 36, 'content.data');
-const $RaftRevisions_67_66 = site('RaftRevisions.tla', 67, 66, 'Len(before.value)');
+const $RaftRevisions_67_48 = site('RaftRevisions.tla', 67, 48, 'Len(pair.value)');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
-const $RaftRevisions_67_70 = site('RaftRevisions.tla', 67, 70, 'before.value');
+const $RaftLeases_66_18 = site('RaftLeases.tla', 66, 18, 'DOMAIN leases.renewals');
 const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
+const $RaftRevisions_67_52 = site('RaftRevisions.tla', 67, 52, 'pair.value');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftTypes_74_86 = site('RaftTypes.tla', 74, 86, 'Seq(Results)');
+const $RaftLeases_66_25 = site('RaftLeases.tla', 66, 25, 'leases.renewals');
 const $RaftReplication_62_13 = site('RaftReplication.tla', 62, 13, 'DOMAIN matched');
 const $RaftRanges_73_37 = site('RaftRanges.tla', 73, 37, 'view.keys');
+const $RaftRevisions_67_66 = site('RaftRevisions.tla', 67, 66, 'Len(before.value)');
 const $RaftStateMachine_63_24 = site('RaftStateMachine.tla', 63, 24, 'result.kind');
 const $RaftStateMachine_63_24b = site('RaftStateMachine.tla', 63, 24, 'result.kind = "pairs"');
-const $RaftSnapshots_60_63 = site('RaftSnapshots.tla', 60, 63, 'had.sessions');
-const $RaftSnapshots_60_63b = site('RaftSnapshots.tla', 60, 63, 'had.sessions @@ content.sessions');
+const $RaftRevisions_67_70 = site('RaftRevisions.tla', 67, 70, 'before.value');
 const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftRanges_73_48 = site('RaftRanges.tla', 73, 48, 'skipped + n');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
-const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
-const $RaftSnapshots_60_79 = site('RaftSnapshots.tla', 60, 79, 'content.sessions');
+const $RaftSnapshots_61_14 = site('RaftSnapshots.tla', 61, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
 const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'isNeeded[k]');
 const $RaftTypes_76_18 = site('RaftTypes.tla', 76, 18, 'KeyResult \\cup TransactionResultOf(KeyResult)');
+const $RaftLeases_67_18 = site('RaftLeases.tla', 67, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
 const $RaftStateMachine_63_49 = site('RaftStateMachine.tla', 63, 49, 'cmd.ops');
 const $RaftStateMachine_63_49b = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1]');
 const $RaftStateMachine_63_49c = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1].op');
 const $RaftStateMachine_63_49d = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1].op = "delete"');
+const $RaftSnapshots_61_24 = site('RaftSnapshots.tla', 61, 24, 'had.data');
 const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
+const $RaftSnapshots_61_24b = site('RaftSnapshots.tla', 61, 24, 'had.data @@ content.data');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
-const $RaftLeases_65_37 = site('RaftLeases.tla', 65, 37, 'Len(found)');
-const $RaftLeases_65_37b = site('RaftLeases.tla', 65, 37, 'Len(found) + 1');
+const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
 const $RaftReplication_62_61 = site('RaftReplication.tla', 62, 61, 'matched[k]');
+const $RaftSnapshots_61_36 = site('RaftSnapshots.tla', 61, 36, 'content.data');
 const $RaftReplication_62_61b = site('RaftReplication.tla', 62, 61, 'matched[k] < agreed');
-const $RaftRevisions_68_42 = site('RaftRevisions.tla', 68, 42, '(history.next :> change) @@ @');
-const $RaftRevisions_68_43 = site('RaftRevisions.tla', 68, 43, 'history.next');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
 const $ModelEnvironment_90_39 = site('ModelEnvironment.tla', 90, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftRanges_74_26 = site('RaftRanges.tla', 74, 26, 'key \\in DOMAIN view.pairs');
+const $RaftLeases_67_44 = site('RaftLeases.tla', 67, 44, '(Rank(stamps, timed + 1) + 1)..Cardinality(stamps)');
+const $RaftLeases_67_45 = site('RaftLeases.tla', 67, 45, 'Rank(stamps, timed + 1) + 1');
 const $RaftStateMachine_63_77 = site('RaftStateMachine.tla', 63, 77, 'result.count');
 const $RaftStateMachine_63_77b = site('RaftStateMachine.tla', 63, 77, 'result.count > 0');
 const $RaftRanges_74_34 = site('RaftRanges.tla', 74, 34, 'DOMAIN view.pairs');
-const $RaftLeases_66_14 = site('RaftLeases.tla', 66, 14, 'now > next[1]');
+const $RaftRevisions_68_42 = site('RaftRevisions.tla', 68, 42, '(history.next :> change) @@ @');
+const $RaftRevisions_68_43 = site('RaftRevisions.tla', 68, 43, 'history.next');
 const $RaftRanges_74_41 = site('RaftRanges.tla', 74, 41, 'view.pairs');
-const $RaftLeases_66_20 = site('RaftLeases.tla', 66, 20, 'next[1]');
-const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
+const $RaftLeases_67_58 = site('RaftLeases.tla', 67, 58, 'timed + 1');
+const $RaftSnapshots_61_63 = site('RaftSnapshots.tla', 61, 63, 'had.sessions');
+const $RaftSnapshots_61_63b = site('RaftSnapshots.tla', 61, 63, 'had.sessions @@ content.sessions');
 const $RaftClients_62_27 = site('RaftClients.tla', 62, 27, 'cmd.type');
-const $RaftOperations_74_8b = site('RaftOperations.tla', 74, 8, 'op.op = "put"');
 const $RaftClients_62_27b = site('RaftClients.tla', 62, 27, 'cmd.type = ChangeServer');
-const $RaftSnapshots_61_20 = site('RaftSnapshots.tla', 61, 20, '"store" \\in DOMAIN content');
+const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
+const $RaftOperations_74_8b = site('RaftOperations.tla', 74, 8, 'op.op = "put"');
 const $RaftRanges_74_57 = site('RaftRanges.tla', 74, 57, 'view.pairs');
 const $RaftRanges_74_57b = site('RaftRanges.tla', 74, 57, 'view.pairs[key]');
-const $RaftRevisions_68_82 = site('RaftRevisions.tla', 68, 82, '@ + 1');
+const $RaftLeases_67_75 = site('RaftLeases.tla', 67, 75, 'Cardinality(stamps)');
+const $RaftSnapshots_61_79 = site('RaftSnapshots.tla', 61, 79, 'content.sessions');
+const $RaftTypes_77_18 = site('RaftTypes.tla', 77, 18, 'KeyResult \\cup TransactionResultOf(NestedResult1)');
 const $RaftOperations_74_25 = site('RaftOperations.tla', 74, 25, 'op.op');
 const $RaftOperations_74_25b = site('RaftOperations.tla', 74, 25, 'op.op = "get"');
-const $RaftTypes_77_18 = site('RaftTypes.tla', 77, 18, 'KeyResult \\cup TransactionResultOf(NestedResult1)');
-const $RaftSnapshots_61_32 = site('RaftSnapshots.tla', 61, 32, 'DOMAIN content');
-const $RaftRevisions_68_98 = site('RaftRevisions.tla', 68, 98, '@ + weight');
 const $RaftStateMachine_64_25 = site('RaftStateMachine.tla', 64, 25, 'result.kind');
 const $RaftStateMachine_64_25b = site('RaftStateMachine.tla', 64, 25, 'result.kind # "error"');
 const $RaftClients_62_56 = site('RaftClients.tla', 62, 56, 'cmd.refusal');
+const $RaftRevisions_68_82 = site('RaftRevisions.tla', 68, 82, '@ + 1');
 const $RaftLog_71_32 = site('RaftLog.tla', 71, 32, 'index <= LastIndex(xlog)');
-const $RaftLeases_66_62 = site('RaftLeases.tla', 66, 62, 'Append(found, next)');
 const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet');
 const $RaftConstants_65_12b = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
+const $RaftRevisions_68_98 = site('RaftRevisions.tla', 68, 98, '@ + weight');
 const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
 const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "range"');
+const $RaftLeases_68_21 = site('RaftLeases.tla', 68, 21, 'Cardinality(deadlines)');
+const $RaftLeases_68_21b = site('RaftLeases.tla', 68, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
 const $RaftLog_71_61 = site('RaftLog.tla', 71, 61, 'index < xlog.index');
 const $ModelEnvironment_91_39 = site('ModelEnvironment.tla', 91, 39, '[value |-> Removed, server |-> 1] @@ request');
-const $RaftSnapshots_61_83 = site('RaftSnapshots.tla', 61, 83, 'content.store');
+const $RaftSnapshots_62_20 = site('RaftSnapshots.tla', 62, 20, '"store" \\in DOMAIN content');
 const $RaftRanges_75_25 = site('RaftRanges.tla', 75, 25, 'op.isDescending');
 const $RaftClients_63_32 = site('RaftClients.tla', 63, 32, 'last.nonce');
 const $RaftClients_63_32b = site('RaftClients.tla', 63, 32, 'last.nonce = Nil');
 const $RaftLog_71_69 = site('RaftLog.tla', 71, 69, 'xlog.index');
+const $RaftLeases_68_46 = site('RaftLeases.tla', 68, 46, '2 * Cardinality(stamps)');
+const $RaftSnapshots_62_32 = site('RaftSnapshots.tla', 62, 32, 'DOMAIN content');
+const $RaftLeases_68_50 = site('RaftLeases.tla', 68, 50, 'Cardinality(stamps)');
 const $RaftTypes_78_18 = site('RaftTypes.tla', 78, 18, 'KeyResult \\cup TransactionResultOf(NestedResult2)');
 const $RaftLog_71_83 = site('RaftLog.tla', 71, 83, 'TermAt(xlog, index) = term');
 const $RaftClients_63_52 = site('RaftClients.tla', 63, 52, 'cmd.session');
 const $RaftClients_63_52b = site('RaftClients.tla', 63, 52, 'cmd.session > xsm.opened');
+const $RaftRanges_75_53 = site('RaftRanges.tla', 75, 53, 'op.order');
 const $RaftOperations_76_8 = site('RaftOperations.tla', 76, 8, 'op.op');
 const $RaftOperations_76_8b = site('RaftOperations.tla', 76, 8, 'op.op = "delete"');
-const $RaftRanges_75_53 = site('RaftRanges.tla', 75, 53, 'op.order');
 const $RaftClients_63_66 = site('RaftClients.tla', 63, 66, 'xsm.opened');
+const $RaftLeases_68_75 = site('RaftLeases.tla', 68, 75, '{d \\in deadlines : d[2] \\in stamps}');
 const $RaftRanges_75_63 = site('RaftRanges.tla', 75, 63, 'q[op.order]');
 const $RaftRanges_75_65 = site('RaftRanges.tla', 75, 65, 'op.order');
-const $RaftOperations_76_31 = site('RaftOperations.tla', 76, 31, 'op.withPairs');
 const $ModelEnvironment_92_11 = site('ModelEnvironment.tla', 92, 11, 'type = Batch');
 const $RaftClients_63_82 = site('RaftClients.tla', 63, 82, 'cmd.value');
 const $RaftRanges_75_76 = site('RaftRanges.tla', 75, 76, 'p[op.order]');
+const $RaftOperations_76_31 = site('RaftOperations.tla', 76, 31, 'op.withPairs');
 const $RaftRanges_75_78 = site('RaftRanges.tla', 75, 78, 'op.order');
+const $RaftLeases_68_94 = site('RaftLeases.tla', 68, 94, 'd[2]');
+const $RaftLeases_68_94b = site('RaftLeases.tla', 68, 94, 'd[2] \\in stamps');
+const $RaftSnapshots_62_83 = site('RaftSnapshots.tla', 62, 83, 'content.store');
 const $ModelEnvironment_92_27 = site('ModelEnvironment.tla', 92, 27, 'request @@ [ops |-> <<[op |-> "grant", id |-> "lease", ttl |-> 1, at ...');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
 const $RaftOperations_76_57 = site('RaftOperations.tla', 76, 57, 'DOMAIN xsm.data');
-const $RaftOperations_76_64 = site('RaftOperations.tla', 76, 64, 'xsm.data');
 const $RaftTypes_79_18 = site('RaftTypes.tla', 79, 18, 'KeyResult \\cup TransactionResultOf(NestedResult3)');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
+const $RaftOperations_76_64 = site('RaftOperations.tla', 76, 64, 'xsm.data');
 const $RaftReplication_66_6 = site('RaftReplication.tla', 66, 6, 'Len(matched)');
 const $RaftReplication_66_6b = site('RaftReplication.tla', 66, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftClients_64_17 = site('RaftClients.tla', 64, 17, 'cmd.type');
 const $RaftClients_64_17b = site('RaftClients.tla', 64, 17, 'cmd.type = OpenSession');
 const $RaftRanges_76_34 = site('RaftRanges.tla', 76, 34, 'op.order');
 const $RaftReplication_66_21 = site('RaftReplication.tla', 66, 21, 'Cardinality(voters)');
-const $RaftSnapshots_64_11 = site('RaftSnapshots.tla', 64, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
-const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
-const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "txn"');
 const $RaftRanges_76_44 = site('RaftRanges.tla', 76, 44, 'p[op.order]');
 const $RaftRanges_76_46 = site('RaftRanges.tla', 76, 46, 'op.order');
+const $RaftLeases_70_6 = site('RaftLeases.tla', 70, 6, 'current \\cup {<<now + TicksPerSecond * leases.granted[leases.renewals...');
+const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
+const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "txn"');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
 const $RaftRanges_76_57 = site('RaftRanges.tla', 76, 57, 'q[op.order]');
 const $RaftRanges_76_59 = site('RaftRanges.tla', 76, 59, 'op.order');
-const $RaftSnapshots_64_32 = site('RaftSnapshots.tla', 64, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
+const $RaftLeases_70_19 = site('RaftLeases.tla', 70, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
 const $RaftReplication_66_44 = site('RaftReplication.tla', 66, 44, 'joining = <<>>');
-const $RaftSnapshots_64_33 = site('RaftSnapshots.tla', 64, 33, 'content.receipts');
+const $RaftLeases_70_22 = site('RaftLeases.tla', 70, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
+const $RaftLeases_70_28 = site('RaftLeases.tla', 70, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftOperations_77_28 = site('RaftOperations.tla', 77, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
-const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
 const $RaftLog_74_30 = site('RaftLog.tla', 74, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftLog_74_31 = site('RaftLog.tla', 74, 31, 'Greater(a.index, b.index) + 1');
 const $RaftClients_64_67 = site('RaftClients.tla', 64, 67, 'last.session');
+const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
 const $RaftLog_74_39 = site('RaftLog.tla', 74, 39, 'a.index');
 const $RaftTypes_80_18 = site('RaftTypes.tla', 80, 18, 'KeyResult \\cup TransactionResultOf(NestedResult4)');
+const $RaftLeases_70_45 = site('RaftLeases.tla', 70, 45, 'leases.granted');
+const $RaftLeases_70_45b = site('RaftLeases.tla', 70, 45, 'leases.granted[leases.renewals[s]]');
+const $RaftLeases_70_45c = site('RaftLeases.tla', 70, 45, 'leases.granted[leases.renewals[s]].ttl');
 const $RaftLog_74_48 = site('RaftLog.tla', 74, 48, 'b.index');
 const $RaftRanges_77_20 = site('RaftRanges.tla', 77, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
 const $ModelEnvironment_93_11 = site('ModelEnvironment.tla', 93, 11, 'type = Watch');
-const $RaftSnapshots_64_68 = site('RaftSnapshots.tla', 64, 68, 'old.recent');
-const $RaftSnapshots_64_68b = site('RaftSnapshots.tla', 64, 68, 'old.recent @@ @');
 const $RaftReplication_67_8 = site('RaftReplication.tla', 67, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
-const $RaftRevisions_73_6 = site('RaftRevisions.tla', 73, 6, 'low = high');
 const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revision');
 const $RaftStateMachine_67_80b = site('RaftStateMachine.tla', 67, 80, 'xsm.revision + 1');
-const $RaftLeases_72_3 = site('RaftLeases.tla', 72, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
+const $RaftLeases_70_60 = site('RaftLeases.tla', 70, 60, 'leases.renewals');
+const $RaftLeases_70_60b = site('RaftLeases.tla', 70, 60, 'leases.renewals[s]');
+const $RaftSnapshots_65_11 = site('RaftSnapshots.tla', 65, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
 const $RaftRanges_77_38 = site('RaftRanges.tla', 77, 38, '[n \\in 1..count |-> Nth(n)]');
 const $ModelEnvironment_93_27 = site('ModelEnvironment.tla', 93, 27, 'request @@ [end |-> <<>>, start |-> 2]');
-const $RaftLeases_72_13 = site('RaftLeases.tla', 72, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
-const $RaftOperations_77_76 = site('RaftOperations.tla', 77, 76, 'DOMAIN xsm.data');
 const $RaftRanges_77_45 = site('RaftRanges.tla', 77, 45, '1..count');
-const $RaftLeases_72_20 = site('RaftLeases.tla', 72, 20, '1..Len(overdue)');
-const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
-const $RaftLeases_72_23 = site('RaftLeases.tla', 72, 23, 'Len(overdue)');
+const $RaftRevisions_73_6 = site('RaftRevisions.tla', 73, 6, 'low = high');
+const $RaftOperations_77_76 = site('RaftOperations.tla', 77, 76, 'DOMAIN xsm.data');
 const $RaftReplication_67_29 = site('RaftReplication.tla', 67, 29, 'k \\in DOMAIN joining');
 const $RaftStateMachine_68_8 = site('RaftStateMachine.tla', 68, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
+const $RaftSnapshots_65_32 = site('RaftSnapshots.tla', 65, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
 const $RaftReplication_67_35 = site('RaftReplication.tla', 67, 35, 'DOMAIN joining');
-const $RaftSnapshots_64_97 = site('RaftSnapshots.tla', 64, 97, 'old.earlier');
-const $RaftSnapshots_64_97b = site('RaftSnapshots.tla', 64, 97, 'old.earlier @@ @');
+const $RaftSnapshots_65_33 = site('RaftSnapshots.tla', 65, 33, 'content.receipts');
+const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
 const $RaftClients_65_22 = site('RaftClients.tla', 65, 22, 'last.session');
 const $RaftClients_65_22b = site('RaftClients.tla', 65, 22, 'last.session # cmd.session');
-const $RaftLeases_72_40 = site('RaftLeases.tla', 72, 40, 'overdue[n]');
-const $RaftLeases_72_40b = site('RaftLeases.tla', 72, 40, 'overdue[n][2]');
-const $RaftRevisions_74_22 = site('RaftRevisions.tla', 74, 22, '(low + high) \\div 2');
-const $RaftRevisions_74_23 = site('RaftRevisions.tla', 74, 23, 'low + high');
 const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
 const $RaftClients_65_37 = site('RaftClients.tla', 65, 37, 'cmd.session');
 const $RaftReplication_67_59 = site('RaftReplication.tla', 67, 59, '{matched[j] : j \\in voters}');
 const $RaftReplication_67_60 = site('RaftReplication.tla', 67, 60, 'matched[j]');
 const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup TransactionResultOf(NestedResult5)');
+const $RaftRevisions_74_22 = site('RaftRevisions.tla', 74, 22, '(low + high) \\div 2');
+const $RaftRevisions_74_23 = site('RaftRevisions.tla', 74, 23, 'low + high');
+const $RaftSnapshots_65_68 = site('RaftSnapshots.tla', 65, 68, 'old.recent');
+const $RaftSnapshots_65_68b = site('RaftSnapshots.tla', 65, 68, 'old.recent @@ @');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
-const $RaftLeases_72_71 = site('RaftLeases.tla', 72, 71, 'stamp \\in DOMAIN leases.renewals');
+const $RaftReplication_67_93 = site('RaftReplication.tla', 67, 93, 'matched[k]');
+const $RaftRanges_78_49 = site('RaftRanges.tla', 78, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
+const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
+const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
+const $RaftSnapshots_65_97 = site('RaftSnapshots.tla', 65, 97, 'old.earlier');
+const $RaftSnapshots_65_97b = site('RaftSnapshots.tla', 65, 97, 'old.earlier @@ @');
 const $RaftRevisions_75_14 = site('RaftRevisions.tla', 75, 14, 'changes[middle]');
 const $RaftRevisions_75_14b = site('RaftRevisions.tla', 75, 14, 'changes[middle][field]');
 const $RaftRevisions_75_14c = site('RaftRevisions.tla', 75, 14, 'changes[middle][field] >= bound');
-const $RaftLeases_72_81 = site('RaftLeases.tla', 72, 81, 'DOMAIN leases.renewals');
-const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
-const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
-const $RaftReplication_67_93 = site('RaftReplication.tla', 67, 93, 'matched[k]');
-const $RaftLeases_72_88 = site('RaftLeases.tla', 72, 88, 'leases.renewals');
-const $RaftRanges_78_49 = site('RaftRanges.tla', 78, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
-const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
 const $RaftRanges_78_58 = site('RaftRanges.tla', 78, 58, '1..Len(op.filters)');
 const $RaftRanges_78_61 = site('RaftRanges.tla', 78, 61, 'Len(op.filters)');
+const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
 const $RaftRanges_78_65 = site('RaftRanges.tla', 78, 65, 'op.filters');
 const $RaftTypes_82_18 = site('RaftTypes.tla', 82, 18, 'KeyResult \\cup TransactionResultOf(NestedResult6)');
 const $RaftClients_66_22 = site('RaftClients.tla', 66, 22, 'last.idx');
@@ -20338,12 +20388,12 @@ const $RaftStateMachine_71_51b = site('RaftStateMachine.tla', 71, 51, 'xsm.revis
 const $RaftOperations_79_8 = site('RaftOperations.tla', 79, 8, 'op.op');
 const $RaftOperations_79_8b = site('RaftOperations.tla', 79, 8, 'op.op = "lease"');
 const $RaftStateMachine_71_74 = site('RaftStateMachine.tla', 71, 74, '[xsm EXCEPT !.data = WithoutKey(@, key)]');
-const $RaftOperations_79_31 = site('RaftOperations.tla', 79, 31, 'op.withKeys');
 const $RaftRanges_79_23 = site('RaftRanges.tla', 79, 23, 'op.shows');
 const $RaftRanges_79_23b = site('RaftRanges.tla', 79, 23, 'op.shows = "count"');
 const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
 const $RaftClients_67_22 = site('RaftClients.tla', 67, 22, 'cmd.type');
 const $RaftClients_67_22b = site('RaftClients.tla', 67, 22, 'cmd.type = Batch');
+const $RaftOperations_79_31 = site('RaftOperations.tla', 79, 31, 'op.withKeys');
 const $RaftLog_77_62 = site('RaftLog.tla', 77, 62, 'EntryAt(a, k) = EntryAt(b, k)');
 const $RaftTypes_85_3 = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)]');
 const $RaftTypes_85_3b = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
@@ -20351,229 +20401,239 @@ const $RaftTypes_85_3c = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revisio
 const $RaftTypes_85_3d = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3e = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3f = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
-const $RaftRevisions_76_46 = site('RaftRevisions.tla', 76, 46, 'middle + 1');
-const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
 const $ModelEnvironment_98_6 = site('ModelEnvironment.tla', 98, 6, 'IdempotencyKeys = {}');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
-const $RaftSnapshots_69_20 = site('RaftSnapshots.tla', 69, 20, 'xsm.history');
+const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
+const $RaftRevisions_76_46 = site('RaftRevisions.tla', 76, 46, 'middle + 1');
+const $RaftOperations_79_81 = site('RaftOperations.tla', 79, 81, 'xsm.leases');
 const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
 const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
 const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'cmd.expected');
 const $RaftStateMachine_73_28b = site('RaftStateMachine.tla', 73, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
 const $RaftRanges_79_90 = site('RaftRanges.tla', 79, 90, 'Len(sorted)');
-const $RaftOperations_80_33 = site('RaftOperations.tla', 80, 33, 'Cardinality(xsm.leases.granted[op.id].keys)');
+const $RaftOperations_79_93 = site('RaftOperations.tla', 79, 93, 'op.id');
 const $RaftTypes_85_61 = site('RaftTypes.tla', 85, 61, 'Seq(STRING)');
 const $ModelEnvironment_99_8 = site('ModelEnvironment.tla', 99, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
 const $ModelEnvironment_99_9 = site('ModelEnvironment.tla', 99, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
-const $RaftOperations_80_45 = site('RaftOperations.tla', 80, 45, 'xsm.leases');
-const $RaftSnapshots_70_20 = site('RaftSnapshots.tla', 70, 20, 'xsm.leases');
-const $RaftOperations_80_45b = site('RaftOperations.tla', 80, 45, 'xsm.leases.granted');
-const $RaftOperations_80_45c = site('RaftOperations.tla', 80, 45, 'xsm.leases.granted[op.id]');
-const $RaftOperations_80_45d = site('RaftOperations.tla', 80, 45, 'xsm.leases.granted[op.id].keys');
 const $RaftStateMachine_73_47 = site('RaftStateMachine.tla', 73, 47, 'cmd.key');
 const $RaftStateMachine_73_47b = site('RaftStateMachine.tla', 73, 47, 'cmd.key \\in DOMAIN data');
+const $RaftOperations_80_8 = site('RaftOperations.tla', 80, 8, 'op.op');
+const $RaftOperations_80_8b = site('RaftOperations.tla', 80, 8, 'op.op = "leases"');
 const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[kind: {"leases"}, revision: Nat, ids: Seq(STRING)]');
 const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
 const $RaftStateMachine_73_59 = site('RaftStateMachine.tla', 73, 59, 'DOMAIN data');
 const $RaftMessages_82_16b = site('RaftMessages.tla', 82, 16, 'snapshot.sm.opened');
-const $RaftOperations_80_64 = site('RaftOperations.tla', 80, 64, 'op.id');
-const $RaftSnapshots_71_11 = site('RaftSnapshots.tla', 71, 11, 'history.first');
-const $RaftSnapshots_71_11b = site('RaftSnapshots.tla', 71, 11, 'history.first <= history.next');
 const $RaftRanges_80_23 = site('RaftRanges.tla', 80, 23, 'op.limit');
 const $RaftRanges_80_23b = site('RaftRanges.tla', 80, 23, 'op.limit = 0');
 const $RaftClients_69_25 = site('RaftClients.tla', 69, 25, 'results = <<>>');
+const $RaftOperations_80_28 = site('RaftOperations.tla', 80, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
+const $RaftSnapshots_70_20 = site('RaftSnapshots.tla', 70, 20, 'xsm.history');
 const $RaftStateMachine_73_78 = site('RaftStateMachine.tla', 73, 78, 'data[cmd.key]');
-const $RaftSnapshots_71_28 = site('RaftSnapshots.tla', 71, 28, 'history.next');
 const $RaftStateMachine_73_83 = site('RaftStateMachine.tla', 73, 83, 'cmd.key');
-const $RaftOperations_81_8 = site('RaftOperations.tla', 81, 8, 'op.op');
-const $RaftOperations_81_8b = site('RaftOperations.tla', 81, 8, 'op.op = "leases"');
+const $RaftOperations_80_40 = site('RaftOperations.tla', 80, 40, 'DOMAIN xsm.leases.granted');
+const $RaftOperations_80_47 = site('RaftOperations.tla', 80, 47, 'xsm.leases');
 const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'request.type');
+const $RaftOperations_80_47b = site('RaftOperations.tla', 80, 47, 'xsm.leases.granted');
 const $ModelEnvironment_99_60b = site('ModelEnvironment.tla', 99, 60, 'request.type \\o request.key');
 const $RaftTypes_86_47 = site('RaftTypes.tla', 86, 47, 'Seq(STRING)');
-const $RaftSnapshots_71_44 = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes)');
-const $RaftSnapshots_71_44b = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
 const $RaftReplication_72_6 = site('RaftReplication.tla', 72, 6, 'index = 0');
+const $RaftLeases_76_6 = site('RaftLeases.tla', 76, 6, 'Len(found)');
+const $RaftLeases_76_6b = site('RaftLeases.tla', 76, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
 const $RaftRanges_80_63 = site('RaftRanges.tla', 80, 63, 'op.limit');
+const $RaftSnapshots_71_20 = site('RaftSnapshots.tla', 71, 20, 'xsm.leases');
 const $ModelEnvironment_99_76 = site('ModelEnvironment.tla', 99, 76, 'request.key');
-const $RaftSnapshots_71_56 = site('RaftSnapshots.tla', 71, 56, 'DOMAIN history.changes');
-const $RaftOperations_81_28 = site('RaftOperations.tla', 81, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
-const $RaftSnapshots_71_63 = site('RaftSnapshots.tla', 71, 63, 'history.changes');
 const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[kind: {"history"}, revision: Nat, first: Nat]');
-const $RaftRevisions_79_41 = site('RaftRevisions.tla', 79, 41, 'history.changes');
-const $RaftOperations_81_40 = site('RaftOperations.tla', 81, 40, 'DOMAIN xsm.leases.granted');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
-const $RaftOperations_81_47 = site('RaftOperations.tla', 81, 47, 'xsm.leases');
-const $RaftOperations_81_47b = site('RaftOperations.tla', 81, 47, 'xsm.leases.granted');
-const $RaftSnapshots_71_82 = site('RaftSnapshots.tla', 71, 82, 'history.next');
-const $RaftSnapshots_71_82b = site('RaftSnapshots.tla', 71, 82, 'history.next - history.first');
+const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, 'history.first');
+const $RaftSnapshots_72_11b = site('RaftSnapshots.tla', 72, 11, 'history.first <= history.next');
+const $RaftLeases_76_36 = site('RaftLeases.tla', 76, 36, 'Cardinality(deadlines)');
+const $RaftRevisions_79_41 = site('RaftRevisions.tla', 79, 41, 'history.changes');
 const $RaftReplication_73_20 = site('RaftReplication.tla', 73, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
+const $RaftSnapshots_72_28 = site('RaftSnapshots.tla', 72, 28, 'history.next');
 const $RaftReplication_73_27 = site('RaftReplication.tla', 73, 27, 'DOMAIN matchIndex');
-const $RaftSnapshots_71_97 = site('RaftSnapshots.tla', 71, 97, 'history.first');
-const $RaftRevisions_79_80 = site('RaftRevisions.tla', 79, 80, 'history.first');
+const $RaftOperations_83_22 = site('RaftOperations.tla', 83, 22, 'op.op');
+const $RaftOperations_83_22b = site('RaftOperations.tla', 83, 22, 'op.op = "put"');
+const $RaftSnapshots_72_44 = site('RaftSnapshots.tla', 72, 44, 'Cardinality(DOMAIN history.changes)');
+const $RaftSnapshots_72_44b = site('RaftSnapshots.tla', 72, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
 const $RaftReplication_73_49 = site('RaftReplication.tla', 73, 49, 'matchIndex[k]');
 const $RaftReplication_73_49b = site('RaftReplication.tla', 73, 49, 'matchIndex[k] >= index');
+const $RaftOperations_83_40 = site('RaftOperations.tla', 83, 40, 'op.keepsValue');
+const $RaftSnapshots_72_56 = site('RaftSnapshots.tla', 72, 56, 'DOMAIN history.changes');
 const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
-const $RaftRevisions_79_95 = site('RaftRevisions.tla', 79, 95, 'history.next');
-const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
-const $RaftSnapshots_72_20 = site('RaftSnapshots.tla', 72, 20, 'DOMAIN history.changes');
-const $RaftOperations_84_22 = site('RaftOperations.tla', 84, 22, 'op.op');
+const $RaftRevisions_79_80 = site('RaftRevisions.tla', 79, 80, 'history.first');
+const $RaftSnapshots_72_63 = site('RaftSnapshots.tla', 72, 63, 'history.changes');
+const $RaftOperations_83_57 = site('RaftOperations.tla', 83, 57, 'op.keepsLease');
 const $RaftStateMachine_77_9 = site('RaftStateMachine.tla', 77, 9, 'cmd.type');
-const $RaftOperations_84_22b = site('RaftOperations.tla', 84, 22, 'op.op = "put"');
 const $RaftStateMachine_77_9b = site('RaftStateMachine.tla', 77, 9, 'cmd.type = Batch');
 const $RaftRanges_81_64 = site('RaftRanges.tla', 81, 64, 'op.isDescending');
 const $ModelEnvironment_102_21 = site('ModelEnvironment.tla', 102, 21, '[request EXCEPT !.session = Nil]');
-const $RaftSnapshots_72_27 = site('RaftSnapshots.tla', 72, 27, 'history.changes');
-const $RaftOperations_84_40 = site('RaftOperations.tla', 84, 40, 'op.keepsValue');
-const $RaftSnapshots_72_45 = site('RaftSnapshots.tla', 72, 45, 'history.first');
-const $RaftSnapshots_72_45b = site('RaftSnapshots.tla', 72, 45, 'history.first <= n');
+const $RaftRevisions_79_95 = site('RaftRevisions.tla', 79, 95, 'history.next');
+const $RaftSnapshots_72_82 = site('RaftSnapshots.tla', 72, 82, 'history.next');
+const $RaftSnapshots_72_82b = site('RaftSnapshots.tla', 72, 82, 'history.next - history.first');
+const $RaftLeases_77_37 = site('RaftLeases.tla', 77, 37, 'Len(found)');
+const $RaftLeases_77_37b = site('RaftLeases.tla', 77, 37, 'Len(found) + 1');
+const $RaftOperations_83_75 = site('RaftOperations.tla', 83, 75, 'op.key');
+const $RaftOperations_83_75b = site('RaftOperations.tla', 83, 75, 'op.key \\notin DOMAIN xsm.data');
 const $RaftRanges_81_85 = site('RaftRanges.tla', 81, 85, 'count + 1 - n');
 const $RaftStateMachine_77_31 = site('RaftStateMachine.tla', 77, 31, '\\E n \\in 1..Len(cmd.ops) : MayGrow(cmd.ops[n], xsm.data)');
+const $RaftSnapshots_72_97 = site('RaftSnapshots.tla', 72, 97, 'history.first');
 const $RaftTypes_88_52 = site('RaftTypes.tla', 88, 52, 'Seq(Change)');
 const $RaftRanges_81_93 = site('RaftRanges.tla', 81, 93, '1 - n');
+const $RaftOperations_83_89 = site('RaftOperations.tla', 83, 89, 'DOMAIN xsm.data');
 const $RaftStateMachine_77_40 = site('RaftStateMachine.tla', 77, 40, '1..Len(cmd.ops)');
 const $RaftStateMachine_77_43 = site('RaftStateMachine.tla', 77, 43, 'Len(cmd.ops)');
 const $RaftReplication_74_20 = site('RaftReplication.tla', 74, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
 const $RaftReplication_74_21 = site('RaftReplication.tla', 74, 21, 'matchIndex[k]');
-const $RaftOperations_84_57 = site('RaftOperations.tla', 84, 57, 'op.keepsLease');
 const $RaftStateMachine_77_47 = site('RaftStateMachine.tla', 77, 47, 'cmd.ops');
-const $RaftSnapshots_72_67 = site('RaftSnapshots.tla', 72, 67, 'n < history.next');
-const $RaftSnapshots_72_71 = site('RaftSnapshots.tla', 72, 71, 'history.next');
+const $RaftOperations_83_96 = site('RaftOperations.tla', 83, 96, 'xsm.data');
+const $RaftLeases_78_14 = site('RaftLeases.tla', 78, 14, 'now > next[1]');
 const $RaftTypes_89_8 = site('RaftTypes.tla', 89, 8, '[kind: {"repeated"}, revision: Nat, ok: BOOLEAN]');
+const $RaftSnapshots_73_11 = site('RaftSnapshots.tla', 73, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
 const $RaftRanges_81_112 = site('RaftRanges.tla', 81, 112, 'sorted[n]');
-const $RaftOperations_84_75 = site('RaftOperations.tla', 84, 75, 'op.key');
-const $RaftOperations_84_75b = site('RaftOperations.tla', 84, 75, 'op.key \\notin DOMAIN xsm.data');
+const $RaftLeases_78_20 = site('RaftLeases.tla', 78, 20, 'next[1]');
 const $RaftStateMachine_77_66 = site('RaftStateMachine.tla', 77, 66, 'cmd.ops');
 const $RaftStateMachine_77_66b = site('RaftStateMachine.tla', 77, 66, 'cmd.ops[n]');
 const $RaftReplication_74_43 = site('RaftReplication.tla', 74, 43, 'DOMAIN matchIndex');
-const $RaftOperations_84_89 = site('RaftOperations.tla', 84, 89, 'DOMAIN xsm.data');
+const $RaftSnapshots_73_20 = site('RaftSnapshots.tla', 73, 20, 'DOMAIN history.changes');
+const $RaftSnapshots_73_27 = site('RaftSnapshots.tla', 73, 27, 'history.changes');
 const $RaftStateMachine_77_78 = site('RaftStateMachine.tla', 77, 78, 'xsm.data');
-const $RaftSnapshots_73_11 = site('RaftSnapshots.tla', 73, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
-const $RaftOperations_84_96 = site('RaftOperations.tla', 84, 96, 'xsm.data');
-const $RaftSnapshots_73_22 = site('RaftSnapshots.tla', 73, 22, 'DOMAIN xsm.updated');
+const $RaftSnapshots_73_45 = site('RaftSnapshots.tla', 73, 45, 'history.first');
+const $RaftSnapshots_73_45b = site('RaftSnapshots.tla', 73, 45, 'history.first <= n');
 const $RaftRanges_82_26 = site('RaftRanges.tla', 82, 26, 'op.shows');
 const $RaftRanges_82_26b = site('RaftRanges.tla', 82, 26, 'op.shows = "keys"');
-const $RaftSnapshots_73_29 = site('RaftSnapshots.tla', 73, 29, 'xsm.updated');
 const $RaftClients_71_23 = site('RaftClients.tla', 71, 23, 'last.ok');
 const $RaftStateMachine_78_14 = site('RaftStateMachine.tla', 78, 14, 'cmd.type');
 const $RaftStateMachine_78_14b = site('RaftStateMachine.tla', 78, 14, 'cmd.type = Put');
-const $RaftSnapshots_73_43 = site('RaftSnapshots.tla', 73, 43, 'xsm.updated');
-const $RaftSnapshots_73_43b = site('RaftSnapshots.tla', 73, 43, 'xsm.updated[key]');
-const $RaftSnapshots_73_43c = site('RaftSnapshots.tla', 73, 43, 'xsm.updated[key].lease');
-const $RaftSnapshots_73_43d = site('RaftSnapshots.tla', 73, 43, 'xsm.updated[key].lease = NoLease');
+const $RaftLeases_78_62 = site('RaftLeases.tla', 78, 62, 'Append(found, next)');
 const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[kind: {"error"}, revision: Nat, error: {NoSuchKey, NoSuchLease, Leas...');
+const $RaftSnapshots_73_67 = site('RaftSnapshots.tla', 73, 67, 'n < history.next');
 const $RaftRanges_82_49 = site('RaftRanges.tla', 82, 49, '[pair EXCEPT !.value = NoValue]');
+const $RaftSnapshots_73_71 = site('RaftSnapshots.tla', 73, 71, 'history.next');
 const $RaftStateMachine_78_32 = site('RaftStateMachine.tla', 78, 32, 'cmd.type');
 const $RaftStateMachine_78_32b = site('RaftStateMachine.tla', 78, 32, 'cmd.type = CompareAndSet');
+const $RaftSnapshots_74_11 = site('RaftSnapshots.tla', 74, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
 const $RaftReplication_75_61 = site('RaftReplication.tla', 75, 61, '{0} \\cup {e \\in ends : e < index}');
+const $RaftSnapshots_74_22 = site('RaftSnapshots.tla', 74, 22, 'DOMAIN xsm.updated');
 const $RaftReplication_75_70 = site('RaftReplication.tla', 75, 70, '{e \\in ends : e < index}');
 const $RaftStateMachine_79_14 = site('RaftStateMachine.tla', 79, 14, 'cmd.key');
 const $RaftStateMachine_79_14b = site('RaftStateMachine.tla', 79, 14, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftSnapshots_73_93 = site('RaftSnapshots.tla', 73, 93, 'xsm.updated');
-const $RaftSnapshots_73_93b = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key]');
-const $RaftSnapshots_73_93c = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key].lease');
+const $RaftSnapshots_74_29 = site('RaftSnapshots.tla', 74, 29, 'xsm.updated');
 const $RaftTypes_91_16 = site('RaftTypes.tla', 91, 16, '{NoSuchKey, NoSuchLease, LeaseExists, PastRevision, FutureRevision, T...');
 const $RaftReplication_75_84 = site('RaftReplication.tla', 75, 84, 'e < index');
 const $RaftStateMachine_79_26 = site('RaftStateMachine.tla', 79, 26, 'DOMAIN xsm.data');
+const $RaftSnapshots_74_43 = site('RaftSnapshots.tla', 74, 43, 'xsm.updated');
+const $RaftSnapshots_74_43b = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key]');
+const $RaftSnapshots_74_43c = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key].lease');
+const $RaftSnapshots_74_43d = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key].lease = NoLease');
 const $RaftStateMachine_79_33 = site('RaftStateMachine.tla', 79, 33, 'xsm.data');
-const $RaftRevisions_85_22 = site('RaftRevisions.tla', 85, 22, 'from = NoLease');
 const $RaftStateMachine_79_45 = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value)');
 const $RaftStateMachine_79_45b = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
 const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
 const $RaftRanges_83_34 = site('RaftRanges.tla', 83, 34, '[n \\in 1..taken |-> Shown(n)]');
 const $RaftStateMachine_79_49 = site('RaftStateMachine.tla', 79, 49, 'cmd.value');
-const $RaftSnapshots_74_11 = site('RaftSnapshots.tla', 74, 11, '\\A stamp \\in DOMAIN leases.renewals : HasLease(xsm, leases.renewals[s...');
+const $RaftRevisions_85_22 = site('RaftRevisions.tla', 85, 22, 'from = NoLease');
 const $RaftRanges_83_41 = site('RaftRanges.tla', 83, 41, '1..taken');
 const $ModelEnvironment_107_27 = site('ModelEnvironment.tla', 107, 27, 'link.enabled');
 const $RaftStateMachine_79_62 = site('RaftStateMachine.tla', 79, 62, 'Len(xsm.data[cmd.key])');
 const $RaftClients_72_23 = site('RaftClients.tla', 72, 23, 'last.ok');
-const $RaftSnapshots_74_24 = site('RaftSnapshots.tla', 74, 24, 'DOMAIN leases.renewals');
 const $RaftStateMachine_79_66 = site('RaftStateMachine.tla', 79, 66, 'xsm.data');
 const $RaftStateMachine_79_66b = site('RaftStateMachine.tla', 79, 66, 'xsm.data[cmd.key]');
-const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, '[leases EXCEPT !.granted[from].keys = @ \\ {key}]');
-const $RaftSnapshots_74_31 = site('RaftSnapshots.tla', 74, 31, 'leases.renewals');
 const $RaftStateMachine_79_75 = site('RaftStateMachine.tla', 79, 75, 'cmd.key');
+const $RaftSnapshots_74_93 = site('RaftSnapshots.tla', 74, 93, 'xsm.updated');
+const $RaftSnapshots_74_93b = site('RaftSnapshots.tla', 74, 93, 'xsm.updated[key]');
+const $RaftSnapshots_74_93c = site('RaftSnapshots.tla', 74, 93, 'xsm.updated[key].lease');
 const $ModelEnvironment_107_45 = site('ModelEnvironment.tla', 107, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
+const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, '[leases EXCEPT !.attached = WithoutKey(@, <<from, key>>)]');
 const $RaftRanges_83_74 = site('RaftRanges.tla', 83, 74, 'taken < available');
 const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
 const $ModelEnvironment_107_66 = site('ModelEnvironment.tla', 107, 66, '@ (+) SetToBag({message})');
-const $RaftRevisions_85_92 = site('RaftRevisions.tla', 85, 92, '@ \\ {key}');
 const $ModelEnvironment_107_72 = site('ModelEnvironment.tla', 107, 72, 'SetToBag({message})');
+const $RaftSnapshots_75_11 = site('RaftSnapshots.tla', 75, 11, '\\A stamp \\in DOMAIN leases.renewals : HasLease(xsm, leases.renewals[s...');
 const $ModelEnvironment_107_81 = site('ModelEnvironment.tla', 107, 81, '{message}');
-const $RaftSnapshots_75_27 = site('RaftSnapshots.tla', 75, 27, 'leases.renewals');
-const $RaftSnapshots_75_27b = site('RaftSnapshots.tla', 75, 27, 'leases.renewals[stamp]');
 const $RaftStateMachine_80_32 = site('RaftStateMachine.tla', 80, 32, 'xsm.sessions');
 const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
 const $RaftTypes_93_14 = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7)');
 const $RaftTypes_93_14b = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7) \\cup OtherResult');
-const $RaftRevisions_86_9 = site('RaftRevisions.tla', 86, 9, 'from = to');
+const $RaftSnapshots_75_24 = site('RaftSnapshots.tla', 75, 24, 'DOMAIN leases.renewals');
+const $RaftOperations_89_8 = site('RaftOperations.tla', 89, 8, 'op.op');
+const $RaftOperations_89_8b = site('RaftOperations.tla', 89, 8, 'op.op = "put"');
+const $RaftSnapshots_75_31 = site('RaftSnapshots.tla', 75, 31, 'leases.renewals');
 const $RaftStateMachine_80_49 = site('RaftStateMachine.tla', 80, 49, 'client \\notin DOMAIN xsm.sessions');
-const $RaftSnapshots_75_54 = site('RaftSnapshots.tla', 75, 54, 'leases.granted');
-const $RaftSnapshots_75_54b = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]]');
-const $RaftSnapshots_75_54c = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]].stamp');
-const $RaftSnapshots_75_54d = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]].stamp = stamp');
 const $RaftMessages_87_83 = site('RaftMessages.tla', 87, 83, 'request.msource');
 const $RaftStateMachine_80_63 = site('RaftStateMachine.tla', 80, 63, 'DOMAIN xsm.sessions');
+const $RaftRevisions_86_9 = site('RaftRevisions.tla', 86, 9, 'from = to');
 const $RaftStateMachine_80_70 = site('RaftStateMachine.tla', 80, 70, 'xsm.sessions');
-const $RaftSnapshots_75_69 = site('RaftSnapshots.tla', 75, 69, 'leases.renewals');
-const $RaftSnapshots_75_69b = site('RaftSnapshots.tla', 75, 69, 'leases.renewals[stamp]');
-const $RaftRevisions_87_14 = site('RaftRevisions.tla', 87, 14, 'to = NoLease');
-const $RaftOperations_90_8 = site('RaftOperations.tla', 90, 8, 'op.op');
-const $RaftOperations_90_8b = site('RaftOperations.tla', 90, 8, 'op.op = "put"');
+const $RaftLeases_84_3 = site('RaftLeases.tla', 84, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
+const $RaftOperations_90_13 = site('RaftOperations.tla', 90, 13, 'op.lease');
+const $RaftOperations_90_13b = site('RaftOperations.tla', 90, 13, 'op.lease # NoLease');
+const $RaftLeases_84_13 = site('RaftLeases.tla', 84, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
 const $ModelEnvironment_109_28 = site('ModelEnvironment.tla', 109, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $RaftLeases_84_20 = site('RaftLeases.tla', 84, 20, '1..Len(overdue)');
+const $RaftLeases_84_23 = site('RaftLeases.tla', 84, 23, 'Len(overdue)');
 const $RaftClients_73_54 = site('RaftClients.tla', 73, 54, 'last.ok');
+const $RaftSnapshots_76_27 = site('RaftSnapshots.tla', 76, 27, 'leases.renewals');
+const $RaftSnapshots_76_27b = site('RaftSnapshots.tla', 76, 27, 'leases.renewals[stamp]');
 const $ModelEnvironment_109_49 = site('ModelEnvironment.tla', 109, 49, '@ (-) SetToBag({message})');
-const $RaftRevisions_87_46 = site('RaftRevisions.tla', 87, 46, '[detached EXCEPT !.granted[to].keys = @ \\cup {key}]');
+const $RaftRevisions_87_14 = site('RaftRevisions.tla', 87, 14, 'to = NoLease');
+const $RaftLeases_84_40 = site('RaftLeases.tla', 84, 40, 'overdue[n]');
+const $RaftLeases_84_40b = site('RaftLeases.tla', 84, 40, 'overdue[n][2]');
 const $ModelEnvironment_109_55 = site('ModelEnvironment.tla', 109, 55, 'SetToBag({message})');
-const $RaftOperations_91_13 = site('RaftOperations.tla', 91, 13, 'op.lease');
-const $RaftOperations_91_13b = site('RaftOperations.tla', 91, 13, 'op.lease # NoLease');
+const $RaftOperations_90_50 = site('RaftOperations.tla', 90, 50, 'op.lease');
 const $ModelEnvironment_109_64 = site('ModelEnvironment.tla', 109, 64, '{message}');
-const $RaftSnapshots_76_11 = site('RaftSnapshots.tla', 76, 11, '\\A id \\in DOMAIN leases.granted : \\A key \\in leases.granted[id].keys ...');
-const $RaftSnapshots_76_21 = site('RaftSnapshots.tla', 76, 21, 'DOMAIN leases.granted');
-const $RaftSnapshots_76_28 = site('RaftSnapshots.tla', 76, 28, 'leases.granted');
-const $RaftRevisions_87_84 = site('RaftRevisions.tla', 87, 84, '@ \\cup {key}');
-const $RaftOperations_91_50 = site('RaftOperations.tla', 91, 50, 'op.lease');
+const $RaftSnapshots_76_54 = site('RaftSnapshots.tla', 76, 54, 'leases.granted');
+const $RaftSnapshots_76_54b = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]]');
+const $RaftSnapshots_76_54c = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]].stamp');
+const $RaftSnapshots_76_54d = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]].stamp = stamp');
+const $RaftSnapshots_76_69 = site('RaftSnapshots.tla', 76, 69, 'leases.renewals');
+const $RaftSnapshots_76_69b = site('RaftSnapshots.tla', 76, 69, 'leases.renewals[stamp]');
+const $RaftRevisions_87_46 = site('RaftRevisions.tla', 87, 46, '[detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]');
+const $RaftLeases_84_71 = site('RaftLeases.tla', 84, 71, 'stamp \\in DOMAIN leases.renewals');
+const $RaftLeases_84_81 = site('RaftLeases.tla', 84, 81, 'DOMAIN leases.renewals');
 const $RaftStateMachine_84_14 = site('RaftStateMachine.tla', 84, 14, 'xentry.cmd');
-const $RaftSnapshots_76_45 = site('RaftSnapshots.tla', 76, 45, '\\A key \\in leases.granted[id].keys : PairAt(xsm, key).lease = id');
-const $RaftSnapshots_76_56 = site('RaftSnapshots.tla', 76, 56, 'leases.granted');
-const $RaftSnapshots_76_56b = site('RaftSnapshots.tla', 76, 56, 'leases.granted[id]');
-const $RaftSnapshots_76_56c = site('RaftSnapshots.tla', 76, 56, 'leases.granted[id].keys');
+const $RaftLeases_84_88 = site('RaftLeases.tla', 84, 88, 'leases.renewals');
+const $RaftRevisions_87_76 = site('RaftRevisions.tla', 87, 76, '(<<to, key>> :> TRUE) @@ @');
 const $RaftStateMachine_85_9 = site('RaftStateMachine.tla', 85, 9, 'xentry.client');
 const $RaftStateMachine_85_9b = site('RaftStateMachine.tla', 85, 9, 'xentry.client = Nil');
 const $RaftTypes_97_25 = site('RaftTypes.tla', 97, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
-const $RaftSnapshots_76_82 = site('RaftSnapshots.tla', 76, 82, 'PairAt(xsm, key).lease');
-const $RaftSnapshots_76_82b = site('RaftSnapshots.tla', 76, 82, 'PairAt(xsm, key).lease = id');
+const $RaftSnapshots_77_11 = site('RaftSnapshots.tla', 77, 11, '\\A row \\in DOMAIN leases.attached : PairAt(xsm, row[2]).lease = row[1]');
+const $RaftSnapshots_77_22 = site('RaftSnapshots.tla', 77, 22, 'DOMAIN leases.attached');
+const $RaftSnapshots_77_29 = site('RaftSnapshots.tla', 77, 29, 'leases.attached');
 const $RaftStateMachine_86_16 = site('RaftStateMachine.tla', 86, 16, 'cmd.type');
 const $RaftStateMachine_86_16b = site('RaftStateMachine.tla', 86, 16, 'cmd.type = EndSessions');
+const $RaftOperations_92_8 = site('RaftOperations.tla', 92, 8, 'op.op');
 const $RaftRanges_90_6 = site('RaftRanges.tla', 90, 6, 'n = Len(pairs)');
+const $RaftOperations_92_8b = site('RaftOperations.tla', 92, 8, 'op.op = "range"');
 const $RaftRanges_90_10 = site('RaftRanges.tla', 90, 10, 'Len(pairs)');
+const $RaftSnapshots_77_47 = site('RaftSnapshots.tla', 77, 47, 'PairAt(xsm, row[2]).lease');
+const $RaftSnapshots_77_47b = site('RaftSnapshots.tla', 77, 47, 'PairAt(xsm, row[2]).lease = row[1]');
 const $RaftRanges_90_24 = site('RaftRanges.tla', 90, 24, 'length >= MaxPage');
-const $RaftOperations_93_8 = site('RaftOperations.tla', 93, 8, 'op.op');
-const $RaftOperations_93_8b = site('RaftOperations.tla', 93, 8, 'op.op = "range"');
+const $RaftSnapshots_77_59 = site('RaftSnapshots.tla', 77, 59, 'row[2]');
+const $RaftOperations_93_13 = site('RaftOperations.tla', 93, 13, 'op.revision');
+const $RaftOperations_93_13b = site('RaftOperations.tla', 93, 13, 'op.revision > xsm.revision');
+const $RaftSnapshots_77_75 = site('RaftSnapshots.tla', 77, 75, 'row[1]');
 const $RaftStateMachine_86_58 = site('RaftStateMachine.tla', 86, 58, 'cmd.unused');
 const $ModelEnvironment_113_3 = site('ModelEnvironment.tla', 113, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
+const $RaftOperations_93_27 = site('RaftOperations.tla', 93, 27, 'xsm.revision');
 const $ModelEnvironment_113_8 = site('ModelEnvironment.tla', 113, 8, 'command.cmd');
 const $ModelEnvironment_113_8b = site('ModelEnvironment.tla', 113, 8, 'command.cmd = LogConcat');
 const $RaftClients_77_6 = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers');
 const $RaftClients_77_6b = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers = Founders');
 const $RaftClients_77_13 = site('RaftClients.tla', 77, 13, 'members.servers');
 const $RaftRanges_91_23 = site('RaftRanges.tla', 91, 23, 'n + 1');
-const $RaftOperations_94_13 = site('RaftOperations.tla', 94, 13, 'op.revision');
-const $RaftOperations_94_13b = site('RaftOperations.tla', 94, 13, 'op.revision > xsm.revision');
 const $RaftTypes_99_34 = site('RaftTypes.tla', 99, 34, '{Get, Put}');
 const $RaftStateMachine_87_16 = site('RaftStateMachine.tla', 87, 16, 'cmd.type');
 const $RaftStateMachine_87_16b = site('RaftStateMachine.tla', 87, 16, 'cmd.type = Expire');
 const $RaftRanges_91_30 = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key)');
 const $RaftRanges_91_30b = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
 const $ModelEnvironment_113_35 = site('ModelEnvironment.tla', 113, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
-const $RaftRevisions_91_21 = site('RaftRevisions.tla', 91, 21, 'before.version');
-const $RaftRevisions_91_21b = site('RaftRevisions.tla', 91, 21, 'before.version = 0');
-const $RaftOperations_94_27 = site('RaftOperations.tla', 94, 27, 'xsm.revision');
 const $RaftRanges_91_39 = site('RaftRanges.tla', 91, 39, 'Len(pairs[n + 1].key)');
 const $RaftRanges_91_43 = site('RaftRanges.tla', 91, 43, 'pairs[n + 1]');
 const $RaftRanges_91_43b = site('RaftRanges.tla', 91, 43, 'pairs[n + 1].key');
 const $RaftRanges_91_49 = site('RaftRanges.tla', 91, 49, 'n + 1');
+const $RaftOperations_94_18 = site('RaftOperations.tla', 94, 18, 'op.revision');
+const $RaftOperations_94_18b = site('RaftOperations.tla', 94, 18, 'op.revision > 0');
 const $ModelEnvironment_113_60 = site('ModelEnvironment.tla', 113, 60, '@ \\o command.entries');
 const $ModelEnvironment_113_65 = site('ModelEnvironment.tla', 113, 65, 'command.entries');
 const $RaftRanges_91_63 = site('RaftRanges.tla', 91, 63, 'Len(pairs[n + 1].value)');
@@ -20581,116 +20641,117 @@ const $RaftStateMachine_87_50 = site('RaftStateMachine.tla', 87, 50, 'cmd.stamps
 const $RaftRanges_91_67 = site('RaftRanges.tla', 91, 67, 'pairs[n + 1]');
 const $RaftRanges_91_67b = site('RaftRanges.tla', 91, 67, 'pairs[n + 1].value');
 const $RaftClients_77_59 = site('RaftClients.tla', 77, 59, 'response @@ [mservers |-> members.servers]');
+const $RaftRevisions_91_21 = site('RaftRevisions.tla', 91, 21, 'before.version');
+const $RaftRevisions_91_21b = site('RaftRevisions.tla', 91, 21, 'before.version = 0');
+const $RaftOperations_94_37 = site('RaftOperations.tla', 94, 37, 'op.revision');
+const $RaftOperations_94_37b = site('RaftOperations.tla', 94, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
 const $RaftRanges_91_73 = site('RaftRanges.tla', 91, 73, 'n + 1');
-const $RaftRevisions_91_59 = site('RaftRevisions.tla', 91, 59, 'before.created');
 const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, 'command.cmd');
 const $ModelEnvironment_114_8b = site('ModelEnvironment.tla', 114, 8, 'command.cmd = LogPop');
-const $RaftOperations_95_18 = site('RaftOperations.tla', 95, 18, 'op.revision');
-const $RaftOperations_95_18b = site('RaftOperations.tla', 95, 18, 'op.revision > 0');
 const $RaftStateMachine_88_16 = site('RaftStateMachine.tla', 88, 16, 'cmd.type');
 const $RaftStateMachine_88_16b = site('RaftStateMachine.tla', 88, 16, 'cmd.type = Resize');
 const $RaftClients_77_85 = site('RaftClients.tla', 77, 85, 'members.servers');
+const $RaftOperations_94_59 = site('RaftOperations.tla', 94, 59, 'xsm.history');
+const $RaftOperations_94_59b = site('RaftOperations.tla', 94, 59, 'xsm.history.oldest');
+const $RaftOperations_94_59c = site('RaftOperations.tla', 94, 59, 'xsm.history.oldest - 1');
 const $RaftTypes_103_3 = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_103_3b = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
-const $RaftOperations_95_37 = site('RaftOperations.tla', 95, 37, 'op.revision');
-const $RaftOperations_95_37b = site('RaftOperations.tla', 95, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
+const $RaftRevisions_91_59 = site('RaftRevisions.tla', 91, 59, 'before.created');
 const $ModelEnvironment_114_35 = site('ModelEnvironment.tla', 114, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftOperations_94_83 = site('RaftOperations.tla', 94, 83, 'xsm.history');
+const $RaftOperations_94_83b = site('RaftOperations.tla', 94, 83, 'xsm.history.compacted');
 const $RaftTypes_103_17 = site('RaftTypes.tla', 103, 17, '{Delete, OpenSession}');
 const $RaftStateMachine_88_51 = site('RaftStateMachine.tla', 88, 51, 'cmd.room');
-const $RaftOperations_95_59 = site('RaftOperations.tla', 95, 59, 'xsm.history');
-const $RaftOperations_95_59b = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest');
-const $RaftOperations_95_59c = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest - 1');
 const $RaftRanges_94_23 = site('RaftRanges.tla', 94, 23, 'selection.pairs');
 const $ModelEnvironment_114_60 = site('ModelEnvironment.tla', 114, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
-const $RaftRevisions_92_54 = site('RaftRevisions.tla', 92, 54, 'before.version');
-const $RaftRevisions_92_54b = site('RaftRevisions.tla', 92, 54, 'before.version + 1');
 const $ModelEnvironment_114_73 = site('ModelEnvironment.tla', 114, 73, 'Len(@)');
 const $ModelEnvironment_114_73b = site('ModelEnvironment.tla', 114, 73, 'Len(@) - command.cnt');
 const $RaftTypes_104_8 = site('RaftTypes.tla', 104, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
-const $RaftOperations_95_83 = site('RaftOperations.tla', 95, 83, 'xsm.history');
-const $RaftOperations_95_83b = site('RaftOperations.tla', 95, 83, 'xsm.history.compacted');
 const $RaftTypes_104_15 = site('RaftTypes.tla', 104, 15, '{CompareAndSet}');
 const $ModelEnvironment_114_82 = site('ModelEnvironment.tla', 114, 82, 'command.cnt');
 const $RaftRanges_95_9 = site('RaftRanges.tla', 95, 9, 'op.shows');
 const $RaftRanges_95_9b = site('RaftRanges.tla', 95, 9, 'op.shows # "page"');
 const $RaftStateMachine_90_14 = site('RaftStateMachine.tla', 90, 14, 'cmd.type');
+const $RaftRevisions_92_54 = site('RaftRevisions.tla', 92, 54, 'before.version');
+const $RaftRevisions_92_54b = site('RaftRevisions.tla', 92, 54, 'before.version + 1');
 const $RaftStateMachine_90_14b = site('RaftStateMachine.tla', 90, 14, 'cmd.type = OpenSession');
 const $ModelEnvironment_115_8 = site('ModelEnvironment.tla', 115, 8, 'command.cmd');
 const $ModelEnvironment_115_8b = site('ModelEnvironment.tla', 115, 8, 'command.cmd = LogDrop');
-const $RaftRevisions_93_18 = site('RaftRevisions.tla', 93, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
+const $RaftOperations_96_8 = site('RaftOperations.tla', 96, 8, 'op.op');
+const $RaftOperations_96_8b = site('RaftOperations.tla', 96, 8, 'op.op = "list"');
 const $RaftRanges_96_11 = site('RaftRanges.tla', 96, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
 const $ModelEnvironment_115_48 = site('ModelEnvironment.tla', 115, 48, 'disk.dropped');
 const $ModelEnvironment_115_48b = site('ModelEnvironment.tla', 115, 48, 'disk.dropped + command.cnt');
+const $RaftRevisions_93_18 = site('RaftRevisions.tla', 93, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
 const $RaftStateMachine_90_59 = site('RaftStateMachine.tla', 90, 59, 'xentry.client');
-const $RaftOperations_97_8 = site('RaftOperations.tla', 97, 8, 'op.op');
-const $RaftOperations_97_8b = site('RaftOperations.tla', 97, 8, 'op.op = "list"');
-const $RaftRevisions_93_62 = site('RaftRevisions.tla', 93, 62, '(key :> value) @@ @');
 const $ModelEnvironment_115_63 = site('ModelEnvironment.tla', 115, 63, 'command.cnt');
 const $RaftRanges_96_39 = site('RaftRanges.tla', 96, 39, 'SubSeq(@, 1, last)');
+const $RaftOperations_97_36 = site('RaftOperations.tla', 97, 36, 'op.ops');
+const $RaftOperations_97_36b = site('RaftOperations.tla', 97, 36, 'op.ops[n]');
 const $RaftTypes_105_8 = site('RaftTypes.tla', 105, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
+const $RaftRevisions_93_62 = site('RaftRevisions.tla', 93, 62, '(key :> value) @@ @');
 const $RaftRanges_96_68 = site('RaftRanges.tla', 96, 68, '@');
 const $RaftTypes_105_15 = site('RaftTypes.tla', 105, 15, '{List}');
 const $RaftRanges_96_73 = site('RaftRanges.tla', 96, 73, 'last < Len(selection.pairs)');
 const $RaftStateMachine_91_33 = site('RaftStateMachine.tla', 91, 33, 'xentry.client');
-const $RaftOperations_98_36 = site('RaftOperations.tla', 98, 36, 'op.ops');
-const $RaftOperations_98_36b = site('RaftOperations.tla', 98, 36, 'op.ops[n]');
 const $RaftRanges_96_80 = site('RaftRanges.tla', 96, 80, 'Len(selection.pairs)');
 const $RaftRanges_96_84 = site('RaftRanges.tla', 96, 84, 'selection.pairs');
+const $RaftOperations_97_80 = site('RaftOperations.tla', 97, 80, 'op.ops');
+const $RaftOperations_97_80b = site('RaftOperations.tla', 97, 80, 'op.ops[n]');
 const $RaftStateMachine_91_48 = site('RaftStateMachine.tla', 91, 48, 'xsm.sessions');
 const $ModelEnvironment_116_48 = site('ModelEnvironment.tla', 116, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
 const $ModelEnvironment_116_55 = site('ModelEnvironment.tla', 116, 55, 'disk.entries');
 const $RaftClients_80_75 = site('RaftClients.tla', 80, 75, 'members.voters');
 const $ModelEnvironment_116_69 = site('ModelEnvironment.tla', 116, 69, 'command.cnt');
 const $ModelEnvironment_116_69b = site('ModelEnvironment.tla', 116, 69, 'command.cnt + 1');
-const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'op.ops');
-const $RaftOperations_98_80b = site('RaftOperations.tla', 98, 80, 'op.ops[n]');
 const $RaftClients_80_95 = site('RaftClients.tla', 80, 95, '{known}');
 const $RaftClients_80_95b = site('RaftClients.tla', 80, 95, '{known} \\ {Nil}');
+const $RaftOperations_98_24 = site('RaftOperations.tla', 98, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
 const $RaftStateMachine_92_14 = site('RaftStateMachine.tla', 92, 14, 'cmd.type');
 const $RaftStateMachine_92_14b = site('RaftStateMachine.tla', 92, 14, 'cmd.type = Batch');
 const $ModelEnvironment_116_86 = site('ModelEnvironment.tla', 116, 86, 'Len(disk.entries)');
+const $RaftOperations_98_34 = site('RaftOperations.tla', 98, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
 const $ModelEnvironment_116_90 = site('ModelEnvironment.tla', 116, 90, 'disk.entries');
+const $RaftOperations_98_41 = site('RaftOperations.tla', 98, 41, '1..Len(op.ops)');
+const $RaftOperations_98_44 = site('RaftOperations.tla', 98, 44, 'Len(op.ops)');
+const $RaftOperations_98_48 = site('RaftOperations.tla', 98, 48, 'op.ops');
 const $ModelEnvironment_117_8 = site('ModelEnvironment.tla', 117, 8, 'command.cmd');
 const $ModelEnvironment_117_8b = site('ModelEnvironment.tla', 117, 8, 'command.cmd = LogReset');
-const $RaftOperations_99_24 = site('RaftOperations.tla', 99, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
 const $RaftTypes_107_9 = site('RaftTypes.tla', 107, 9, '[key: STRING, digest: STRING]');
-const $RaftOperations_99_34 = site('RaftOperations.tla', 99, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
-const $RaftOperations_99_41 = site('RaftOperations.tla', 99, 41, '1..Len(op.ops)');
-const $RaftOperations_99_44 = site('RaftOperations.tla', 99, 44, 'Len(op.ops)');
-const $RaftOperations_99_48 = site('RaftOperations.tla', 99, 48, 'op.ops');
-const $RaftRevisions_95_75 = site('RaftRevisions.tla', 95, 75, 'pair.version');
+const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'f # NoValue');
 const $ModelEnvironment_117_48 = site('ModelEnvironment.tla', 117, 48, 'command.dropped');
+const $RaftOperations_99_13 = site('RaftOperations.tla', 99, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
+const $RaftOperations_99_18 = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
+const $RaftOperations_99_18b = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
+const $RaftOperations_99_18c = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
 const $RaftClients_83_34 = site('RaftClients.tla', 83, 34, 'request.mcmd');
 const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
-const $RaftOperations_99_80 = site('RaftOperations.tla', 99, 80, 'f # NoValue');
 const $RaftRanges_100_26 = site('RaftRanges.tla', 100, 26, 'DOMAIN xsm.data');
 const $RaftTypes_110_10 = site('RaftTypes.tla', 110, 10, '{Put, Delete}');
 const $RaftRanges_100_33 = site('RaftRanges.tla', 100, 33, 'xsm.data');
-const $RaftRevisions_96_9 = site('RaftRevisions.tla', 96, 9, 'before.version');
-const $RaftRevisions_96_9b = site('RaftRevisions.tla', 96, 9, 'before.version = 0');
+const $RaftRevisions_95_75 = site('RaftRevisions.tla', 95, 75, 'pair.version');
 const $RaftStateMachine_93_66 = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftStateMachine_93_66b = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1].ok');
-const $RaftOperations_100_13 = site('RaftOperations.tla', 100, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
-const $RaftOperations_100_18 = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
-const $RaftOperations_100_18b = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
-const $RaftOperations_100_18c = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
+const $RaftOperations_99_47 = site('RaftOperations.tla', 99, 47, 'f = NoSuchKey');
 const $RaftClients_83_77 = site('RaftClients.tla', 83, 77, 'request.mdest');
+const $RaftOperations_99_64 = site('RaftOperations.tla', 99, 64, 'f = NoSuchLease');
 const $RaftRanges_101_21 = site('RaftRanges.tla', 101, 21, 'op.revision');
-const $RaftRevisions_96_31 = site('RaftRevisions.tla', 96, 31, 'lease = NoLease');
 const $RaftRanges_101_21b = site('RaftRanges.tla', 101, 21, 'op.revision = 0');
+const $RaftRevisions_96_9 = site('RaftRevisions.tla', 96, 9, 'before.version');
 const $RaftClients_83_92 = site('RaftClients.tla', 83, 92, 'request.msource');
-const $RaftOperations_100_47 = site('RaftOperations.tla', 100, 47, 'f = NoSuchKey');
+const $RaftRevisions_96_9b = site('RaftRevisions.tla', 96, 9, 'before.version = 0');
 const $RaftRanges_101_40 = site('RaftRanges.tla', 101, 40, 'op.revision');
 const $RaftRanges_101_40b = site('RaftRanges.tla', 101, 40, 'op.revision > xsm.revision');
-const $RaftRevisions_96_52 = site('RaftRevisions.tla', 96, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
 const $RaftRanges_101_54 = site('RaftRanges.tla', 101, 54, 'xsm.revision');
-const $RaftOperations_100_64 = site('RaftOperations.tla', 100, 64, 'f = NoSuchLease');
+const $RaftRevisions_96_31 = site('RaftRevisions.tla', 96, 31, 'lease = NoLease');
 const $RaftClients_84_9 = site('RaftClients.tla', 84, 9, 'hint \\in Founders');
 const $RaftStateMachine_94_14 = site('RaftStateMachine.tla', 94, 14, 'cmd.type');
 const $RaftStateMachine_94_14b = site('RaftStateMachine.tla', 94, 14, 'cmd.type = Put');
-const $RaftRevisions_96_78 = site('RaftRevisions.tla', 96, 78, '(key :> revision) @@ @');
+const $RaftOperations_100_8 = site('RaftOperations.tla', 100, 8, 'op.op');
+const $RaftOperations_100_8b = site('RaftOperations.tla', 100, 8, 'op.op = "compact"');
 const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
+const $RaftRevisions_96_52 = site('RaftRevisions.tla', 96, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
 const $RaftTypes_111_15 = site('RaftTypes.tla', 111, 15, '{CompareAndSet}');
 const $RaftStateMachine_94_33 = site('RaftStateMachine.tla', 94, 33, 'cmd.type');
 const $RaftStateMachine_94_33b = site('RaftStateMachine.tla', 94, 33, 'cmd.type = CompareAndSet');
@@ -20698,35 +20759,36 @@ const $ModelEnvironment_121_26 = site('ModelEnvironment.tla', 121, 26, 'Len(entr
 const $RaftRanges_102_23 = site('RaftRanges.tla', 102, 23, 'xsm.history');
 const $RaftRanges_102_23b = site('RaftRanges.tla', 102, 23, 'xsm.history.next');
 const $RaftRanges_102_23c = site('RaftRanges.tla', 102, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
-const $RaftRevisions_97_11 = site('RaftRevisions.tla', 97, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
-const $RaftOperations_101_8 = site('RaftOperations.tla', 101, 8, 'op.op');
-const $RaftOperations_101_8b = site('RaftOperations.tla', 101, 8, 'op.op = "compact"');
+const $RaftRevisions_96_78 = site('RaftRevisions.tla', 96, 78, '(key :> revision) @@ @');
+const $RaftOperations_101_13 = site('RaftOperations.tla', 101, 13, 'op.revision');
+const $RaftOperations_101_13b = site('RaftOperations.tla', 101, 13, 'op.revision <= xsm.history.compacted');
+const $RaftOperations_101_28 = site('RaftOperations.tla', 101, 28, 'xsm.history');
+const $RaftOperations_101_28b = site('RaftOperations.tla', 101, 28, 'xsm.history.compacted');
 const $RaftRanges_102_53 = site('RaftRanges.tla', 102, 53, 'xsm.history');
-const $RaftRevisions_97_37 = site('RaftRevisions.tla', 97, 37, '(key :> last) @@ @');
 const $RaftStateMachine_94_79 = site('RaftStateMachine.tla', 94, 79, 'xsm.data');
+const $RaftRevisions_97_11 = site('RaftRevisions.tla', 97, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
 const $RaftRanges_102_66 = site('RaftRanges.tla', 102, 66, 'op.revision');
-const $RaftOperations_102_13 = site('RaftOperations.tla', 102, 13, 'op.revision');
 const $RaftRanges_102_66b = site('RaftRanges.tla', 102, 66, 'op.revision + 1');
-const $RaftOperations_102_13b = site('RaftOperations.tla', 102, 13, 'op.revision <= xsm.history.compacted');
-const $RaftOperations_102_28 = site('RaftOperations.tla', 102, 28, 'xsm.history');
-const $RaftOperations_102_28b = site('RaftOperations.tla', 102, 28, 'xsm.history.compacted');
 const $RaftRanges_103_6 = site('RaftRanges.tla', 103, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
+const $RaftRevisions_97_37 = site('RaftRevisions.tla', 97, 37, '(key :> last) @@ @');
 const $RaftRanges_103_19 = site('RaftRanges.tla', 103, 19, 'op.shows');
 const $RaftRanges_103_19b = site('RaftRanges.tla', 103, 19, 'op.shows = "count"');
-const $RaftRevisions_97_87 = site('RaftRevisions.tla', 97, 87, 'before.lease');
+const $RaftOperations_102_18 = site('RaftOperations.tla', 102, 18, 'op.revision');
+const $RaftOperations_102_18b = site('RaftOperations.tla', 102, 18, 'op.revision > xsm.revision');
 const $RaftStateMachine_95_47 = site('RaftStateMachine.tla', 95, 47, 'cmd.key');
 const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, 'after = <<>>');
+const $RaftOperations_102_32 = site('RaftOperations.tla', 102, 32, 'xsm.revision');
 const $RaftStateMachine_95_56 = site('RaftStateMachine.tla', 95, 56, 'cmd.value');
-const $RaftOperations_103_18 = site('RaftOperations.tla', 103, 18, 'op.revision');
-const $RaftOperations_103_18b = site('RaftOperations.tla', 103, 18, 'op.revision > xsm.revision');
+const $RaftRevisions_97_87 = site('RaftRevisions.tla', 97, 87, 'before.lease');
 const $RaftTypes_114_17 = site('RaftTypes.tla', 114, 17, '{ops \\in Seq(Ops) : Len(ops) > 0}');
 const $ModelEnvironment_126_18 = site('ModelEnvironment.tla', 126, 18, 'xsm.data');
 const $RaftTypes_114_26 = site('RaftTypes.tla', 114, 26, 'Seq(Ops)');
-const $RaftOperations_103_32 = site('RaftOperations.tla', 103, 32, 'xsm.revision');
 const $RaftStateMachine_96_14 = site('RaftStateMachine.tla', 96, 14, 'cmd.type');
 const $RaftStateMachine_96_14b = site('RaftStateMachine.tla', 96, 14, 'cmd.type = Delete');
 const $RaftTypes_114_37 = site('RaftTypes.tla', 114, 37, 'Len(ops)');
 const $RaftTypes_114_37b = site('RaftTypes.tla', 114, 37, 'Len(ops) > 0');
+const $RaftOperations_103_8 = site('RaftOperations.tla', 103, 8, 'op.op');
+const $RaftOperations_103_8b = site('RaftOperations.tla', 103, 8, 'op.op = "grant"');
 const $RaftRanges_104_44 = site('RaftRanges.tla', 104, 44, 'op.limit');
 const $RaftRanges_104_44b = site('RaftRanges.tla', 104, 44, 'op.limit > 0');
 const $RaftStateMachine_96_35 = site('RaftStateMachine.tla', 96, 35, 'cmd.key');
@@ -20740,37 +20802,35 @@ const $RaftTypes_117_3b = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session
 const $RaftTypes_117_3c = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_3d = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_10 = site('RaftTypes.tla', 117, 10, '{Batch}');
-const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
-const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op = "grant"');
+const $RaftOperations_103_44 = site('RaftOperations.tla', 103, 44, 'op.id');
 const $ModelEnvironment_127_8 = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $ModelEnvironment_127_8b = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
-const $RaftOperations_104_44 = site('RaftOperations.tla', 104, 44, 'op.id');
 const $RaftClients_89_49 = site('RaftClients.tla', 89, 49, 'result.session');
 const $ModelEnvironment_127_37 = site('ModelEnvironment.tla', 127, 37, 'xsm.sessions');
+const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
+const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op \\in {"renew", "revoke", "lease"}');
 const $RaftStateMachine_97_50 = site('RaftStateMachine.tla', 97, 50, 'cmd.key');
 const $RaftClients_89_73 = site('RaftClients.tla', 89, 73, 'result.idx');
 const $RaftRevisions_102_6 = site('RaftRevisions.tla', 102, 6, 'n > Len(keys)');
-const $RaftRevisions_102_10 = site('RaftRevisions.tla', 102, 10, 'Len(keys)');
-const $RaftOperations_105_8 = site('RaftOperations.tla', 105, 8, 'op.op');
-const $RaftOperations_105_8b = site('RaftOperations.tla', 105, 8, 'op.op \\in {"renew", "revoke", "lease"}');
 const $RaftTypes_118_8 = site('RaftTypes.tla', 118, 8, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftStateMachine_98_37 = site('RaftStateMachine.tla', 98, 37, 'cmd.type');
 const $RaftStateMachine_98_37b = site('RaftStateMachine.tla', 98, 37, 'cmd.type = ChangeServer');
 const $RaftClients_90_27 = site('RaftClients.tla', 90, 27, 'req.type');
+const $RaftRevisions_102_10 = site('RaftRevisions.tla', 102, 10, 'Len(keys)');
 const $RaftTypes_118_15 = site('RaftTypes.tla', 118, 15, '{Batch}');
-const $RaftRevisions_103_22 = site('RaftRevisions.tla', 103, 22, 'keys[n]');
+const $RaftOperations_104_67 = site('RaftOperations.tla', 104, 67, 'op.id');
 const $RaftClients_90_45 = site('RaftClients.tla', 90, 45, 'req.key');
 const $RaftStateMachine_98_64 = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal');
 const $RaftStateMachine_98_64b = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal = NoValue');
 const $RaftClients_90_61 = site('RaftClients.tla', 90, 61, 'result.ok');
-const $RaftOperations_105_67 = site('RaftOperations.tla', 105, 67, 'op.id');
+const $RaftRevisions_103_22 = site('RaftRevisions.tla', 103, 22, 'keys[n]');
 const $ModelEnvironment_128_51 = site('ModelEnvironment.tla', 128, 51, 'xsm.receipts');
-const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
 const $RaftClients_91_31 = site('RaftClients.tla', 91, 31, 'req.type');
 const $RaftClients_91_31b = site('RaftClients.tla', 91, 31, 'req.type = Put');
 const $RaftTypes_119_14 = site('RaftTypes.tla', 119, 14, '{ops \\in Seq(AnyOperation) : Len(ops) = 1}');
 const $RaftClients_91_51 = site('RaftClients.tla', 91, 51, 'req.value');
 const $RaftTypes_119_23 = site('RaftTypes.tla', 119, 23, 'Seq(AnyOperation)');
+const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
 const $RaftClients_91_66 = site('RaftClients.tla', 91, 66, 'result.value');
 const $RaftTypes_119_43 = site('RaftTypes.tla', 119, 43, 'Len(ops)');
 const $RaftTypes_119_43b = site('RaftTypes.tla', 119, 43, 'Len(ops) = 1');
@@ -20787,131 +20847,130 @@ const $ModelEnvironment_133_15 = site('ModelEnvironment.tla', 133, 15, 'SelectSe
 const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[type: {Watch}, session: Int, idx: Nat, key: STRING, value: STRING, e...');
 const $RaftTypes_121_15 = site('RaftTypes.tla', 121, 15, '{Watch}');
 const $RaftClients_93_70 = site('RaftClients.tla', 93, 70, 'result.results');
-const $RaftRevisions_106_96 = site('RaftRevisions.tla', 106, 96, 'before.lease');
 const $ModelEnvironment_133_52 = site('ModelEnvironment.tla', 133, 52, 'k \\in xsmDomain');
+const $RaftRevisions_106_96 = site('RaftRevisions.tla', 106, 96, 'before.lease');
 const $ModelEnvironment_133_72 = site('ModelEnvironment.tla', 133, 72, 'k = Key1');
+const $RaftOperations_111_3 = site('RaftOperations.tla', 111, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
 const $ModelEnvironment_133_84 = site('ModelEnvironment.tla', 133, 84, 'cmd.from');
 const $ModelEnvironment_133_84b = site('ModelEnvironment.tla', 133, 84, 'cmd.from # Key2');
+const $RaftOperations_111_8 = site('RaftOperations.tla', 111, 8, 'op.op');
+const $RaftOperations_111_8b = site('RaftOperations.tla', 111, 8, 'op.op = "put"');
 const $ModelEnvironment_134_6 = site('ModelEnvironment.tla', 134, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
 const $ModelEnvironment_134_13 = site('ModelEnvironment.tla', 134, 13, '1..Lesser(cmd.limit, Len(keys))');
 const $RaftStateMachine_103_75 = site('RaftStateMachine.tla', 103, 75, 'xentry.cmd');
-const $RaftOperations_112_3 = site('RaftOperations.tla', 112, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
-const $RaftOperations_112_8 = site('RaftOperations.tla', 112, 8, 'op.op');
-const $RaftOperations_112_8b = site('RaftOperations.tla', 112, 8, 'op.op = "put"');
 const $ModelEnvironment_134_23 = site('ModelEnvironment.tla', 134, 23, 'cmd.limit');
 const $RaftTypes_123_18 = site('RaftTypes.tla', 123, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $ModelEnvironment_134_34 = site('ModelEnvironment.tla', 134, 34, 'Len(keys)');
 const $RaftTypes_123_25 = site('RaftTypes.tla', 123, 25, '{ChangeServer}');
+const $RaftOperations_112_36 = site('RaftOperations.tla', 112, 36, 'op.key');
 const $ModelEnvironment_134_51 = site('ModelEnvironment.tla', 134, 51, 'keys[k]');
 const $ModelEnvironment_134_60 = site('ModelEnvironment.tla', 134, 60, 'data[keys[k]]');
 const $ModelEnvironment_134_65 = site('ModelEnvironment.tla', 134, 65, 'keys[k]');
-const $RaftOperations_113_36 = site('RaftOperations.tla', 113, 36, 'op.key');
 const $RaftStateMachine_104_15 = site('RaftStateMachine.tla', 104, 15, 'DOMAIN after.data');
 const $RaftStateMachine_104_22 = site('RaftStateMachine.tla', 104, 22, 'after.data');
-const $RaftRevisions_108_36 = site('RaftRevisions.tla', 108, 36, 'n + 1');
-const $RaftOperations_114_44 = site('RaftOperations.tla', 114, 44, 'op.key');
-const $RaftOperations_114_55 = site('RaftOperations.tla', 114, 55, 'op.keepsValue');
+const $RaftOperations_113_44 = site('RaftOperations.tla', 113, 44, 'op.key');
+const $RaftOperations_113_55 = site('RaftOperations.tla', 113, 55, 'op.keepsValue');
+const $RaftOperations_113_74 = site('RaftOperations.tla', 113, 74, 'before.value');
+const $RaftOperations_113_92 = site('RaftOperations.tla', 113, 92, 'op.value');
 const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3c = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3d = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3e = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
+const $RaftRevisions_108_36 = site('RaftRevisions.tla', 108, 36, 'n + 1');
 const $RaftTypes_126_17 = site('RaftTypes.tla', 126, 17, '{NoOperation, Revisions}');
-const $RaftOperations_114_74 = site('RaftOperations.tla', 114, 74, 'before.value');
-const $RaftOperations_114_92 = site('RaftOperations.tla', 114, 92, 'op.value');
+const $RaftOperations_114_34 = site('RaftOperations.tla', 114, 34, 'op.keepsLease');
 const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $RaftTypes_127_15 = site('RaftTypes.tla', 127, 15, '{Expire}');
 const $RaftClients_98_22 = site('RaftClients.tla', 98, 22, '"failure" \\in DOMAIN answer');
+const $RaftOperations_114_53 = site('RaftOperations.tla', 114, 53, 'before.lease');
 const $RaftClients_98_36 = site('RaftClients.tla', 98, 36, 'DOMAIN answer');
-const $RaftOperations_115_34 = site('RaftOperations.tla', 115, 34, 'op.keepsLease');
+const $RaftOperations_114_71 = site('RaftOperations.tla', 114, 71, 'op.lease');
+const $RaftOperations_114_81 = site('RaftOperations.tla', 114, 81, 'start.revision');
+const $RaftOperations_114_81b = site('RaftOperations.tla', 114, 81, 'start.revision + 1');
 const $ModelEnvironment_139_24 = site('ModelEnvironment.tla', 139, 24, 'Cardinality({e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) =...');
-const $RaftOperations_115_53 = site('RaftOperations.tla', 115, 53, 'before.lease');
 const $ModelEnvironment_139_36 = site('ModelEnvironment.tla', 139, 36, '{e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) = e}');
 const $ModelEnvironment_139_43 = site('ModelEnvironment.tla', 139, 43, 'set \\ {key}');
-const $RaftRevisions_112_21 = site('RaftRevisions.tla', 112, 21, '{keys[n] : n \\in 1..Len(keys)}');
-const $RaftRevisions_112_22 = site('RaftRevisions.tla', 112, 22, 'keys[n]');
-const $RaftOperations_115_71 = site('RaftOperations.tla', 115, 71, 'op.lease');
 const $RaftTypes_127_85 = site('RaftTypes.tla', 127, 85, 'Seq(Nat)');
-const $RaftOperations_115_81 = site('RaftOperations.tla', 115, 81, 'start.revision');
-const $RaftOperations_115_81b = site('RaftOperations.tla', 115, 81, 'start.revision + 1');
 const $ModelEnvironment_139_57 = site('ModelEnvironment.tla', 139, 57, '(CHOOSE least \\in {e, key} : TRUE) = e');
 const $ModelEnvironment_139_58 = site('ModelEnvironment.tla', 139, 58, 'CHOOSE least \\in {e, key} : TRUE');
-const $RaftRevisions_112_38 = site('RaftRevisions.tla', 112, 38, '1..Len(keys)');
-const $RaftRevisions_112_41 = site('RaftRevisions.tla', 112, 41, 'Len(keys)');
+const $RaftOperations_115_25 = site('RaftOperations.tla', 115, 25, 'op.withPairs');
 const $RaftTypes_128_8 = site('RaftTypes.tla', 128, 8, '[type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $ModelEnvironment_139_75 = site('ModelEnvironment.tla', 139, 75, '{e, key}');
 const $RaftStateMachine_109_6 = site('RaftStateMachine.tla', 109, 6, 'start > end');
+const $RaftRevisions_112_18 = site('RaftRevisions.tla', 112, 18, '{keys[n] : n \\in 1..Len(keys)}');
+const $RaftRevisions_112_19 = site('RaftRevisions.tla', 112, 19, 'keys[n]');
 const $RaftTypes_128_15 = site('RaftTypes.tla', 128, 15, '{Resize}');
-const $RaftRevisions_113_21 = site('RaftRevisions.tla', 113, 21, '[key \\in DOMAIN f \\ gone |-> f[key]]');
-const $RaftOperations_116_25 = site('RaftOperations.tla', 116, 25, 'op.withPairs');
-const $RaftRevisions_113_30 = site('RaftRevisions.tla', 113, 30, 'DOMAIN f');
-const $RaftRevisions_113_30b = site('RaftRevisions.tla', 113, 30, 'DOMAIN f \\ gone');
-const $RaftRevisions_113_50 = site('RaftRevisions.tla', 113, 50, 'f[key]');
-const $RaftRevisions_114_21 = site('RaftRevisions.tla', 114, 21, 'xsm.leases');
-const $RaftRevisions_114_21b = site('RaftRevisions.tla', 114, 21, 'xsm.leases.granted');
+const $RaftRevisions_112_35 = site('RaftRevisions.tla', 112, 35, '1..Len(keys)');
+const $RaftRevisions_112_38 = site('RaftRevisions.tla', 112, 38, 'Len(keys)');
+const $RaftRevisions_113_18 = site('RaftRevisions.tla', 113, 18, '[key \\in DOMAIN f \\ gone |-> f[key]]');
+const $RaftRevisions_113_27 = site('RaftRevisions.tla', 113, 27, 'DOMAIN f');
+const $RaftRevisions_113_27b = site('RaftRevisions.tla', 113, 27, 'DOMAIN f \\ gone');
+const $RaftOperations_116_8 = site('RaftOperations.tla', 116, 8, 'op.op');
+const $RaftOperations_116_8b = site('RaftOperations.tla', 116, 8, 'op.op = "get"');
+const $RaftRevisions_113_47 = site('RaftRevisions.tla', 113, 47, 'f[key]');
 const $RaftTypes_129_8 = site('RaftTypes.tla', 129, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $ModelEnvironment_142_36 = site('ModelEnvironment.tla', 142, 36, 'CHOOSE e \\in set : TRUE');
 const $RaftTypes_129_15 = site('RaftTypes.tla', 129, 15, '{Members}');
-const $RaftOperations_117_8 = site('RaftOperations.tla', 117, 8, 'op.op');
-const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "get"');
-const $RaftRevisions_115_9 = site('RaftRevisions.tla', 115, 9, 'Len(keys)');
-const $RaftRevisions_115_9b = site('RaftRevisions.tla', 115, 9, 'Len(keys) * ChangeWeight');
-const $RaftRevisions_115_9c = site('RaftRevisions.tla', 115, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
+const $RaftRevisions_114_9 = site('RaftRevisions.tla', 114, 9, 'Len(keys)');
+const $RaftRevisions_114_9b = site('RaftRevisions.tla', 114, 9, 'Len(keys) * ChangeWeight');
+const $RaftRevisions_114_9c = site('RaftRevisions.tla', 114, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
+const $RaftOperations_116_59 = site('RaftOperations.tla', 116, 59, 'op.key');
 const $ModelEnvironment_142_66 = site('ModelEnvironment.tla', 142, 66, 'n = 1');
-const $RaftRevisions_115_37 = site('RaftRevisions.tla', 115, 37, 'xsm.history');
-const $RaftRevisions_115_37b = site('RaftRevisions.tla', 115, 37, 'xsm.history.room');
+const $RaftRevisions_114_37 = site('RaftRevisions.tla', 114, 37, 'xsm.history');
+const $RaftRevisions_114_37b = site('RaftRevisions.tla', 114, 37, 'xsm.history.room');
+const $RaftOperations_117_8 = site('RaftOperations.tla', 117, 8, 'op.op');
+const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "range"');
 const $RaftStateMachine_111_26 = site('RaftStateMachine.tla', 111, 26, 'start + 1');
 const $ModelEnvironment_142_99 = site('ModelEnvironment.tla', 142, 99, 'set \\ {least}');
-const $RaftOperations_117_59 = site('RaftOperations.tla', 117, 59, 'op.key');
 const $RaftStateMachine_111_42 = site('RaftStateMachine.tla', 111, 42, 'applied[1]');
 const $ModelEnvironment_142_114 = site('ModelEnvironment.tla', 142, 114, 'n - 1');
 const $RaftStateMachine_111_54 = site('RaftStateMachine.tla', 111, 54, 'applied[2]');
-const $RaftOperations_118_8 = site('RaftOperations.tla', 118, 8, 'op.op');
-const $RaftOperations_118_8b = site('RaftOperations.tla', 118, 8, 'op.op = "range"');
 const $RaftTypes_130_8 = site('RaftTypes.tla', 130, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $RaftRevisions_115_11 = site('RaftRevisions.tla', 115, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
 const $RaftTypes_130_15 = site('RaftTypes.tla', 130, 15, '{ChangeServer}');
-const $RaftRevisions_116_11 = site('RaftRevisions.tla', 116, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
 const $80_21 = site('raftkvs.tla', 80, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
 const $80_42 = site('raftkvs.tla', 80, 42, 'i \\in EmptiedServers');
-const $RaftOperations_120_46 = site('RaftOperations.tla', 120, 46, 'op.revision');
-const $RaftOperations_120_46b = site('RaftOperations.tla', 120, 46, 'op.revision = 0');
+const $RaftOperations_119_46 = site('RaftOperations.tla', 119, 46, 'op.revision');
+const $RaftOperations_119_46b = site('RaftOperations.tla', 119, 46, 'op.revision = 0');
+const $RaftRevisions_116_43 = site('RaftRevisions.tla', 116, 43, '[row \\in {r \\in DOMAIN @ : r[2] \\notin gone} |-> TRUE]');
 const $RaftTypes_132_8 = site('RaftTypes.tla', 132, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_132_15 = site('RaftTypes.tla', 132, 15, '{EndSessions}');
-const $RaftRevisions_117_42 = site('RaftRevisions.tla', 117, 42, '[id \\in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \\ gone]]');
-const $RaftRevisions_117_50 = site('RaftRevisions.tla', 117, 50, 'DOMAIN granted');
-const $RaftRevisions_117_69 = site('RaftRevisions.tla', 117, 69, '[granted[id] EXCEPT !.keys = @ \\ gone]');
-const $RaftRevisions_117_70 = site('RaftRevisions.tla', 117, 70, 'granted[id]');
-const $RaftOperations_121_31 = site('RaftOperations.tla', 121, 31, 'selection.count');
-const $RaftRevisions_117_98 = site('RaftRevisions.tla', 117, 98, '@ \\ gone');
-const $RaftOperations_121_48 = site('RaftOperations.tla', 121, 48, 'selection.pairs');
-const $RaftOperations_121_65 = site('RaftOperations.tla', 121, 65, 'selection.more');
-const $RaftRevisions_118_35 = site('RaftRevisions.tla', 118, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
-const $RaftOperations_122_8 = site('RaftOperations.tla', 122, 8, 'op.op');
-const $RaftOperations_122_8b = site('RaftOperations.tla', 122, 8, 'op.op = "delete"');
+const $RaftRevisions_116_52 = site('RaftRevisions.tla', 116, 52, '{r \\in DOMAIN @ : r[2] \\notin gone}');
+const $RaftRevisions_116_59 = site('RaftRevisions.tla', 116, 59, 'DOMAIN @');
+const $RaftOperations_120_31 = site('RaftOperations.tla', 120, 31, 'selection.count');
+const $RaftRevisions_116_70 = site('RaftRevisions.tla', 116, 70, 'r[2]');
+const $RaftRevisions_116_70b = site('RaftRevisions.tla', 116, 70, 'r[2] \\notin gone');
+const $RaftOperations_120_48 = site('RaftOperations.tla', 120, 48, 'selection.pairs');
+const $RaftOperations_120_65 = site('RaftOperations.tla', 120, 65, 'selection.more');
+const $RaftOperations_121_8 = site('RaftOperations.tla', 121, 8, 'op.op');
+const $RaftOperations_121_8b = site('RaftOperations.tla', 121, 8, 'op.op = "delete"');
+const $RaftRevisions_117_35 = site('RaftRevisions.tla', 117, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
 const $RaftTypes_135_3 = site('RaftTypes.tla', 135, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
+const $RaftOperations_122_30 = site('RaftOperations.tla', 122, 30, 'DOMAIN xsm.data');
+const $RaftRevisions_117_73 = site('RaftRevisions.tla', 117, 73, 'xsm.history');
+const $RaftRevisions_117_73b = site('RaftRevisions.tla', 117, 73, 'xsm.history.next');
+const $RaftOperations_122_37 = site('RaftOperations.tla', 122, 37, 'xsm.data');
 const $RaftTypes_135_23 = site('RaftTypes.tla', 135, 23, 'ClientId \\cup {Nil}');
-const $RaftRevisions_118_73 = site('RaftRevisions.tla', 118, 73, 'xsm.history');
-const $RaftRevisions_118_73b = site('RaftRevisions.tla', 118, 73, 'xsm.history.next');
-const $RaftOperations_123_30 = site('RaftOperations.tla', 123, 30, 'DOMAIN xsm.data');
-const $RaftOperations_123_37 = site('RaftOperations.tla', 123, 37, 'xsm.data');
+const $RaftRevisions_117_102 = site('RaftRevisions.tla', 117, 102, 'revision + 1');
 const $RaftTypes_136_9 = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command');
 const $RaftTypes_136_9b = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
 const $RaftTypes_136_9c = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $RaftTypes_136_9d = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $ModelEnvironment_151_36 = site('ModelEnvironment.tla', 151, 36, '6 * NumServers');
 const $ModelEnvironment_151_36b = site('ModelEnvironment.tla', 151, 36, '6 * NumServers + 1');
-const $RaftRevisions_118_102 = site('RaftRevisions.tla', 118, 102, 'revision + 1');
-const $RaftOperations_124_42 = site('RaftOperations.tla', 124, 42, 'start.revision');
-const $RaftOperations_124_42b = site('RaftOperations.tla', 124, 42, 'start.revision + 1');
-const $RaftOperations_125_35 = site('RaftOperations.tla', 125, 35, 'Len(keys)');
+const $RaftOperations_123_42 = site('RaftOperations.tla', 123, 42, 'start.revision');
+const $RaftOperations_123_42b = site('RaftOperations.tla', 123, 42, 'start.revision + 1');
+const $RaftOperations_124_35 = site('RaftOperations.tla', 124, 35, 'Len(keys)');
+const $RaftOperations_124_49 = site('RaftOperations.tla', 124, 49, 'op.withPairs');
 const $ModelEnvironment_152_88 = site('ModelEnvironment.tla', 152, 88, '"old" \\o ToString(number)');
-const $RaftOperations_125_49 = site('RaftOperations.tla', 125, 49, 'op.withPairs');
 const $RaftTypes_138_37 = site('RaftTypes.tla', 138, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $ModelEnvironment_153_6 = site('ModelEnvironment.tla', 153, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $RaftOperations_125_8 = site('RaftOperations.tla', 125, 8, 'op.op');
+const $RaftOperations_125_8b = site('RaftOperations.tla', 125, 8, 'op.op = "list"');
 const $ModelEnvironment_154_9 = site('ModelEnvironment.tla', 154, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $RaftOperations_126_8 = site('RaftOperations.tla', 126, 8, 'op.op');
-const $RaftOperations_126_8b = site('RaftOperations.tla', 126, 8, 'op.op = "list"');
 const $85_13 = site('raftkvs.tla', 85, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $RaftOperations_126_34 = site('RaftOperations.tla', 126, 34, 'op.ops');
 const $ModelEnvironment_154_41 = site('ModelEnvironment.tla', 154, 41, 'i = 1');
 const $RaftTypes_139_35 = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN]');
 const $RaftTypes_139_35b = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN] \\cup [digest: STRING, ok: BOOLEAN, revi...');
@@ -20920,105 +20979,106 @@ const $ModelProperties_123_4 = site('ModelProperties.tla', 123, 4, 'xsm.history'
 const $ModelProperties_123_4b = site('ModelProperties.tla', 123, 4, 'xsm.history.changes');
 const $ModelProperties_123_4c = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n]');
 const $ModelProperties_123_4d = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n].revision');
-const $RaftOperations_127_34 = site('RaftOperations.tla', 127, 34, 'op.ops');
+const $RaftOperations_127_15 = site('RaftOperations.tla', 127, 15, 'all[1]');
 const $85_77 = site('raftkvs.tla', 85, 77, '[n \\in NodeSet |-> FALSE]');
 const $RaftTypes_139_70 = site('RaftTypes.tla', 139, 70, '[digest: STRING, ok: BOOLEAN, revision: Nat]');
 const $ModelProperties_123_44 = site('ModelProperties.tla', 123, 44, '{m \\in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key =...');
-const $RaftOperations_128_15 = site('RaftOperations.tla', 128, 15, 'all[1]');
 const $ModelProperties_123_51 = site('ModelProperties.tla', 123, 51, 'DOMAIN xsm.history.changes');
+const $RaftOperations_127_53 = site('RaftOperations.tla', 127, 53, 'all[1]');
+const $RaftOperations_127_53b = site('RaftOperations.tla', 127, 53, 'all[1].revision');
 const $ModelProperties_123_58 = site('ModelProperties.tla', 123, 58, 'xsm.history');
 const $ModelProperties_123_58b = site('ModelProperties.tla', 123, 58, 'xsm.history.changes');
 const $ModelEnvironment_155_46 = site('ModelEnvironment.tla', 155, 46, 'i = 2');
+const $RaftOperations_127_77 = site('RaftOperations.tla', 127, 77, 'op.ok');
 const $ModelProperties_123_80 = site('ModelProperties.tla', 123, 80, 'xsm.history');
 const $ModelProperties_123_80b = site('ModelProperties.tla', 123, 80, 'xsm.history.changes');
 const $ModelProperties_123_80c = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m]');
 const $ModelProperties_123_80d = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair');
 const $ModelProperties_123_80e = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key');
 const $ModelProperties_123_80f = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key = key');
-const $RaftOperations_128_53 = site('RaftOperations.tla', 128, 53, 'all[1]');
-const $RaftOperations_128_53b = site('RaftOperations.tla', 128, 53, 'all[1].revision');
-const $RaftOperations_128_77 = site('RaftOperations.tla', 128, 77, 'op.ok');
+const $RaftOperations_127_96 = site('RaftOperations.tla', 127, 96, 'all[2]');
+const $RaftOperations_128_8 = site('RaftOperations.tla', 128, 8, 'op.op');
+const $RaftOperations_128_8b = site('RaftOperations.tla', 128, 8, 'op.op = "compact"');
 const $RaftTypes_140_37 = site('RaftTypes.tla', 140, 37, '[size: Nat, results: Seq(AnyResult)]');
-const $RaftOperations_128_96 = site('RaftOperations.tla', 128, 96, 'all[2]');
 const $RaftTypes_140_58 = site('RaftTypes.tla', 140, 58, 'Seq(AnyResult)');
-const $RaftOperations_129_8 = site('RaftOperations.tla', 129, 8, 'op.op');
-const $RaftOperations_129_8b = site('RaftOperations.tla', 129, 8, 'op.op = "compact"');
+const $RaftOperations_128_31 = site('RaftOperations.tla', 128, 31, '[xsm EXCEPT !.history.compacted = op.revision]');
 const $RaftTypes_142_17 = site('RaftTypes.tla', 142, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
-const $RaftOperations_129_31 = site('RaftOperations.tla', 129, 31, '[xsm EXCEPT !.history.compacted = op.revision]');
-const $RaftOperations_129_65 = site('RaftOperations.tla', 129, 65, 'op.revision');
+const $RaftOperations_128_65 = site('RaftOperations.tla', 128, 65, 'op.revision');
+const $RaftOperations_129_8 = site('RaftOperations.tla', 129, 8, 'op.op');
+const $RaftOperations_129_8b = site('RaftOperations.tla', 129, 8, 'op.op = "history"');
 const $RaftTypes_145_3 = site('RaftTypes.tla', 145, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
 const $RaftOperations_130_8 = site('RaftOperations.tla', 130, 8, 'op.op');
-const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "history"');
-const $RaftOperations_131_8 = site('RaftOperations.tla', 131, 8, 'op.op');
-const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "grant"');
+const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "grant"');
+const $RaftOperations_130_54 = site('RaftOperations.tla', 130, 54, 'op.id');
+const $RaftOperations_130_61 = site('RaftOperations.tla', 130, 61, 'op.ttl');
 const $RaftTypes_146_31 = site('RaftTypes.tla', 146, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
+const $RaftOperations_130_69 = site('RaftOperations.tla', 130, 69, 'op.at');
 const $ModelEnvironment_161_16 = site('ModelEnvironment.tla', 161, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $RaftOperations_131_54 = site('RaftOperations.tla', 131, 54, 'op.id');
-const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.ttl');
-const $RaftOperations_131_69 = site('RaftOperations.tla', 131, 69, 'op.at');
+const $RaftOperations_130_106 = site('RaftOperations.tla', 130, 106, 'op.id');
 const $ModelEnvironment_161_49 = site('ModelEnvironment.tla', 161, 49, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftOperations_131_8 = site('RaftOperations.tla', 131, 8, 'op.op');
+const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "renew"');
 const $RaftTypes_147_13 = site('RaftTypes.tla', 147, 13, '[changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, r...');
-const $RaftOperations_131_106 = site('RaftOperations.tla', 131, 106, 'op.id');
-const $RaftOperations_132_8 = site('RaftOperations.tla', 132, 8, 'op.op');
-const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "renew"');
-const $RaftOperations_132_54 = site('RaftOperations.tla', 132, 54, 'op.id');
-const $RaftOperations_132_61 = site('RaftOperations.tla', 132, 61, 'op.at');
+const $RaftOperations_131_54 = site('RaftOperations.tla', 131, 54, 'op.id');
+const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.at');
+const $RaftOperations_131_98 = site('RaftOperations.tla', 131, 98, 'op.id');
 const $89_96 = site('raftkvs.tla', 89, 96, '3 * MaxHistory');
-const $RaftOperations_132_98 = site('RaftOperations.tla', 132, 98, 'op.id');
+const $RaftOperations_132_8 = site('RaftOperations.tla', 132, 8, 'op.op');
+const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "revoke"');
 const $RaftTypes_148_12 = site('RaftTypes.tla', 148, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
-const $RaftOperations_133_8 = site('RaftOperations.tla', 133, 8, 'op.op');
-const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "revoke"');
-const $RaftTypes_148_53 = site('RaftTypes.tla', 148, 53, '[ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]');
+const $RaftOperations_132_54 = site('RaftOperations.tla', 132, 54, 'op.id');
+const $RaftTypes_148_53 = site('RaftTypes.tla', 148, 53, '[ttl: Nat, at: Nat, stamp: Nat]');
 const $ModelEnvironment_166_3 = site('ModelEnvironment.tla', 166, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
-const $RaftOperations_133_54 = site('RaftOperations.tla', 133, 54, 'op.id');
-const $RaftTypes_148_91 = site('RaftTypes.tla', 148, 91, 'SUBSET STRING');
+const $RaftOperations_133_8 = site('RaftOperations.tla', 133, 8, 'op.op');
+const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "lease"');
 const $ModelEnvironment_167_6 = site('ModelEnvironment.tla', 167, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
-const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
-const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "lease"');
+const $RaftOperations_133_51 = site('RaftOperations.tla', 133, 51, 'op.id');
+const $RaftOperations_133_58 = site('RaftOperations.tla', 133, 58, 'op.withKeys');
 const $ModelEnvironment_168_9 = site('ModelEnvironment.tla', 168, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
 const $93_22 = site('raftkvs.tla', 93, 22, 'Debug');
+const $RaftTypes_149_68 = site('RaftTypes.tla', 149, 68, 'LeaseId \\X STRING');
+const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
+const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "leases"');
 const $ModelEnvironment_168_35 = site('ModelEnvironment.tla', 168, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $RaftOperations_134_51 = site('RaftOperations.tla', 134, 51, 'op.id');
 const $RaftTypes_150_13 = site('RaftTypes.tla', 150, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
-const $RaftOperations_134_58 = site('RaftOperations.tla', 134, 58, 'op.withKeys');
-const $RaftOperations_135_8 = site('RaftOperations.tla', 135, 8, 'op.op');
-const $RaftOperations_135_8b = site('RaftOperations.tla', 135, 8, 'op.op = "leases"');
 const $95_29 = site('raftkvs.tla', 95, 29, 'ExploreFail');
 const $ModelEnvironment_168_68 = site('ModelEnvironment.tla', 168, 68, '[InitialMembers EXCEPT !.index = 1]');
 const $95_50 = site('raftkvs.tla', 95, 50, 'netEnabled[srvId]');
+const $RaftOperations_135_50 = site('RaftOperations.tla', 135, 50, 'xsm.revision');
+const $RaftOperations_135_88 = site('RaftOperations.tla', 135, 88, 'xsm.leases');
+const $RaftOperations_135_88b = site('RaftOperations.tla', 135, 88, 'xsm.leases.granted');
 const $RaftTypes_153_3 = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_153_3b = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_153_3c = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_153_3d = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftOperations_136_50 = site('RaftOperations.tla', 136, 50, 'xsm.revision');
 const $ModelEnvironment_169_42 = site('ModelEnvironment.tla', 169, 42, '6 * NumServers');
 const $ModelEnvironment_169_42b = site('ModelEnvironment.tla', 169, 42, '6 * NumServers + 1');
-const $RaftOperations_136_88 = site('RaftOperations.tla', 136, 88, 'xsm.leases');
-const $RaftOperations_136_88b = site('RaftOperations.tla', 136, 88, 'xsm.leases.granted');
+const $RaftOperations_138_6 = site('RaftOperations.tla', 138, 6, 'Len(results)');
+const $RaftOperations_138_6b = site('RaftOperations.tla', 138, 6, 'Len(results) = Len(ops)');
 const $RaftTypes_153_67 = site('RaftTypes.tla', 153, 67, 'Seq(Any)');
+const $RaftOperations_138_21 = site('RaftOperations.tla', 138, 21, 'Len(ops)');
 const $RaftTypes_154_8 = site('RaftTypes.tla', 154, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftOperations_139_6 = site('RaftOperations.tla', 139, 6, 'Len(results)');
-const $RaftOperations_139_6b = site('RaftOperations.tla', 139, 6, 'Len(results) = Len(ops)');
 const $99_7 = site('raftkvs.tla', 99, 7, 'ExploreFail');
-const $RaftOperations_139_21 = site('RaftOperations.tla', 139, 21, 'Len(ops)');
+const $RaftOperations_139_30 = site('RaftOperations.tla', 139, 30, 'ops[Len(results) + 1]');
+const $RaftOperations_139_34 = site('RaftOperations.tla', 139, 34, 'Len(results)');
+const $RaftOperations_139_34b = site('RaftOperations.tla', 139, 34, 'Len(results) + 1');
 const $RaftTypes_154_72 = site('RaftTypes.tla', 154, 72, 'Seq(Any)');
 const $99_66 = site('raftkvs.tla', 99, 66, 'fd[dest]');
-const $RaftOperations_140_30 = site('RaftOperations.tla', 140, 30, 'ops[Len(results) + 1]');
-const $RaftOperations_140_34 = site('RaftOperations.tla', 140, 34, 'Len(results)');
-const $RaftOperations_140_34b = site('RaftOperations.tla', 140, 34, 'Len(results) + 1');
-const $RaftTypes_156_8 = site('RaftTypes.tla', 156, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftOperations_140_36 = site('RaftOperations.tla', 140, 36, 'next[1]');
+const $RaftOperations_140_45 = site('RaftOperations.tla', 140, 45, 'Append(results, next[2])');
 const $ModelEnvironment_172_22 = site('ModelEnvironment.tla', 172, 22, 'i = 1');
+const $RaftTypes_156_8 = site('RaftTypes.tla', 156, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftOperations_140_61 = site('RaftOperations.tla', 140, 61, 'next[2]');
 const $ModelEnvironment_172_43 = site('ModelEnvironment.tla', 172, 43, 'i = 2');
-const $RaftOperations_141_36 = site('RaftOperations.tla', 141, 36, 'next[1]');
-const $RaftOperations_141_45 = site('RaftOperations.tla', 141, 45, 'Append(results, next[2])');
 const $RaftTypes_156_72 = site('RaftTypes.tla', 156, 72, 'Seq(Any)');
-const $RaftOperations_141_61 = site('RaftOperations.tla', 141, 61, 'next[2]');
 const $RaftTypes_157_8 = site('RaftTypes.tla', 157, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_157_72 = site('RaftTypes.tla', 157, 72, 'Seq(Any)');
 const $ModelEnvironment_176_72 = site('ModelEnvironment.tla', 176, 72, '[i \\in ServerSet |-> Unknown]');
 const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
 const $106_10 = site('raftkvs.tla', 106, 10, 'isLearner[srvId]');
 const $ModelEnvironment_177_34 = site('ModelEnvironment.tla', 177, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $RaftOperations_148_31 = site('RaftOperations.tla', 148, 31, 'performed[2]');
+const $ModelEnvironment_178_6 = site('ModelEnvironment.tla', 178, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $RaftTypes_163_3 = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_163_3b = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_163_3c = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
@@ -21027,59 +21087,57 @@ const $RaftTypes_163_3e = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteReq
 const $RaftTypes_163_3f = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_163_3g = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_163_3h = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $ModelEnvironment_178_6 = site('ModelEnvironment.tla', 178, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $RaftTypes_163_11 = site('RaftTypes.tla', 163, 11, '{RequestVoteRequest, PreVoteRequest}');
-const $RaftOperations_149_31 = site('RaftOperations.tla', 149, 31, 'performed[2]');
 const $ModelEnvironment_179_12 = site('ModelEnvironment.tla', 179, 12, 'i = 1');
-const $RaftOperations_150_58 = site('RaftOperations.tla', 150, 58, 'PairWeight * (1 + work)');
+const $RaftOperations_149_58 = site('RaftOperations.tla', 149, 58, 'PairWeight * (1 + work)');
+const $RaftOperations_149_72 = site('RaftOperations.tla', 149, 72, '1 + work');
+const $RaftOperations_150_9 = site('RaftOperations.tla', 150, 9, 'cost > MaxCost');
 const $ModelEnvironment_179_76 = site('ModelEnvironment.tla', 179, 76, 'Command(Members) @@ [members |-> grown]');
-const $RaftOperations_150_72 = site('RaftOperations.tla', 150, 72, '1 + work');
-const $RaftOperations_151_9 = site('RaftOperations.tla', 151, 9, 'cost > MaxCost');
 const $111_18 = site('raftkvs.tla', 111, 18, 'to \\in known.old');
-const $RaftTypes_165_8 = site('RaftTypes.tla', 165, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $111_25 = site('raftkvs.tla', 111, 25, 'known.old');
-const $RaftTypes_165_16 = site('RaftTypes.tla', 165, 16, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftOperations_151_14 = site('RaftOperations.tla', 151, 14, 'fault # NoValue');
 const $111_38 = site('raftkvs.tla', 111, 38, 'members[srvId].index');
 const $111_38b = site('raftkvs.tla', 111, 38, 'members[srvId].index = 0');
-const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'fault # NoValue');
+const $RaftTypes_165_8 = site('RaftTypes.tla', 165, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_165_16 = site('RaftTypes.tla', 165, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $111_66 = site('raftkvs.tla', 111, 66, 'plain.mtype');
 const $111_66b = site('raftkvs.tla', 111, 66, 'plain.mtype = AppendEntriesResponse');
-const $RaftOperations_153_14 = site('RaftOperations.tla', 153, 14, 'weight > MaxResult');
-const $RaftOperations_154_13 = site('RaftOperations.tla', 154, 13, 'performed[1]');
-const $RaftOperations_154_27 = site('RaftOperations.tla', 154, 27, 'performed[2]');
+const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'weight > MaxResult');
+const $RaftOperations_153_13 = site('RaftOperations.tla', 153, 13, 'performed[1]');
+const $RaftOperations_153_27 = site('RaftOperations.tla', 153, 27, 'performed[2]');
+const $RaftOperations_153_57 = site('RaftOperations.tla', 153, 57, 'PairWeight * cost');
 const $RaftTypes_167_8 = site('RaftTypes.tla', 167, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
 const $RaftTypes_167_16 = site('RaftTypes.tla', 167, 16, '{RequestVoteResponse}');
-const $RaftOperations_154_57 = site('RaftOperations.tla', 154, 57, 'PairWeight * cost');
 const $120_7 = site('raftkvs.tla', 120, 7, 'term > currentTerm[srvId]');
-const $RaftTypes_168_8 = site('RaftTypes.tla', 168, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftTypes_168_16 = site('RaftTypes.tla', 168, 16, '{RequestVoteResponse}');
+const $RaftOperations_158_8 = site('RaftOperations.tla', 158, 8, 'op.op');
+const $RaftOperations_158_8b = site('RaftOperations.tla', 158, 8, 'op.op = "put"');
+const $RaftOperations_158_25 = site('RaftOperations.tla', 158, 25, 'op.key');
+const $RaftOperations_158_25b = site('RaftOperations.tla', 158, 25, 'op.key \\in DOMAIN data');
 const $121_9 = site('raftkvs.tla', 121, 9, 'state[srvId] = Leader');
+const $RaftOperations_158_36 = site('RaftOperations.tla', 158, 36, 'DOMAIN data');
+const $RaftTypes_168_8 = site('RaftTypes.tla', 168, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftOperations_158_51 = site('RaftOperations.tla', 158, 51, 'Len(op.value)');
+const $RaftTypes_168_16 = site('RaftTypes.tla', 168, 16, '{RequestVoteResponse}');
+const $RaftOperations_158_51b = site('RaftOperations.tla', 158, 51, 'Len(op.value) > Len(data[op.key])');
+const $RaftOperations_158_55 = site('RaftOperations.tla', 158, 55, 'op.value');
+const $RaftOperations_158_67 = site('RaftOperations.tla', 158, 67, 'Len(data[op.key])');
+const $RaftOperations_158_71 = site('RaftOperations.tla', 158, 71, 'data[op.key]');
+const $RaftOperations_158_76 = site('RaftOperations.tla', 158, 76, 'op.key');
 const $RaftOperations_159_8 = site('RaftOperations.tla', 159, 8, 'op.op');
-const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "put"');
-const $RaftOperations_159_25 = site('RaftOperations.tla', 159, 25, 'op.key');
-const $RaftOperations_159_25b = site('RaftOperations.tla', 159, 25, 'op.key \\in DOMAIN data');
-const $RaftOperations_159_36 = site('RaftOperations.tla', 159, 36, 'DOMAIN data');
-const $RaftOperations_159_51 = site('RaftOperations.tla', 159, 51, 'Len(op.value)');
-const $RaftOperations_159_51b = site('RaftOperations.tla', 159, 51, 'Len(op.value) > Len(data[op.key])');
-const $RaftOperations_159_55 = site('RaftOperations.tla', 159, 55, 'op.value');
-const $RaftOperations_159_67 = site('RaftOperations.tla', 159, 67, 'Len(data[op.key])');
-const $RaftOperations_159_71 = site('RaftOperations.tla', 159, 71, 'data[op.key]');
-const $RaftOperations_159_76 = site('RaftOperations.tla', 159, 76, 'op.key');
-const $RaftOperations_160_8 = site('RaftOperations.tla', 160, 8, 'op.op');
-const $RaftOperations_160_8b = site('RaftOperations.tla', 160, 8, 'op.op = "txn"');
-const $RaftOperations_160_36 = site('RaftOperations.tla', 160, 36, 'op.success');
-const $RaftOperations_160_36b = site('RaftOperations.tla', 160, 36, 'op.success \\o op.failure');
-const $RaftTypes_170_8 = site('RaftTypes.tla', 170, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
-const $RaftOperations_160_50 = site('RaftOperations.tla', 160, 50, 'op.failure');
-const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{PreVoteResponse}');
-const $RaftOperations_160_64 = site('RaftOperations.tla', 160, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
+const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "txn"');
+const $RaftOperations_159_36 = site('RaftOperations.tla', 159, 36, 'op.success');
+const $RaftOperations_159_36b = site('RaftOperations.tla', 159, 36, 'op.success \\o op.failure');
+const $RaftOperations_159_50 = site('RaftOperations.tla', 159, 50, 'op.failure');
+const $RaftOperations_159_64 = site('RaftOperations.tla', 159, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
+const $RaftOperations_159_73 = site('RaftOperations.tla', 159, 73, '1..Len(ops)');
+const $RaftOperations_159_76 = site('RaftOperations.tla', 159, 76, 'Len(ops)');
+const $RaftOperations_159_95 = site('RaftOperations.tla', 159, 95, 'ops[n]');
 const $124_42 = site('raftkvs.tla', 124, 42, 'matchIndex[srvId][srvId]');
-const $RaftOperations_160_73 = site('RaftOperations.tla', 160, 73, '1..Len(ops)');
-const $RaftOperations_160_76 = site('RaftOperations.tla', 160, 76, 'Len(ops)');
-const $RaftOperations_160_95 = site('RaftOperations.tla', 160, 95, 'ops[n]');
+const $RaftTypes_170_8 = site('RaftTypes.tla', 170, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{PreVoteResponse}');
+const $RaftOperations_160_17 = site('RaftOperations.tla', 160, 17, 'op.op');
+const $RaftOperations_160_17b = site('RaftOperations.tla', 160, 17, 'op.op = "grant"');
 const $125_13 = site('raftkvs.tla', 125, 13, 'written < LastIndex(xlog)');
-const $RaftOperations_161_17 = site('RaftOperations.tla', 161, 17, 'op.op');
-const $RaftOperations_161_17b = site('RaftOperations.tla', 161, 17, 'op.op = "grant"');
 const $RaftTypes_171_8 = site('RaftTypes.tla', 171, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftTypes_171_16 = site('RaftTypes.tla', 171, 16, '{PreVoteResponse}');
 const $128_18 = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
@@ -21091,10 +21149,10 @@ const $128_49 = site('raftkvs.tla', 128, 49, '1..Len(reads)');
 const $128_52 = site('raftkvs.tla', 128, 52, 'Len(reads)');
 const $128_69 = site('raftkvs.tla', 128, 69, '{asked[k] : k \\in 1..Len(asked)}');
 const $128_70 = site('raftkvs.tla', 128, 70, 'asked[k]');
-const $RaftTypes_173_8 = site('RaftTypes.tla', 173, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
-const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{TimeoutNowRequest}');
 const $128_87 = site('raftkvs.tla', 128, 87, '1..Len(asked)');
 const $128_90 = site('raftkvs.tla', 128, 90, 'Len(asked)');
+const $RaftTypes_173_8 = site('RaftTypes.tla', 173, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{TimeoutNowRequest}');
 const $129_31 = site('raftkvs.tla', 129, 31, '{watchers[c] : c \\in DOMAIN watchers}');
 const $129_32 = site('raftkvs.tla', 129, 32, 'watchers[c]');
 const $129_52 = site('raftkvs.tla', 129, 52, 'DOMAIN watchers');
@@ -21111,15 +21169,15 @@ const $RaftTypes_178_53 = site('RaftTypes.tla', 178, 53, 'Seq(LogEntry)');
 const $RaftTypes_179_8 = site('RaftTypes.tla', 179, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftTypes_179_16 = site('RaftTypes.tla', 179, 16, '{AppendEntriesRequest}');
 const $142_10 = site('raftkvs.tla', 142, 10, 'state[srvId] # Leader');
-const $RaftTypes_180_58 = site('RaftTypes.tla', 180, 58, 'Seq(LogEntry)');
 const $143_7 = site('raftkvs.tla', 143, 7, 'state[srvId] = Candidate');
+const $RaftTypes_180_58 = site('RaftTypes.tla', 180, 58, 'Seq(LogEntry)');
 const $144_7 = site('raftkvs.tla', 144, 7, 'leader[srvId] # source');
 const $RaftTypes_182_8 = site('RaftTypes.tla', 182, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_182_16 = site('RaftTypes.tla', 182, 16, '{AppendEntriesResponse}');
 const $ModelProperties_177_36 = site('ModelProperties.tla', 177, 36, 'key \\in xsmDomain');
-const $RaftTypes_184_8 = site('RaftTypes.tla', 184, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $ModelProperties_177_59 = site('ModelProperties.tla', 177, 59, 'xsm.data');
 const $ModelProperties_177_59b = site('ModelProperties.tla', 177, 59, 'xsm.data[key]');
+const $RaftTypes_184_8 = site('RaftTypes.tla', 184, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_184_16 = site('RaftTypes.tla', 184, 16, '{AppendEntriesResponse}');
 const $150_51 = site('raftkvs.tla', 150, 51, 'currentTerm[srvId] + 1');
 const $RaftTypes_186_8 = site('RaftTypes.tla', 186, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
@@ -21142,12 +21200,12 @@ const $RaftTypes_196_16 = site('RaftTypes.tla', 196, 16, '{InstallSnapshotRespon
 const $RaftTypes_198_8 = site('RaftTypes.tla', 198, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
 const $RaftTypes_198_16 = site('RaftTypes.tla', 198, 16, '{InstallSnapshotResponse}');
 const $172_11 = site('raftkvs.tla', 172, 11, 'commitIndex[srvId] = last');
+const $172_40 = site('raftkvs.tla', 172, 40, 'sought # last');
 const $RaftTypes_202_3 = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
 const $RaftTypes_202_3b = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
 const $RaftTypes_202_3c = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
 const $RaftTypes_202_3d = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
 const $RaftTypes_202_11 = site('RaftTypes.tla', 202, 11, '{JoinRequest}');
-const $172_40 = site('raftkvs.tla', 172, 40, 'sought # last');
 const $RaftTypes_203_8 = site('RaftTypes.tla', 203, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
 const $RaftTypes_203_16 = site('RaftTypes.tla', 203, 16, '{JoinRequest}');
 const $RaftTypes_204_8 = site('RaftTypes.tla', 204, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
@@ -21169,23 +21227,23 @@ const $183_55 = site('raftkvs.tla', 183, 55, 'LearnerOf(m) = Unknown');
 const $184_12 = site('raftkvs.tla', 184, 12, 'AnnouncedLevel(versions, j, FirstLevel) >= HandOverLevel');
 const $RaftTypes_211_3 = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
 const $RaftTypes_211_3b = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
-const $RaftTypes_212_8 = site('RaftTypes.tla', 212, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $186_29 = site('raftkvs.tla', 186, 29, 'm.mterm');
-const $RaftTypes_215_3 = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_215_3b = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_212_8 = site('RaftTypes.tla', 212, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $191_45 = site('raftkvs.tla', 191, 45, 'm.mterm');
 const $191_45b = site('raftkvs.tla', 191, 45, 'm.mterm + 1');
+const $RaftTypes_215_3 = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_215_3b = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
 const $RaftTypes_215_13 = site('RaftTypes.tla', 215, 13, '{ClientPutRequest, ClientGetRequest}');
 const $RaftTypes_216_18 = site('RaftTypes.tla', 216, 18, '{ClientCommandRequest}');
 const $RaftTypes_216_42 = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand');
 const $RaftTypes_216_42b = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand \\cup ChangeRequest');
 const $195_41 = site('raftkvs.tla', 195, 41, 'srvId \\in config.leaving');
-const $RaftTypes_217_18 = site('RaftTypes.tla', 217, 18, '{ClientPutRequest, ClientCommandRequest}');
 const $195_51 = site('raftkvs.tla', 195, 51, 'config.leaving');
 const $195_69 = site('raftkvs.tla', 195, 69, 'commitIndex[srvId] < config.index');
+const $RaftTypes_217_18 = site('RaftTypes.tla', 217, 18, '{ClientPutRequest, ClientCommandRequest}');
 const $195_90 = site('raftkvs.tla', 195, 90, 'config.index');
-const $RaftTypes_219_17 = site('RaftTypes.tla', 219, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
 const $197_11 = site('raftkvs.tla', 197, 11, 'LastIndex(log[srvId]) > 0');
+const $RaftTypes_219_17 = site('RaftTypes.tla', 219, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
 const $RaftTypes_222_3 = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
 const $RaftTypes_222_3b = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
 const $RaftTypes_222_3c = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
@@ -21194,8 +21252,8 @@ const $199_9 = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters');
 const $199_9b = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters = {srvId}');
 const $199_23 = site('raftkvs.tla', 199, 23, 'config.voters');
 const $199_39 = site('raftkvs.tla', 199, 39, '{srvId}');
-const $RaftTypes_224_8 = site('RaftTypes.tla', 224, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $199_56 = site('raftkvs.tla', 199, 56, 'foundingTimeout');
+const $RaftTypes_224_8 = site('RaftTypes.tla', 224, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $199_75 = site('raftkvs.tla', 199, 75, 'origins[srvId] = <<>>');
 const $RaftTypes_224_81 = site('RaftTypes.tla', 224, 81, 'Seq(STRING \\X STRING)');
 const $RaftTypes_224_85 = site('RaftTypes.tla', 224, 85, 'STRING \\X STRING');

@@ -5,8 +5,9 @@
    long it has known a stamp, and then logs that the stamp has expired. That has no effect if the lease has another
    stamp by then. So a lease never ends early, however far the servers' clocks differ, and whoever leads.
 
-   `granted` maps each id to [ttl, at, stamp, keys], and `renewals` maps these stamps back to the ids. `at` is the
-   client's time of the last renewal. It only serves to show the remaining time. *)
+   `granted` maps each id to [ttl, at, stamp], and `renewals` maps these stamps back to the ids. `at` is the client's
+   time of the last renewal. It only serves to show the remaining time. `attached` has a row <<id, key>> for each key
+   of a lease. A set in the lease's own row could outgrow a message, and each snapshot would write all of it again. *)
 EXTENDS RaftRevisions
 
 \* The unit of the leader's clock. Models use a larger one.
@@ -16,7 +17,18 @@ LeasesOf(xsm) == IF HasRevisions(xsm) THEN xsm.leases ELSE NoLeases
 
 HasLease(xsm, id) == id \in DOMAIN xsm.leases.granted
 
-InOrder(set) == [n \in 1..Cardinality(set) |-> KeyAt(set, n)]
+\* The number of keys that the first n leases have.
+AttachedToFirst(leases, n) ==
+  IF n = Cardinality(DOMAIN leases.granted) THEN Cardinality(DOMAIN leases.attached)
+  ELSE Rank(DOMAIN leases.attached, <<KeyAt(DOMAIN leases.granted, n + 1), NoValue>>)
+
+KeyCount(leases, id) ==
+  LET n == Rank(DOMAIN leases.granted, id) IN AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)
+
+\* The keys of a lease, in order.
+LeasedKeys(leases, id) ==
+  LET skipped == Rank(DOMAIN leases.attached, <<id, NoValue>>)
+  IN [n \in 1..KeyCount(leases, id) |-> KeyAt(DOMAIN leases.attached, skipped + n)[2]]
 
 \* The ids, by the remaining time that their leases show. In seconds, no `at` makes the sum overflow.
 ByRemainingTime(granted) ==
@@ -27,17 +39,17 @@ ByRemainingTime(granted) ==
 \* Gives a lease the next stamp. A new one has the stamp 0 so far.
 Stamped(xsm, id, lease) ==
   LET stamp == xsm.leases.stamp + 1
-  IN [xsm EXCEPT !.leases = [stamp |-> stamp, granted |-> (id :> [lease EXCEPT !.stamp = stamp]) @@ @.granted,
-                             renewals |-> (stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)]]
+  IN [xsm EXCEPT !.leases = [@ EXCEPT !.stamp = stamp, !.granted = (id :> [lease EXCEPT !.stamp = stamp]) @@ @,
+                                      !.renewals = (stamp :> id) @@ WithoutKey(@, lease.stamp)]]
 
-Granted(xsm, id, ttl, at) == Stamped(xsm, id, [ttl |-> ttl, at |-> at, stamp |-> 0, keys |-> {}])
+Granted(xsm, id, ttl, at) == Stamped(xsm, id, [ttl |-> ttl, at |-> at, stamp |-> 0])
 
 Renewed(xsm, id, at) == Stamped(xsm, id, [xsm.leases.granted[id] EXCEPT !.at = at])
 
 \* All keys of the lease go at one revision.
 Revoked(xsm, id) ==
   LET lease == xsm.leases.granted[id]
-  IN [Deleted(xsm, InOrder(lease.keys), xsm.revision + 1)
+  IN [Deleted(xsm, LeasedKeys(xsm.leases, id), xsm.revision + 1)
         EXCEPT !.leases.granted = WithoutKey(@, id), !.leases.renewals = WithoutKey(@, lease.stamp)]
 
 \* Revokes the leases that still have one of a sequence of stamps.

@@ -32,7 +32,7 @@ FoundPair(xsm, pair) == IF pair.version = 0 THEN Found(xsm, 0, <<>>, FALSE) ELSE
 FoundLease(xsm, id, withKeys) ==
   LET lease == xsm.leases.granted[id]
   IN [kind |-> "lease", revision |-> xsm.revision, ttl |-> lease.ttl, at |-> lease.at,
-      keys |-> IF withKeys THEN InOrder(lease.keys) ELSE <<>>]
+      keys |-> IF withKeys THEN LeasedKeys(xsm.leases, id) ELSE <<>>]
 
 \* A new watch may start at revision `first`.
 FoundHistory(xsm) ==
@@ -76,8 +76,7 @@ CostOf(op, xsm) ==
     [] op.op = "delete" -> IF op.withPairs THEN CountIn(DOMAIN xsm.data, op) ELSE 0
     [] op.op = "txn"    -> SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comparison))
                            + SumOver(op.success \o op.failure, LAMBDA inner : CostOf(inner, xsm))
-    [] op.op = "lease"  -> IF op.withKeys /\ HasLease(xsm, op.id)
-                           THEN Cardinality(xsm.leases.granted[op.id].keys) ELSE 0
+    [] op.op = "lease"  -> IF op.withKeys /\ HasLease(xsm, op.id) THEN KeyCount(xsm.leases, op.id) ELSE 0
     [] op.op = "leases" -> Cardinality(DOMAIN xsm.leases.granted)
     [] OTHER -> 0
 

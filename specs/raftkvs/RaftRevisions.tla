@@ -25,7 +25,7 @@ RoomFor(quota) == Lesser(MaxHistory, Greater(MinHistory, quota \div 3))
 
 HasRevisions(xsm) == "revision" \in DOMAIN xsm
 
-NoLeases == [stamp |-> 0, granted |-> <<>>, renewals |-> <<>>]
+NoLeases == [stamp |-> 0, granted |-> <<>>, renewals |-> <<>>, attached |-> <<>>]
 
 \* The pairs that exist already belong to revision 1. The history lacks their creation.
 WithRevisions(xsm) ==
@@ -82,9 +82,9 @@ PositionOf(history, revision) == Search(history.changes, "revision", revision, h
 
 \* Moves a key from one lease to another.
 Reattached(leases, key, from, to) ==
-  LET detached == IF from = NoLease THEN leases ELSE [leases EXCEPT !.granted[from].keys = @ \ {key}]
+  LET detached == IF from = NoLease THEN leases ELSE [leases EXCEPT !.attached = WithoutKey(@, <<from, key>>)]
   IN IF from = to THEN leases
-     ELSE IF to = NoLease THEN detached ELSE [detached EXCEPT !.granted[to].keys = @ \cup {key}]
+     ELSE IF to = NoLease THEN detached ELSE [detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]
 
 \* Stores a value under a key whose pair is `before`.
 Stored(xsm, before, key, value, lease, revision) ==
@@ -109,11 +109,10 @@ DeletedFrom(xsm, keys, n, revision) ==
 
 \* If the history cannot hold that many changes, the keys go all at once.
 Deleted(xsm, keys, revision) ==
-  LET gone       == {keys[n] : n \in 1..Len(keys)}
-      Rest(f)    == [key \in DOMAIN f \ gone |-> f[key]]
-      granted    == xsm.leases.granted
+  LET gone    == {keys[n] : n \in 1..Len(keys)}
+      Rest(f) == [key \in DOMAIN f \ gone |-> f[key]]
   IN IF Len(keys) * ChangeWeight <= xsm.history.room THEN DeletedFrom(xsm, keys, 1, revision)
      ELSE [xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest(@), !.updated = Rest(@),
-                      !.leases.granted = [id \in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \ gone]],
+                      !.leases.attached = [row \in {r \in DOMAIN @ : r[2] \notin gone} |-> TRUE],
                       !.history = [@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = revision + 1]]
 ==================================================================================================================

@@ -53,6 +53,7 @@ WithRowsOf(old, store) ==
   [store EXCEPT !.created = old.created @@ @, !.updated = old.updated @@ @,
                 !.history.changes = old.history.changes @@ @,
                 !.leases.granted = old.leases.granted @@ @, !.leases.renewals = old.leases.renewals @@ @,
+                !.leases.attached = old.leases.attached @@ @,
                 !.results.recent = old.results.recent @@ @, !.results.earlier = old.results.earlier @@ @]
 
 \* The state machine that consists of the parts so far and one more. The last part has all of its fields.
@@ -73,5 +74,5 @@ IsCoherent(xsm) ==
        /\ \A key \in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \/ HasLease(xsm, xsm.updated[key].lease)
        /\ \A stamp \in DOMAIN leases.renewals :
             HasLease(xsm, leases.renewals[stamp]) /\ leases.granted[leases.renewals[stamp]].stamp = stamp
-       /\ \A id \in DOMAIN leases.granted : \A key \in leases.granted[id].keys : PairAt(xsm, key).lease = id
+       /\ \A row \in DOMAIN leases.attached : PairAt(xsm, row[2]).lease = row[1]
 ==================================================================================================================

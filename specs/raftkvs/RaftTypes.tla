@@ -145,8 +145,8 @@ StorePart ==
   [revision: Nat, created: FiniteMap(STRING, Nat),
    updated: FiniteMap(STRING, [created: Nat, modified: Nat, version: Nat, lease: STRING]),
    history: [changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat, compacted: Int],
-   leases: [stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]),
-            renewals: FiniteMap(Nat, LeaseId)],
+   leases: [stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: Nat]),
+            renewals: FiniteMap(Nat, LeaseId), attached: FiniteMap(LeaseId \X STRING, {TRUE})],
    results: [size: Nat, recent: ResultTable, earlier: ResultTable]]
 
 SnapshotContent ==

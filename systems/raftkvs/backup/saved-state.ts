@@ -5,7 +5,7 @@ import {
   fieldOf,
   makeFunctionFromEntries,
   makeRecordFromObject,
-  makeSet,
+  makeTuple,
   recordMaker,
 } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
@@ -71,17 +71,18 @@ export class RestoredState {
   private readonly data: Rows = [];
   private readonly created: Rows = [];
   private readonly updated: Rows = [];
-  private readonly leases = new Map<string, SavedLease & { readonly keys: string[] }>();
+  private readonly leases = new Map<string, SavedLease>();
+  private readonly attached: Rows = [];
 
   /** A lease must precede its pairs. */
   add(item: SavedLease | StoredPair): void {
     if ('ttl' in item) {
-      this.leases.set(item.lease, { ...item, keys: [] });
+      this.leases.set(item.lease, item);
       return;
     }
     const { key, value, created, modified, version } = item;
     const holder = this.leases.get(item.lease);
-    holder?.keys.push(key);
+    if (holder !== undefined) this.attached.push([makeTuple(holder.lease, key), true]);
     this.data.push([key, value]);
     if (holder !== undefined || version > 1 || modified > created)
       this.updated.push([key, newUpdate([created, modified, version, holder?.lease ?? noLease])]);
@@ -91,9 +92,9 @@ export class RestoredState {
   /** Each lease counts as renewed at the Unix time `at`. */
   finish(revision: number, at: number): Value {
     const all = [...this.leases.values()];
-    const granted: Rows = all.map(({ lease, ttl, keys }, position) => [
+    const granted: Rows = all.map(({ lease, ttl }, position) => [
       lease,
-      makeRecordFromObject({ ttl, at, stamp: position + 1, keys: makeSet(keys) }),
+      makeRecordFromObject({ ttl, at, stamp: position + 1 }),
     ]);
     return makeRecordFromObject({
       revision,
@@ -104,6 +105,7 @@ export class RestoredState {
         stamp: all.length,
         granted: makeFunctionFromEntries(granted),
         renewals: makeFunctionFromEntries(all.map(({ lease }, position) => [position + 1, lease])),
+        attached: makeFunctionFromEntries(this.attached.splice(0)),
       }),
     });
   }

@@ -1,8 +1,8 @@
-import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
-import type { ChannelOptions, Hub, PeerName, Registration, Timer, Value } from 'mpcal-ts/runtime';
+import { asFunction, fieldOf } from 'mpcal-ts/runtime';
+import type { ChannelOptions, Hub, PeerName, Registration, Timer } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
-import { leasesOf, revisionOf } from '../protocol/server-variables.ts';
+import { countLeasedKeys, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { inWords } from '../server/access.ts';
 import type { ServerSecurity } from '../server/security.ts';
@@ -91,7 +91,7 @@ export class BackupSource {
         return { kind: 'behind', server };
       if (this.held.size >= mostBackups) return { kind: 'busy', server };
       const taker = peer === undefined ? 'a client without credentials' : inWords(peer);
-      if (version < 2 && hasLeasedKeys(machine)) {
+      if (version < 2 && countLeasedKeys(machine) > 0) {
         const message = `refuses a backup to ${taker}, whose version would make keys with a lease permanent: ${upgrade}`;
         if (this.lastRefused !== node) logger.warn({ event: 'backupRefused', client: peer?.name }, message);
         this.lastRefused = node;
@@ -144,11 +144,4 @@ export class BackupSource {
     const link: ChannelOptions = { ...this.parts.link, admits: (peer) => !security.denial(peer, 'backup') };
     if (!hub.isClosed) sendJson(hub.openRouted(backupReplyMailbox(node), link), reply);
   }
-}
-
-function hasLeasedKeys(machine: Value): boolean {
-  const leases = leasesOf(machine);
-  for (let position = 0; position < leases.size; position += 1)
-    if (asSet(fieldOf(leases.valueAt(position), 'keys')).size > 0) return true;
-  return false;
 }

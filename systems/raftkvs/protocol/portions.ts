@@ -8,7 +8,6 @@ import {
   compare,
   emptyTuple,
   fieldOf,
-  isSet,
   makeFunctionFromEntries,
   makeTuple,
   makeTupleFrom,
@@ -37,11 +36,8 @@ function sizeOf(value: Value | undefined): number {
   if (typeof value === 'string') return sizeOfText(value);
   if (typeof value !== 'object') return 0;
   let bytes = overheadBytes;
-  if (isSet(value)) for (const element of value) bytes += sizeOf(element);
-  else {
-    const fields = asFunction(value);
-    for (let position = 0; position < fields.size; position += 1) bytes += sizeOf(fields.valueAt(position));
-  }
+  const fields = asFunction(value);
+  for (let position = 0; position < fields.size; position += 1) bytes += sizeOf(fields.valueAt(position));
   return bytes;
 }
 
@@ -80,6 +76,7 @@ const tablePaths = Object.entries({
   changes: ['history', 'changes'],
   granted: ['leases', 'granted'],
   renewals: ['leases', 'renewals'],
+  attached: ['leases', 'attached'],
   earlierResults: ['results', 'earlier'],
   recentResults: ['results', 'recent'],
 });

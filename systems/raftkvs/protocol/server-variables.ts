@@ -69,6 +69,12 @@ export function leasesOf(stateMachine: Value): TlaFunctionLike {
   return asFunction(leases === undefined ? emptyTuple : fieldOf(leases, 'granted'));
 }
 
+/** The number of keys that have a lease. */
+export function countLeasedKeys(stateMachine: Value): number {
+  const leases = asFunction(stateMachine).get('leases');
+  return leases === undefined ? 0 : asFunction(fieldOf(leases, 'attached')).size;
+}
+
 /** Creates a server's variables from its recovered log and snapshot, both in the spec's representation. */
 export function newServerVariables(
   log: Value,

@@ -1,16 +1,16 @@
-import { asFunction, asSet, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { changesData, commandsByType } from '../commands.ts';
 import { noLease } from '../protocol/operations.ts';
-import { lastIndexOf, leasesOf } from '../protocol/server-variables.ts';
+import { countLeasedKeys, lastIndexOf, leasesOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 
 /** The heap that a pair takes besides its characters. That includes its revisions and its version. */
 const pairOverheadBytes = 250;
 /** A lease with its deadline, and each key's place in it. */
 const leaseBytes = 500;
-const attachmentBytes = 50;
+const attachmentBytes = 150;
 
 /** V8 may store text with two bytes a character, unless it is all ASCII. */
 function bytesOfText(text: string): number {
@@ -25,10 +25,6 @@ export function bytesOfPair(key: Value, value: Value | undefined): number {
 
 export function bytesOfLeases(leases: number, attachedKeys: number): number {
   return leases * leaseBytes + attachedKeys * attachmentBytes;
-}
-
-function bytesOfLease(lease: Value | undefined): number {
-  return lease === undefined ? 0 : bytesOfLeases(1, asSet(fieldOf(lease, 'keys')).size);
 }
 
 /** The most that a command or an operation adds to the data. */
@@ -102,7 +98,6 @@ export class Quota extends Gauge {
   readonly limitBytes: number;
   private readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
   private measured: TlaFunctionLike = asFunction(emptyTuple);
-  private measuredLeases: TlaFunctionLike = asFunction(emptyTuple);
   private measuredBytes = 0;
   /** The size of the data after the entries up to `boundIndex` is at most this. */
   private boundBytes = 0;
@@ -118,16 +113,13 @@ export class Quota extends Gauge {
 
   /** The size of the applied data. The time depends on the number of changes since the last call. */
   measure(): number {
-    const data = asFunction(fieldOf(this.variables.sm.value, 'data'));
+    const machine = this.variables.sm.value;
+    const data = asFunction(fieldOf(machine, 'data'));
     const next = changesBetween(this.measured, data);
     for (let change = next(); change !== undefined; change = next())
       this.measuredBytes += bytesOfPair(change.key, change.after) - bytesOfPair(change.key, change.before);
-    const leases = leasesOf(this.variables.sm.value);
-    const nextLease = changesBetween(this.measuredLeases, leases);
-    for (let change = nextLease(); change !== undefined; change = nextLease())
-      this.measuredBytes += bytesOfLease(change.after) - bytesOfLease(change.before);
-    [this.measured, this.measuredLeases] = [data, leases];
-    return this.measuredBytes;
+    this.measured = data;
+    return this.measuredBytes + bytesOfLeases(leasesOf(machine).size, countLeasedKeys(machine));
   }
 
   /** True if the last write found the store full. */

@@ -74,7 +74,7 @@ export const raftstoreMutants: readonly SpecMutant[] = [
   {
     name: 'stays_attached',
     defect: 'a key stays with its former lease',
-    edits: [['.keys = @ \\ {key}]', '.keys = @]']],
+    edits: [['WithoutKey(@, <<from, key>>)', '@']],
     model: 'MC.cfg',
     properties: 'INVARIANT LeaseOK',
     isSlow: true,
@@ -110,7 +110,7 @@ export const raftstoreMutants: readonly SpecMutant[] = [
   {
     name: 'renewal_ignored',
     defect: 'an expiry ends a lease that was renewed meanwhile',
-    edits: [['@@ WithoutKey(@.renewals, lease.stamp)', '@@ @.renewals']],
+    edits: [['@@ WithoutKey(@, lease.stamp)', '@@ @']],
     model: 'LIVE.cfg',
     properties: 'PROPERTY NoEarlyExpiry',
     isSlow: true,

@@ -61,8 +61,8 @@ describe.concurrent('a store with a quota', () => {
     });
     await operations.execute({ op: 'grant', id, ttl: 600, at: 0 });
     const keys = Array.from({ length: 12 }, (_, index) => `k${100 + index}`);
-    for (const key of keys.slice(0, 10)) await operations.execute(transaction(key));
-    expect(cluster.statusOf(1).usedBytes).toBe(500 + 10 * (1_024 + 50));
+    for (const key of keys.slice(0, 9)) await operations.execute(transaction(key));
+    expect(cluster.statusOf(1).usedBytes).toBe(500 + 9 * (1_024 + 150));
     const outcomes = await Promise.allSettled(
       [
         transaction('k110'),

@@ -14,7 +14,7 @@ SmallPart(xsm, after) ==
   IN IF ~HasRevisions(xsm) THEN ModelPart(xsm, after)
      ELSE [store |-> [StoreOf(xsm) EXCEPT
              !.created = HalfOf(@, n), !.updated = HalfOf(@, n), !.history.changes = HalfOf(@, n),
-             !.leases.granted = HalfOf(@, n), !.leases.renewals = HalfOf(@, n),
+             !.leases.granted = HalfOf(@, n), !.leases.renewals = HalfOf(@, n), !.leases.attached = HalfOf(@, n),
              !.results.recent = HalfOf(@, n), !.results.earlier = HalfOf(@, n)]] @@ ModelPart(xsm, after)
 `;
 
