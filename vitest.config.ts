@@ -22,6 +22,7 @@ const beyondCi = [
   'editor/answers',
   'lint/architecture',
   'promises/runner',
+  'simulation/resource-crashes',
   'specs/mutants/mutants',
   'systems/raftkvs/client-scripts',
   'systems/raftkvs/etcd-fuzz',
