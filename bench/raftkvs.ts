@@ -33,7 +33,7 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
   --value-bytes 100    bytes per value
   --no-etcd            raftkvs only
   --tls                instead: raftkvs with mutual TLS against plain TCP
-  --idle               instead: CPU of idle servers over 10 s
+  --idle               instead: CPU of idle servers over 20 s, after 25 s of rest
   --endurance 200000   instead: memory and disk over so many puts, then a restart
   --profile            also where the servers' CPU time goes
   --help               prints this
@@ -140,13 +140,14 @@ async function compareTls(options: Options): Promise<void> {
   }
 }
 
-const idleSeconds = 10;
+/** V8 shrinks the heap of a quiet process once, within the settling time. */
+const [settlingSeconds, idleSeconds] = [25, 20];
 
 async function idle(): Promise<void> {
   const cluster = await startRaftkvs(1);
   try {
     await cluster.client.put(0, 'key', 'value');
-    await sleep(2000);
+    await sleep(settlingSeconds * 1000);
     const before = cluster.pids.map((pid) => cpuSeconds([pid]));
     await sleep(idleSeconds * 1000);
     const roles = new Map((await cluster.servers.statuses()).map(({ id, role }) => [id, role]));
