@@ -3,6 +3,8 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 /** The garbage that may gather in the heap between two full collections, unless that is less than `leastGrowthPercent`. */
 const garbageBytes = 24 * 1024 * 1024;
 const leastGrowthPercent = 10;
+/** Garbage may also fill a heap up to this size. */
+const smallHeapBytes = 300 * 1024 * 1024;
 const reviewMilliseconds = 250;
 
 /**
@@ -26,8 +28,9 @@ export function limitGarbage(): void {
   /** 0 is V8's default. */
   let growthPercent = 0;
   const review = (): void => {
-    const wanted = (100 * garbageBytes) / getHeapStatistics().used_heap_size;
-    const percent = wanted > 30 ? 0 : Math.max(leastGrowthPercent, 5 * Math.ceil(wanted / 5));
+    const { used_heap_size: used } = getHeapStatistics();
+    const wanted = (100 * Math.max(garbageBytes, smallHeapBytes - used)) / used;
+    const percent = wanted > 300 ? 0 : Math.max(leastGrowthPercent, 5 * Math.ceil(wanted / 5));
     if (percent === growthPercent) return;
     growthPercent = percent;
     setFlagsFromString(`--heap-growing-percent=${percent}`);
