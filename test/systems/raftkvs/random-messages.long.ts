@@ -216,9 +216,11 @@ it(`no operation fails on a damaged snapshot from seed ${seed} that a follower a
     if (round % 20 === 0) source = afterBatches(rt.toValue(spec.WithRevisions(empty)), 30);
     const part = damaged(snapshotPart(source, rt.emptyTuple), 0.01);
     if (!isAccepted({ ...header, mcontent: [part] })) continue;
-    const received = rt.toValue(spec.WithPart(empty, part, 0));
-    if (spec.IsCoherent(received) !== true) continue;
+    const snapshot = rt.toValue(spec.WithPart(empty, part, 0));
+    if (spec.IsCoherent(snapshot) !== true) continue;
     installed += 1;
+    // A part without `store` is that of an earlier version. A server starts the revisions before it uses them.
+    const received = rt.toValue(spec.WithRevisions(snapshot));
     spec.WatchResult({ key: '', end: [''], start: number() }, received);
     spec.WithDeadlines(new Set(), spec.LeasesOf(received), 0, 2 ** 40);
     spec.Expired(afterBatches(received, 10), [1, 2, 3, 4, 5]);
