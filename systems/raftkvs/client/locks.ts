@@ -166,13 +166,18 @@ class Contender implements Lock {
       shows: 'keys',
     } as const;
     for (;;) {
+      // An event may be late, so only a read that begins after the wait can show that the lock is taken.
+      const isLastLook = patience.aborted;
       // Nobody may be ahead because this key is gone too, so one transaction looks at both.
       const { ok, results, revision } = await this.#ifCreatedAt(this.revision, patience, [justAhead]);
       if (!ok) this.#lose('is lost: its key was deleted');
       this.signal.throwIfAborted();
       const [ahead] = (results[0] as ResultOf<'pairs'>).pairs;
       if (ahead === undefined) return;
-      await this.#untilDeleted(ahead.key, ahead.created, revision, patience);
+      if (isLastLook) throw patience.reason;
+      await this.#untilDeleted(ahead.key, ahead.created, revision, patience).catch((error: unknown) => {
+        if (error !== patience.reason) throw error;
+      });
     }
   }
 

@@ -264,6 +264,19 @@ scenario('waitMilliseconds limits only the wait behind another contender', async
   expect(next.signal.aborted).toBe(false);
 });
 
+scenario(
+  'a timed wait gets a lock that was freed in time, although no event said so',
+  async (scene, world) => {
+    const [holder, client] = [scene.client('holder'), scene.client('client')];
+    const lock = await (await scene.contend(holder)).lock;
+    (await client.result()).operations.changes = () => new Promise(() => undefined);
+    const waiter = await scene.contend(client, { waitMilliseconds: 1_000 });
+    await world.sleep(300);
+    await holder.call(() => lock.release());
+    expect((await waiter.lock).signal.aborted).toBe(false);
+  },
+);
+
 scenario('after waitMilliseconds, a request without an answer is not repeated', async (scene) => {
   const client = scene.client('client');
   await intercept(client, ({ op }, send) =>
