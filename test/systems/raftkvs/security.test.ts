@@ -177,6 +177,12 @@ describe('a role', () => {
     'write, as a configured client': [() => ({ tls: authority.issue('client-1') }), ['ok', 'ok', 'admin']],
   };
 
+  it('read allows a transaction of gets, unless that has an idempotency key', async () => {
+    const [client, reading] = [await connected({ token: tokens.reader }), { then: [{ get: 'key' }] }];
+    expect(await client.transaction(reading)).toMatchObject({ ok: true });
+    await expect(client.transaction(reading, { idempotencyKey: 'a' })).rejects.toThrow('the role write');
+  });
+
   it.each(Object.entries(callers))(
     '%s allows its operations, and names the role for others',
     async (_, [options, needs]) => {
