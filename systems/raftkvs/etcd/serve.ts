@@ -64,22 +64,22 @@ export async function serveEtcd(
   const gateway = openGateway(config, server, options);
   const service = servicesOf(backendOf(server, gateway), options);
   const dispatcher = new Dispatcher(service, server, capacityOf(server), logger);
-  const sessions = new Set<ServerHttp2Session>();
-  const [sockets, arriving] = [new Set<Socket>(), new WeakSet<Socket>()];
+  /** A connection has no session until its greeting ends. */
+  const connections = new Map<Socket, ServerHttp2Session | undefined>();
   // A closed session only ends its half of the socket, and waits for the peer without a limit.
-  const closeAllConnections = (): void => [...sessions, ...sockets].forEach((each) => each.destroy());
+  const closeAllConnections = (): void =>
+    [...connections.values(), ...connections.keys()].forEach((each) => each?.destroy());
   // A session shows only a proxy of its socket, and TLS knows a caller by the socket itself.
   let latest: Socket;
   /** Puts the greeting before the listener with which node:http2 starts a session. */
   const greeting = <Kind extends EventEmitter>(port: Kind, event: string): Kind => {
     const [startSession] = port.listeners(event) as [(socket: Socket) => void];
     return port.off(event, startSession).on(event, (socket: Socket) => {
-      sockets.add(socket.once('close', () => sockets.delete(socket)));
-      arriving.add(socket);
-      greet(socket, getPackedSettings(http2Options.settings), () => {
-        arriving.delete(socket);
-        startSession.call(port, (latest = socket));
-      });
+      connections.set(socket, undefined);
+      socket.once('close', () => connections.delete(socket));
+      greet(socket, getPackedSettings(http2Options.settings), () =>
+        startSession.call(port, (latest = socket)),
+      );
     });
   };
   const port = server.security.createServer(
@@ -90,7 +90,7 @@ export async function serveEtcd(
       }),
   );
   port.on('session', (session: ServerHttp2Session) => {
-    sessions.add(session.once('close', () => sessions.delete(session)));
+    connections.set(latest, session);
     serveSession(session, latest, dispatcher);
   });
   port.maxConnections = mostConnections;
@@ -101,9 +101,10 @@ export async function serveEtcd(
   logger.info({ event: 'etcd', url }, `serves the etcd API at ${url}`);
   const close = async (): Promise<void> => {
     const closed = new Promise((resolve) => port.close(resolve));
-    for (const socket of sockets) if (arriving.has(socket)) socket.destroy();
     dispatcher.endStreams();
-    for (const session of sessions) session.close();
+    for (const [socket, session] of connections)
+      if (session === undefined) socket.destroy();
+      else session.close();
     const deadline = setTimeout(closeAllConnections, timeoutMilliseconds + 100);
     await closed;
     clearTimeout(deadline);
