@@ -56,8 +56,7 @@ export function readLock([name = '', ...command]: readonly string[], values: Fla
 
 /** Returns NaN for a mistake. A bare number counts seconds, as in etcdctl and flock. */
 function millisecondsOf(text: string): number {
-  if (/^0+(?:ms|s|m|h)?$/u.test(text)) return 0;
-  return parseDuration(/^[\d.]+$/u.test(text) ? `${text}s` : text) ?? NaN;
+  return parseDuration(/^[\d.]+$/u.test(text) ? `${text}s` : text, { mayBeZero: true }) ?? NaN;
 }
 
 /** Waits for the lock, holds it, and returns the exit code. */

@@ -56,11 +56,11 @@ it('lock waits for its turn, and leaves the queue at a signal or after --wait', 
   expect(await quitter.ended).toEqual({ code: 130, stdout: '', stderr: '' });
   const stderr = 'raftkvs-client: the lock "busy" is still taken after 500 ms\n';
   expect(await start(words('--wait', '500ms')).ended).toEqual({ code: 4, stdout: '', stderr });
-  expect(await start(words('--wait', '0')).ended).toMatchObject({ code: 4, stdout: '' });
+  expect(await start(words('--wait', '0.0')).ended).toMatchObject({ code: 4, stdout: '' });
   expect(patient.child.exitCode).toBeNull();
   await lock.release();
   expect(await patient.ended).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
-  expect(await start(words('--wait', '0s')).ended).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
+  expect(await start(words('--wait', '0m0s')).ended).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
 });
 
 /** Starts a command that leaves a process behind, which ignores SIGTERM and runs until it gets a line. */
