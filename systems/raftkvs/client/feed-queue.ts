@@ -2,7 +2,7 @@
 import { firstPosition } from '../protocol/key-order.ts';
 import type { Change } from '../protocol/operations.ts';
 
-/** Weights estimate memory in bytes, as in RaftRevisions.tla. */
+/** Weights estimate this client's memory in bytes. They need not match those of the servers' history. */
 const [changeWeight, placeWeight] = [500, 16];
 
 /** The changes that one answer has for one range. All watchers of that range share it. */
