@@ -1,6 +1,7 @@
 /** Ranges of keys: how they cover each other, and an index that finds those around a key. */
 import { compare } from 'mpcal-ts/runtime';
 import { bytesOf, storedForm } from '../protocol/bytes.ts';
+import { keyBehind } from '../protocol/listing.ts';
 import type { KeyRange } from '../protocol/operations.ts';
 import { prefixRange } from './pairs.ts';
 
@@ -10,7 +11,7 @@ const longestBound = 1_024;
 
 /** The first key after a range. It is empty if there is none. */
 function endOf({ key, end }: KeyRange): string {
-  return end[0] ?? `${key}\0`;
+  return end[0] ?? keyBehind(key);
 }
 
 function isBefore(key: string, end: string): boolean {

@@ -1,6 +1,6 @@
 /** Reads a range of any size in pages at one revision, because a leader does nothing else while it reads. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { bytesOf, storedForm } from '../protocol/bytes.ts';
+import { keyBehind } from '../protocol/listing.ts';
 import type { Result, ResultOf, StoredPair } from '../protocol/operations.ts';
 import { RangeResponse, sortTargets } from './messages.ts';
 import type { RangeRequest } from './messages.ts';
@@ -131,9 +131,7 @@ async function readPages(
     if (!page.more || wanted === 0) return { ...first, more: page.more };
     size = Math.min(mostPagePairs, Math.ceil((page.pairs.length * pageBytes) / sizeOf(page.pairs)));
     const { key } = page.pairs.at(-1) as StoredPair;
-    const bound = range.isDescending
-      ? { end: [key] }
-      : { key: storedForm(Buffer.concat([bytesOf(key), Buffer.of(0)])) };
+    const bound = range.isDescending ? { end: [key] } : { key: keyBehind(key) };
     rest = { ...rest, ...bound, revision: range.revision === 0 ? first.revision : range.revision };
   }
 }

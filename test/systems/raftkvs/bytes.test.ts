@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { pairOf, rangeOf } from '../../../systems/raftkvs/client/pairs.ts';
 import type { Keys } from '../../../systems/raftkvs/client/pairs.ts';
 import { byteLengthOf, bytesOf, isStoredForm, storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
+import { keyBehind } from '../../../systems/raftkvs/protocol/listing.ts';
 
 const runs = { seed: 43, numRuns: 1_000 };
 
@@ -34,6 +35,7 @@ it('all bytes survive their stored form, and text stands for itself', () => {
     const stored = storedForm(given);
     expect(bytesOf(stored).equals(given)).toBe(true);
     expect([byteLengthOf(stored), isStoredForm(stored)]).toEqual([given.length, true]);
+    expect(keyBehind(stored)).toBe(storedForm(Buffer.of(...given, 0)));
   };
   fc.assert(fc.property(fc.oneof(bytes, fc.uint8Array()), survives), runs);
   const text = fc
