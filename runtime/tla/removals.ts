@@ -9,6 +9,7 @@ import { makeFunction } from './functions/function-literals.ts';
 import { withoutKey } from './functions/function-merge.ts';
 import { ARRAY_LIMIT, TlaFunction } from './functions/function.ts';
 import { EnumeratedSet } from './sets/enumerated-set.ts';
+import { IntervalSet } from './sets/interval.ts';
 import { MERGE_FACTOR, difference, setFilter } from './sets/operators.ts';
 import type { TlaSet } from './sets/set.ts';
 import type { Site } from './site.ts';
@@ -20,7 +21,16 @@ function isLarge(set: Value): set is EnumeratedSet {
 
 /** `[x \in S |-> f[x]]`. `whole` gives f. */
 export function makeRestriction(set: Value, whole: () => Value, body: (x: Value) => Value, at?: Site): Value {
-  return (isLarge(set) ? restricted(whole(), set) : undefined) ?? makeFunction(set, body, at);
+  const isWindow = set instanceof IntervalSet && set.size > ARRAY_LIMIT;
+  const shared = isLarge(set) ? restricted(whole(), set) : isWindow ? suffix(whole(), set) : undefined;
+  return shared ?? makeFunction(set, body, at);
+}
+
+/** The interval may be the end of the domain, as when a window slides over a log. */
+function suffix(f: Value, { low, high, size }: IntervalSet): Value | undefined {
+  if (!(f instanceof TlaFunction) || size > f.size) return undefined;
+  const isSuffix = f.entryAt(f.size - size).key === low && f.entryAt(f.size - 1).key === high;
+  return isSuffix ? f.withoutFirst(f.size - size) : undefined;
 }
 
 function restricted(f: Value, set: EnumeratedSet): Value | undefined {

@@ -183,16 +183,57 @@ function removed(at: TreeNode, key: Value, isPlain: boolean): TreeNode {
   return branch(children.toSpliced(Math.max(position - 1, 0), 2, ...split(pair)));
 }
 
+/** The tree without its first keys. At least one must remain. O(log n). */
+export function removeFirst(tree: TreeNode, count: number): TreeNode {
+  const { keys, items, height } = tree;
+  if (height === 0) return part(keys, items, 0, count, keys.length);
+  const children = items as readonly TreeNode[];
+  let position = 0;
+  let rest = count;
+  while (rest >= (children[position] as TreeNode).size) rest -= (children[position++] as TreeNode).size;
+  const [child, neighbour, ...later] = children.slice(position) as [TreeNode, ...TreeNode[]];
+  if (neighbour === undefined) return removeFirst(child, rest);
+  // The whole neighbour stays, so that only the root can run short of items.
+  const kept = [...split(removeFirst(joined(child, neighbour), rest)), ...later];
+  return kept.length === 1 ? (kept[0] as TreeNode) : branch(kept);
+}
+
+/** The tree with further keys, which are strictly increasing and follow all of its own. O(log n) besides these. */
+export function appendSorted(tree: TreeNode, keys: readonly Value[], values: Items): TreeNode {
+  return rootOver(appended(tree, keys, values));
+}
+
+function appended(at: TreeNode, keys: readonly Value[], values: Items): readonly TreeNode[] {
+  if (at.height === 0) return nodesOf(at.keys.concat(keys), at.items.concat(values), 0);
+  const children = at.items as readonly TreeNode[];
+  const last = children.length - 1;
+  const tail = appended(children[last] as TreeNode, keys, values);
+  if (tail.length === 1) return [withChild(at, last, tail[0] as TreeNode, keys.length)];
+  return parentsOf(children.slice(0, last).concat(tail));
+}
+
 /** A tree of keys that are strictly increasing, at least one. `values[i]` belongs to `keys[i]`. O(n). */
-export function treeFromSorted(keys: readonly Value[], values: Items, height = 0): TreeNode {
+export function treeFromSorted(keys: readonly Value[], values: Items): TreeNode {
+  return rootOver(nodesOf(keys, values, 0));
+}
+
+/** Divides items evenly among as few nodes as possible. */
+function nodesOf(keys: readonly Value[], items: Items, height: number): readonly TreeNode[] {
   const count = Math.ceil(keys.length / MOST_ITEMS);
   const startOf = (index: number): number => Math.floor((index * keys.length) / count);
   const nodes: TreeNode[] = [];
   for (let index = 0; index < count; index++)
-    nodes.push(part(keys, values, height, startOf(index), startOf(index + 1)));
-  if (count === 1) return nodes[0] as TreeNode;
-  const least = nodes.map((child) => child.keys[0] as Value);
-  return treeFromSorted(least, nodes, height + 1);
+    nodes.push(part(keys, items, height, startOf(index), startOf(index + 1)));
+  return nodes;
+}
+
+function parentsOf(children: readonly TreeNode[]): readonly TreeNode[] {
+  const { keys, height } = branch(children);
+  return nodesOf(keys, children, height);
+}
+
+function rootOver(nodes: readonly TreeNode[]): TreeNode {
+  return nodes.length === 1 ? (nodes[0] as TreeNode) : rootOver(parentsOf(nodes));
 }
 
 /** Visits the leaves in order until `visit` returns true, like `Array.some`. */

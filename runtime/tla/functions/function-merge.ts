@@ -1,6 +1,6 @@
 import { asFunction } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import { TlaFunction, canonicalFunction } from './function.ts';
+import { ARRAY_LIMIT, TlaFunction, canonicalFunction } from './function.ts';
 import type { TlaFunctionLike } from './function-like.ts';
 import { MAX_RECORD_FIELDS, TlaRecord } from './record.ts';
 import { mergeRecords } from './record-merge.ts';
@@ -38,12 +38,19 @@ export function mergeFunctions(f: Value, g: Value, at?: Site): Value {
   return joinedInOrder(left, right) ?? mergeAll(left, right, at);
 }
 
-/** Joins two functions on strings without comparing each key, if all keys of the first come before those of the second. */
+/**
+ * Joins a large function with one whose keys all come later, without visiting its own. The keys must all be strings, or
+ * all integers. Values of one type are adjacent in the canonical order, so checking both ends is enough.
+ */
 function joinedInOrder(left: TlaFunctionLike, right: TlaFunctionLike): Value | undefined {
-  if (!(left instanceof TlaFunction && right instanceof TlaFunction)) return undefined;
-  if (typeof left.keyAt(0) !== 'string' || typeof right.keyAt(right.size - 1) !== 'string') return undefined;
-  if (compare(left.keyAt(left.size - 1), right.keyAt(0)) >= 0) return undefined;
-  return canonicalFunction(left.keys().concat(right.keys()), left.values().concat(right.values()));
+  if (left.size <= ARRAY_LIMIT || !(right instanceof TlaFunction)) return undefined;
+  const [first, last] = [right.entryAt(0).key, right.entryAt(right.size - 1).key];
+  if (left instanceof TlaTuple && first === left.size + 1 && last === left.size + right.size)
+    return left.concat(TlaTuple.of(right.values()));
+  if (!(left instanceof TlaFunction) || typeof last === 'object') return undefined;
+  const isInOrder =
+    typeof left.entryAt(0).key === typeof last && compare(left.entryAt(left.size - 1).key, first) < 0;
+  return isInOrder ? left.followedBy(right) : undefined;
 }
 
 /** Adds or replaces a few pairs in `base`. Returns undefined if its representation does not support that. */

@@ -7,10 +7,12 @@ import type { Site } from '../site.ts';
 import { checkNeighbours, searchSorted } from '../sorted-array.ts';
 import type { Tree, TreeNode } from '../sorted-tree.ts';
 import {
+  appendSorted,
   checkComparable,
   insertKey,
   listTree,
   lookUp,
+  removeFirst,
   removeKey,
   replaceValue,
   treeAt,
@@ -168,7 +170,21 @@ export class TlaFunction extends TlaFunctionLike {
       const position = searchSorted(this.keys(), key);
       return canonicalFunction(this.keys().toSpliced(position, 1), this.values().toSpliced(position, 1));
     }
-    const tree = removeKey(this.tree, key) as TreeNode;
+    return TlaFunction.ofTree(removeKey(this.tree, key) as TreeNode);
+  }
+
+  /** The function without its least keys, in its canonical class. At least one must remain. */
+  withoutFirst(count: number): TlaFunctionLike {
+    return TlaFunction.ofTree(removeFirst(this.tree, count));
+  }
+
+  /** The function with all pairs of another, whose keys follow its own and are comparable with them. */
+  followedBy(other: TlaFunction): TlaFunctionLike {
+    return TlaFunction.ofTree(appendSorted(this.tree, other.keys(), other.values()));
+  }
+
+  /** The function with the pairs of a tree, in its canonical class. */
+  static ofTree(tree: TreeNode): TlaFunctionLike {
     return tree.size <= ARRAY_LIMIT || hasTupleDomain(tree)
       ? canonicalFunction(listTree(tree, 'keys'), listTree(tree, 'items'))
       : new TlaFunction(tree.size, null, null, tree);

@@ -78,9 +78,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     if (this.#items === null) {
       result = new TlaTuple(this.length + 1, null, (this.#list as List<Value>).push(x));
     } else {
-      const items = this.#items.slice();
-      items.push(x);
-      result = TlaTuple.of(items);
+      result = TlaTuple.of(this.#items.toSpliced(this.length, 0, x));
     }
     if (this.lane0 !== 0) result.lane0 = combine(this.lane0, hashInLane(x, 0), 0);
     if (this.lane1 !== 0) result.lane1 = combine(this.lane1, hashInLane(x, 1), 1);

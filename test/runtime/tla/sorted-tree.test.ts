@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Tree, TreeNode } from '../../../runtime/tla/sorted-tree.ts';
 import {
+  appendSorted,
   checkComparable,
   insertKey,
   listTree,
   lookUp,
+  removeFirst,
   removeKey,
   replaceValue,
   treeAt,
@@ -72,6 +74,30 @@ describe('a persistent tree', () => {
     const tree = treeFromSorted(evens(length), evens(length));
     expect(isWellFormed(tree, true)).toBe(true);
     expect(listTree(tree, 'items')).toEqual(evens(length));
+  });
+
+  it('stays balanced as a window that slides in steps of any size', () => {
+    const random = seededRandom(84);
+    let [first, next] = [0, 1];
+    let tree = treeFromSorted([0], [0]);
+    for (let step = 0; step < 600; step += 1) {
+      const count = Math.floor(4_000 ** random());
+      if (random() < 0.5) {
+        const keys = Array.from({ length: count }, () => next++);
+        tree = appendSorted(
+          tree,
+          keys,
+          keys.map((key) => 2 * key),
+        );
+      } else {
+        tree = removeFirst(tree, count % (next - first));
+        first += count % (next - first);
+      }
+      const isRight =
+        listTree(tree, 'keys').every((key, at) => key === first + at) &&
+        listTree(tree, 'items').every((value, at) => value === 2 * (first + at));
+      expect([tree.size, isRight, isWellFormed(tree, true)]).toEqual([next - first, true, true]);
+    }
   });
 
   it('copies only one path in an update', () => {

@@ -19,8 +19,10 @@ const forms = [
 const before = [
   ...forms.map((form, at) => `Without${at}(m, x) == ${form}`),
   'Swapped(m, x) == [k \\in (DOMAIN m \\ {0}) \\cup {x} |-> m[k]]',
+  'Window(m, first, last) == [n \\in first..last |-> m[n]]',
+  'Joined(m, later) == m @@ later',
 ].join('\n');
-const exports = load(spec('archetype A() { l: skip; }', { before, extends: 'Integers, Functions' }));
+const exports = load(spec('archetype A() { l: skip; }', { before, extends: 'Integers, Functions, TLC' }));
 const call = (name: string, ...args: Value[]): Value => operatorOf(exports, name)(interfaceWith(), ...args);
 const mapOf = (keys: readonly number[]): Value => toValue(new Map(keys.map((key) => [key, `v${key}`])));
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
@@ -54,7 +56,33 @@ it.each(forms.map((form, at) => [form, `without${at}`]))(
   },
 );
 
+const between = (first: number, last: number): number[] => upTo(last + 1).slice(first);
+
+it('a window that slides over a large function shares all leaves but those at its ends', () => {
+  const whole = mapOf(upTo(3000));
+  const old = new Set(leavesOf(whole));
+  const slid = call('window', call('joined', whole, mapOf(between(3000, 3019))), 500, 3019);
+  expect(show(slid)).toBe(show(mapOf(between(500, 3019))));
+  expect(leavesOf(slid).filter((leaf) => !old.has(leaf)).length).toBeLessThan(5);
+});
+
+it.each([0, 1, 2, 66, 67, 68])('windows and joins from %i on give the canonical value', (first) => {
+  for (const last of [98, 99]) {
+    const window = call('window', mapOf(upTo(100)), first, last);
+    expect(fromValue(window)).toEqual(fromValue(mapOf(between(first, last))));
+    for (const later of [between(99, 120), between(100, 120), [100, 102]])
+      expect(fromValue(call('joined', window, mapOf(later)))).toEqual(
+        fromValue(mapOf([...between(first, last), ...later])),
+      );
+  }
+});
+
 it('fails as the plain operators do', () => {
+  expect(() => call('window', mapOf(upTo(100).toSpliced(50, 1)), 10, 99)).toThrow(/not in the domain/u);
+  const texts = toValue(new Map(upTo(40).map((key) => [`k${key}`, key])));
+  expect(() => call('joined', mapOf(upTo(100)), texts)).toThrow(
+    expect.objectContaining({ code: 'incomparable' }),
+  );
   expect(() => call('swapped', mapOf(upTo(100)), 500)).toThrow(/not in the domain/u);
   expect(() => call('without2', mapOf(upTo(100)), 'text')).toThrow(/j # x/u);
 });
