@@ -22,7 +22,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '264fa0e7',
+  digest: '2ebd80d0',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -66,7 +66,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 95,
+  memoSize: 96,
 };
 
 // -------- typed factories --------
@@ -590,7 +590,7 @@ export function newAServerCrasher(bindings: AServerCrasherBindings<Plain>, ...co
 
 // -------- types --------
 
-/** SimpleResult, RaftTypes.tla:219 */
+/** SimpleResult, RaftTypes.tla:224 */
 export type SimpleResult = {
   readonly session: number;
   readonly idx: number;
@@ -598,7 +598,7 @@ export type SimpleResult = {
   readonly value: string;
   readonly ok: boolean
 };
-/** SimpleResult, RaftTypes.tla:219 */
+/** SimpleResult, RaftTypes.tla:224 */
 export const SimpleResult: Schema<SimpleResult> = schema.record({
   session: schema.integer,
   idx: schema.natural,
@@ -874,7 +874,7 @@ export const AnyResult: Schema<AnyResult> = schema.union(
   OtherResult
 );
 
-/** CommandResult, RaftTypes.tla:221 */
+/** CommandResult, RaftTypes.tla:226 */
 export type CommandResult =
   | SimpleResult
   | {
@@ -901,7 +901,7 @@ export type CommandResult =
       readonly ok: boolean;
       readonly results: readonly AnyResult[]
     };
-/** CommandResult, RaftTypes.tla:221 */
+/** CommandResult, RaftTypes.tla:226 */
 export const CommandResult: Schema<CommandResult> = schema.union(
   SimpleResult,
   schema.record({
@@ -931,7 +931,7 @@ export const CommandResult: Schema<CommandResult> = schema.union(
 );
 
 /**
- * MessageToClient, RaftTypes.tla:238
+ * MessageToClient, RaftTypes.tla:243
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type MessageToClient =
@@ -971,7 +971,7 @@ export type MessageToClient =
     };
 
 /**
- * ElectionMessage, RaftTypes.tla:162
+ * ElectionMessage, RaftTypes.tla:167
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ElectionMessage =
@@ -1692,7 +1692,7 @@ export type LogEntry = {
 };
 
 /**
- * ReplicationMessage, RaftTypes.tla:176
+ * ReplicationMessage, RaftTypes.tla:181
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ReplicationMessage =
@@ -1791,6 +1791,35 @@ export const ReceiptsPart: Schema<ReceiptsPart> = schema.record({
   earlier: ReceiptTable
 });
 
+/** HistoryRow, RaftTypes.tla:144 */
+export type HistoryRow = {
+  readonly offset: number;
+  readonly revision: number;
+  readonly key: string;
+  readonly value: string;
+  readonly lease: string;
+  readonly version: number;
+  readonly created: number;
+  readonly oldValue: string;
+  readonly oldLease: string;
+  readonly oldRevision: number;
+  readonly oldVersion: number
+};
+/** HistoryRow, RaftTypes.tla:144 */
+export const HistoryRow: Schema<HistoryRow> = schema.record({
+  offset: schema.natural,
+  revision: schema.natural,
+  key: schema.string,
+  value: schema.string,
+  lease: schema.string,
+  version: schema.natural,
+  created: schema.natural,
+  oldValue: schema.string,
+  oldLease: schema.string,
+  oldRevision: schema.natural,
+  oldVersion: schema.natural
+});
+
 /**
  * ResultTable, RaftTypes.tla:140
  * It depends on constants, so its schema is in model(constants).schemas.
@@ -1801,7 +1830,7 @@ export type ResultTable = ReadonlyMap<
 >;
 
 /**
- * StorePart, RaftTypes.tla:144
+ * StorePart, RaftTypes.tla:148
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type StorePart = {
@@ -1816,7 +1845,7 @@ export type StorePart = {
     }
   };
   readonly history: {
-    readonly changes: ReadonlyMap<number, Change>;
+    readonly changes: ReadonlyMap<number, HistoryRow>;
     readonly first: number;
     readonly next: number;
     readonly size: number;
@@ -1836,7 +1865,7 @@ export type StorePart = {
 };
 
 /**
- * SnapshotContent, RaftTypes.tla:152
+ * SnapshotContent, RaftTypes.tla:157
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotContent =
@@ -1870,7 +1899,7 @@ export type SnapshotContent =
     };
 
 /**
- * SnapshotMessage, RaftTypes.tla:190
+ * SnapshotMessage, RaftTypes.tla:195
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotMessage =
@@ -1922,7 +1951,7 @@ export type SnapshotMessage =
     };
 
 /**
- * JoinMessage, RaftTypes.tla:201
+ * JoinMessage, RaftTypes.tla:206
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type JoinMessage =
@@ -1974,7 +2003,7 @@ export const ChangeRequest: Schema<ChangeRequest> = schema.record({
 });
 
 /**
- * RequestMessage, RaftTypes.tla:214
+ * RequestMessage, RaftTypes.tla:219
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type RequestMessage =
@@ -2019,7 +2048,7 @@ export type RequestMessage =
     };
 
 /**
- * MessageToServer, RaftTypes.tla:233
+ * MessageToServer, RaftTypes.tla:238
  * A server sends itself a message only to step down. Nobody may write to the cluster's own session.
  * It depends on constants, so its schema is in model(constants).schemas.
  */
@@ -2294,7 +2323,7 @@ function set$schemas(iface: ArchetypeInterface) {
       })
     ),
     history: schema.record({
-      changes: schema.map(schema.natural, Change),
+      changes: schema.map(schema.natural, HistoryRow),
       first: schema.natural,
       next: schema.natural,
       size: schema.natural,
@@ -2472,12 +2501,12 @@ function set$schemas(iface: ArchetypeInterface) {
   const MessageToServer: Schema<MessageToServer> = schema.where(
     schema.union(ElectionMessage, ReplicationMessage, SnapshotMessage, JoinMessage, RequestMessage),
     (message) => (notEquals(
-      fieldOf(message, 'msource', $RaftTypes_235_9),
-      fieldOf(message, 'mdest', $RaftTypes_235_27),
-      $RaftTypes_235_9b
+      fieldOf(message, 'msource', $RaftTypes_240_9),
+      fieldOf(message, 'mdest', $RaftTypes_240_27),
+      $RaftTypes_240_9b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_235_44), requestVoteResponse(iface), $RaftTypes_235_44b)) &&
-      notEquals(fieldOf(message, 'msource', $RaftTypes_236_9), clusterClient(iface), $RaftTypes_236_9b),
+      equals(fieldOf(message, 'mtype', $RaftTypes_240_44), requestVoteResponse(iface), $RaftTypes_240_44b)) &&
+      notEquals(fieldOf(message, 'msource', $RaftTypes_241_9), clusterClient(iface), $RaftTypes_241_9b),
     '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...'
   );
   return {
@@ -2544,6 +2573,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
     RevisionsCommand,
     ReceiptTable,
     ReceiptsPart,
+    HistoryRow,
     ChangeRequest,
     ...set$schemas(iface)
   };
@@ -2890,7 +2920,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly entries: Plain
       }>],
       IsPending: [isPending, ['request', 'xlog', 'committed', 'term'], schema.boolean],
-      IsLong: [isLong, ['cmd']],
+      IsLong: [isLong, ['cmd'], schema.boolean],
       Affordable: [affordable, ['xlog', 'from', 'last']],
       LastMatchingIndex: [lastMatchingIndex, ['xlog', 'prev', 'entries', 'known']],
       LastOfOtherTerm: [lastOfOtherTerm, ['xlog', 'index', 'term', 'low']],
@@ -2997,13 +3027,92 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly version: Plain;
         readonly lease: Plain
       }>],
-      Trimmed: [trimmed, ['history']],
-      WithRoom: [withRoom, ['xsm', 'room']],
-      WithChange: [withChange, ['history', 'before', 'pair']],
+      RowOf: [rowOf, ['offset', 'before', 'key', 'value', 'lease', 'revision', 'version'], schema.record({
+        offset: schema.any,
+        revision: schema.any,
+        key: schema.any,
+        value: schema.any,
+        lease: schema.any,
+        version: schema.any,
+        created: schema.any,
+        oldValue: schema.any,
+        oldLease: schema.any,
+        oldRevision: schema.any,
+        oldVersion: schema.any
+      }) as Schema<{
+        readonly offset: Plain;
+        readonly revision: Plain;
+        readonly key: Plain;
+        readonly value: Plain;
+        readonly lease: Plain;
+        readonly version: Plain;
+        readonly created: Plain;
+        readonly oldValue: Plain;
+        readonly oldLease: Plain;
+        readonly oldRevision: Plain;
+        readonly oldVersion: Plain
+      }>],
+      ChangeOf: [changeOf, ['row'], schema.record({
+        offset: schema.any,
+        revision: schema.any,
+        before: schema.record({
+          key: schema.any,
+          value: schema.any,
+          created: schema.any,
+          modified: schema.any,
+          version: schema.any,
+          lease: schema.any
+        }),
+        pair: schema.record({
+          key: schema.any,
+          value: schema.any,
+          created: schema.any,
+          modified: schema.any,
+          version: schema.any,
+          lease: schema.any
+        })
+      }) as Schema<{
+        readonly offset: Plain;
+        readonly revision: Plain;
+        readonly before: {
+          readonly key: Plain;
+          readonly value: Plain;
+          readonly created: Plain;
+          readonly modified: Plain;
+          readonly version: Plain;
+          readonly lease: Plain
+        };
+        readonly pair: {
+          readonly key: Plain;
+          readonly value: Plain;
+          readonly created: Plain;
+          readonly modified: Plain;
+          readonly version: Plain;
+          readonly lease: Plain
+        }
+      }>],
+      OffsetAfter: [offsetAfter, ['row'], schema.integer],
       Search: [search, ['changes', 'field', 'bound', 'low', 'high']],
       PositionOf: [positionOf, ['history', 'revision']],
+      RoomAfterTrimming: [roomAfterTrimming, ['room'], schema.integer],
+      Trimmed: [trimmed, ['history']],
+      WithRoom: [withRoom, ['xsm', 'room']],
+      WithRows: [withRows, ['history', 'rows']],
       Reattached: [reattached, ['leases', 'key', 'from', 'to']],
-      Stored: [stored, ['xsm', 'before', 'key', 'value', 'lease', 'revision']],
+      TablesAfter: [tablesAfter, ['tables', 'row'], schema.record({
+        data: schema.any,
+        created: schema.any,
+        updated: schema.any,
+        leases: schema.any
+      }) as Schema<{
+        readonly data: Plain;
+        readonly created: Plain;
+        readonly updated: Plain;
+        readonly leases: Plain
+      }>],
+      StoredFrom: [storedFrom, ['tables', 'puts', 'rows', 'revision', 'offset', 'lastSize']],
+      StoredAll: [storedAll, ['xsm', 'puts', 'revision', 'lastSize']],
+      Stored: [stored, ['xsm', 'key', 'value', 'lease', 'revision']],
       DeletedFrom: [deletedFrom, ['xsm', 'keys', 'n', 'revision']],
       Deleted: [deleted, ['xsm', 'keys', 'revision']],
       MaxReceipts: [maxReceipts, [], schema.integer],
@@ -3069,6 +3178,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       MaxCost: [maxCost, [], schema.integer],
       MaxResult: [maxResult, [], schema.integer],
       PairWeight: [pairWeight, [], schema.integer],
+      DoneAt: [doneAt, ['revision'], schema.record({ kind: schema.oneOf('done'), revision: schema.any }) as Schema<{
+        readonly kind: 'done';
+        readonly revision: Plain
+      }>],
       Succeeded: [succeeded, ['xsm'], schema.record({ kind: schema.oneOf('done'), revision: schema.any }) as Schema<{
         readonly kind: 'done';
         readonly revision: Plain
@@ -3136,6 +3249,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       MayGrow: [mayGrow, ['op', 'data'], schema.boolean],
       MaxAnswer: [maxAnswer, [], schema.integer],
       KeptResults: [keptResults, ['xsm'], schema.integer],
+      IsPlainPut: [isPlainPut, ['op', 'xsm'], schema.boolean],
+      EndOfPuts: [endOfPuts, ['ops', 'xsm', 'n', 'last']],
       ExecutedFrom: [executedFrom, ['ops', 'xsm', 'results', 'weight', 'lastSize']],
       ExecutedAll: [executedAll, ['ops', 'xsm']],
       WithResults: [withResults, ['xsm', 'client', 'results', 'weight']],
@@ -3567,7 +3682,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get network(): Plain {
         return fromValue(makeFunction(
           nodeSet(iface),
-          () => record$78(/* bag: */ emptyBag, /* enabled: */ true),
+          () => record$82(/* bag: */ emptyBag, /* enabled: */ true),
           $85_13
         ));
       },
@@ -3772,7 +3887,8 @@ const record$14 = (mtype: Value, mterm: Value, mround: Value, msource: Value, md
 );
 const shape$15 = recordShape(['cmd', 'entries']);
 const record$15 = (cmd: Value, entries: Value): Value => makeRecord(shape$15, [cmd, entries]);
-const literal$2 = makeSet([0]);
+const literal$2 = makeSet(['get', 'grant', 'renew']);
+const literal$3 = makeSet([0]);
 const shape$16 = recordShape(['index', 'name']);
 const record$16 = (name: Value, index: Value): Value => makeRecord(shape$16, [index, name]);
 const shape$17 = recordShape(['cluster', 'incarnations', 'index', 'leaving', 'servers', 'voters']);
@@ -3784,7 +3900,7 @@ const record$17 = (
   voters: Value,
   leaving: Value
 ): Value => makeRecord(shape$17, [cluster, incarnations, index, leaving, servers, voters]);
-const literal$3 = recordMaker(['stamp', 'granted', 'renewals', 'attached'])([
+const literal$4 = recordMaker(['stamp', 'granted', 'renewals', 'attached'])([
   0,
   emptyTuple,
   emptyTuple,
@@ -3809,161 +3925,199 @@ const record$19 = (
   compacted: Value,
   oldest: Value
 ): Value => makeRecord(shape$19, [changes, compacted, first, next, oldest, room, size]);
-const literal$4 = recordMaker(['size', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
+const literal$5 = recordMaker(['size', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
 const shape$20 = recordShape(['created', 'key', 'lease', 'modified', 'value', 'version']);
 const record$20 = (key: Value, value: Value, created: Value, modified: Value, version: Value, lease: Value): Value => makeRecord(
   shape$20,
   [created, key, lease, modified, value, version]
 );
-const shape$21 = recordShape(['before', 'offset', 'pair', 'revision']);
-const record$21 = (offset: Value, revision: Value, before: Value, pair_2: Value): Value => makeRecord(
+const shape$21 = recordShape([
+  'created',
+  'key',
+  'lease',
+  'offset',
+  'oldLease',
+  'oldRevision',
+  'oldValue',
+  'oldVersion',
+  'revision',
+  'value',
+  'version'
+]);
+const record$21 = (
+  offset: Value,
+  revision: Value,
+  key: Value,
+  value: Value,
+  lease: Value,
+  version: Value,
+  created: Value,
+  oldValue: Value,
+  oldLease: Value,
+  oldRevision: Value,
+  oldVersion: Value
+): Value => makeRecord(
   shape$21,
+  [created, key, lease, offset, oldLease, oldRevision, oldValue, oldVersion, revision, value, version]
+);
+const shape$22 = recordShape(['before', 'offset', 'pair', 'revision']);
+const record$22 = (offset: Value, revision: Value, before: Value, pair_2: Value): Value => makeRecord(
+  shape$22,
   [before, offset, pair_2, revision]
 );
-const shape$22 = recordShape(['created', 'lease', 'modified', 'version']);
-const record$22 = (created: Value, modified: Value, version: Value, lease: Value): Value => makeRecord(
-  shape$22,
+const shape$23 = recordShape(['created', 'data', 'leases', 'updated']);
+const record$23 = (data: Value, created: Value, updated: Value, leases: Value): Value => makeRecord(
+  shape$23,
+  [created, data, leases, updated]
+);
+const shape$24 = recordShape(['created', 'lease', 'modified', 'version']);
+const record$24 = (created: Value, modified: Value, version: Value, lease: Value): Value => makeRecord(
+  shape$24,
   [created, lease, modified, version]
 );
-const literal$5 = recordMaker(['count', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
-const shape$23 = recordShape(['error', 'kind', 'revision']);
-const record$23 = (kind: Value, revision: Value, error: Value): Value => makeRecord(
-  shape$23,
+const shape$25 = recordShape(['history', 'revision']);
+const record$25 = (revision: Value, history: Value): Value => makeRecord(shape$25, [history, revision]);
+const shape$26 = recordShape(['key', 'lease', 'value']);
+const record$26 = (key: Value, value: Value, lease: Value): Value => makeRecord(shape$26, [key, lease, value]);
+const literal$6 = recordMaker(['count', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
+const shape$27 = recordShape(['error', 'kind', 'revision']);
+const record$27 = (kind: Value, revision: Value, error: Value): Value => makeRecord(
+  shape$27,
   [error, kind, revision]
 );
-const shape$24 = recordShape(['kind', 'ok', 'revision']);
-const record$24 = (kind: Value, ok: Value, revision: Value): Value => makeRecord(
-  shape$24,
+const shape$28 = recordShape(['kind', 'ok', 'revision']);
+const record$28 = (kind: Value, ok: Value, revision: Value): Value => makeRecord(
+  shape$28,
   [kind, ok, revision]
 );
-const shape$25 = recordShape(['receipts']);
-const record$25 = (receipts: Value): Value => makeRecord(shape$25, [receipts]);
-const shape$26 = recordShape(['digest', 'ok']);
-const record$26 = (digest: Value, ok: Value): Value => makeRecord(shape$26, [digest, ok]);
-const shape$27 = recordShape(['revision']);
-const record$27 = (revision: Value): Value => makeRecord(shape$27, [revision]);
-const shape$28 = recordShape(['count', 'earlier', 'recent']);
-const record$28 = (count: Value, recent: Value, earlier: Value): Value => makeRecord(
-  shape$28,
+const shape$29 = recordShape(['receipts']);
+const record$29 = (receipts: Value): Value => makeRecord(shape$29, [receipts]);
+const shape$30 = recordShape(['digest', 'ok']);
+const record$30 = (digest: Value, ok: Value): Value => makeRecord(shape$30, [digest, ok]);
+const shape$31 = recordShape(['revision']);
+const record$31 = (revision: Value): Value => makeRecord(shape$31, [revision]);
+const shape$32 = recordShape(['count', 'earlier', 'recent']);
+const record$32 = (count: Value, recent: Value, earlier: Value): Value => makeRecord(
+  shape$32,
   [count, earlier, recent]
 );
-const shape$29 = recordShape(['keys', 'pairs']);
-const record$29 = (keys: Value, pairs: Value): Value => makeRecord(shape$29, [keys, pairs]);
-const shape$30 = recordShape(['count', 'more', 'pairs']);
-const record$30 = (count: Value, pairs: Value, more: Value): Value => makeRecord(
-  shape$30,
+const shape$33 = recordShape(['keys', 'pairs']);
+const record$33 = (keys: Value, pairs: Value): Value => makeRecord(shape$33, [keys, pairs]);
+const shape$34 = recordShape(['count', 'more', 'pairs']);
+const record$34 = (count: Value, pairs: Value, more: Value): Value => makeRecord(
+  shape$34,
   [count, more, pairs]
 );
-const shape$31 = recordShape(['at', 'stamp', 'ttl']);
-const record$31 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$31, [at, stamp, ttl]);
-const shape$32 = recordShape(['kind', 'revision']);
-const record$32 = (kind: Value, revision: Value): Value => makeRecord(shape$32, [kind, revision]);
-const shape$33 = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
-const record$33 = (kind: Value, revision: Value, count: Value, pairs: Value, more: Value): Value => makeRecord(
-  shape$33,
+const shape$35 = recordShape(['at', 'stamp', 'ttl']);
+const record$35 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$35, [at, stamp, ttl]);
+const shape$36 = recordShape(['kind', 'revision']);
+const record$36 = (kind: Value, revision: Value): Value => makeRecord(shape$36, [kind, revision]);
+const shape$37 = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
+const record$37 = (kind: Value, revision: Value, count: Value, pairs: Value, more: Value): Value => makeRecord(
+  shape$37,
   [count, kind, more, pairs, revision]
 );
-const shape$34 = recordShape(['at', 'keys', 'kind', 'revision', 'ttl']);
-const record$34 = (kind: Value, revision: Value, ttl: Value, at: Value, keys: Value): Value => makeRecord(
-  shape$34,
+const shape$38 = recordShape(['at', 'keys', 'kind', 'revision', 'ttl']);
+const record$38 = (kind: Value, revision: Value, ttl: Value, at: Value, keys: Value): Value => makeRecord(
+  shape$38,
   [at, keys, kind, revision, ttl]
 );
-const shape$35 = recordShape(['first', 'kind', 'revision']);
-const record$35 = (kind: Value, revision: Value, first: Value): Value => makeRecord(
-  shape$35,
+const shape$39 = recordShape(['first', 'kind', 'revision']);
+const record$39 = (kind: Value, revision: Value, first: Value): Value => makeRecord(
+  shape$39,
   [first, kind, revision]
 );
-const shape$36 = recordShape(['ok', 'op', 'ops']);
-const record$36 = (op: Value, ok: Value, ops: Value): Value => makeRecord(shape$36, [ok, op, ops]);
-const literal$6 = makeSet(['renew', 'revoke', 'lease']);
-const shape$37 = recordShape(['kind', 'ok', 'results', 'revision']);
-const record$37 = (kind: Value, revision: Value, ok: Value, results: Value): Value => makeRecord(
-  shape$37,
+const shape$40 = recordShape(['ok', 'op', 'ops']);
+const record$40 = (op: Value, ok: Value, ops: Value): Value => makeRecord(shape$40, [ok, op, ops]);
+const literal$7 = makeSet(['renew', 'revoke', 'lease']);
+const shape$41 = recordShape(['kind', 'ok', 'results', 'revision']);
+const record$41 = (kind: Value, revision: Value, ok: Value, results: Value): Value => makeRecord(
+  shape$41,
   [kind, ok, results, revision]
 );
-const shape$38 = recordShape(['ids', 'kind', 'revision']);
-const record$38 = (kind: Value, revision: Value, ids: Value): Value => makeRecord(
-  shape$38,
+const shape$42 = recordShape(['ids', 'kind', 'revision']);
+const record$42 = (kind: Value, revision: Value, ids: Value): Value => makeRecord(
+  shape$42,
   [ids, kind, revision]
 );
-const shape$39 = recordShape(['earlier', 'recent', 'size']);
-const record$39 = (size: Value, recent: Value, earlier: Value): Value => makeRecord(
-  shape$39,
+const shape$43 = recordShape(['earlier', 'recent', 'size']);
+const record$43 = (size: Value, recent: Value, earlier: Value): Value => makeRecord(
+  shape$43,
   [earlier, recent, size]
 );
-const shape$40 = recordShape(['results', 'size']);
-const record$40 = (size: Value, results: Value): Value => makeRecord(shape$40, [results, size]);
-const literal$7 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
-const shape$41 = recordShape(['idx', 'nonce', 'ok', 'session']);
-const record$41 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
-  shape$41,
+const shape$44 = recordShape(['results', 'size']);
+const record$44 = (size: Value, results: Value): Value => makeRecord(shape$44, [results, size]);
+const literal$8 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
+const shape$45 = recordShape(['idx', 'nonce', 'ok', 'session']);
+const record$45 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
+  shape$45,
   [idx, nonce, ok, session]
 );
-const shape$42 = recordShape(['unused']);
-const record$42 = (unused: Value): Value => makeRecord(shape$42, [unused]);
-const shape$43 = recordShape(['index', 'members', 'sm', 'start', 'term']);
-const record$43 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$43,
+const shape$46 = recordShape(['unused']);
+const record$46 = (unused: Value): Value => makeRecord(shape$46, [unused]);
+const shape$47 = recordShape(['index', 'members', 'sm', 'start', 'term']);
+const record$47 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$47,
   [index, members_2, sm, start, term]
 );
-const shape$44 = recordShape(['index', 'term']);
-const record$44 = (index: Value, term: Value): Value => makeRecord(shape$44, [index, term]);
-const literal$8 = recordMaker(['index', 'term'])([0, 0]);
-const shape$45 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
-const record$45 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
-  shape$45,
+const shape$48 = recordShape(['index', 'term']);
+const record$48 = (index: Value, term: Value): Value => makeRecord(shape$48, [index, term]);
+const literal$9 = recordMaker(['index', 'term'])([0, 0]);
+const shape$49 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
+const record$49 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
+  shape$49,
   [from_, isLast, part, snapshot, to]
 );
-const shape$46 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
-const record$46 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
-  shape$46,
+const shape$50 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
+const record$50 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
+  shape$50,
   [data, index, part, sessions, term]
 );
-const literal$9 = makeSet(['revision', 'created', 'updated', 'history', 'leases', 'results']);
-const shape$47 = recordShape(['data', 'opened', 'sessions']);
-const record$47 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
-  shape$47,
+const literal$10 = makeSet(['revision', 'created', 'updated', 'history', 'leases', 'results']);
+const shape$51 = recordShape(['data', 'opened', 'sessions']);
+const record$51 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
+  shape$51,
   [data, opened, sessions]
 );
-const shape$48 = recordShape(['changes', 'kind', 'revision']);
-const record$48 = (kind: Value, revision: Value, changes: Value): Value => makeRecord(
-  shape$48,
+const shape$52 = recordShape(['changes', 'kind', 'revision']);
+const record$52 = (kind: Value, revision: Value, changes: Value): Value => makeRecord(
+  shape$52,
   [changes, kind, revision]
 );
-const shape$49 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
-const record$49 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$49,
+const shape$53 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
+const record$53 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$53,
   [mcmd, mdest, msource, mtype]
 );
-const shape$50 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
-const record$50 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$50,
+const shape$54 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
+const record$54 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$54,
   [mcluster, mcmd, mdest, msource, mtype]
 );
-const shape$51 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
-const record$51 = (
+const shape$55 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
+const record$55 = (
   mtype: Value,
   msuccess: Value,
   mresponse: Value,
   mleaderHint: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$51, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
-const shape$52 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
-const record$52 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$52,
+): Value => makeRecord(shape$55, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
+const shape$56 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
+const record$56 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
+  shape$56,
   [idx, key, ok, session, value]
 );
-const shape$53 = recordShape(['results']);
-const record$53 = (results: Value): Value => makeRecord(shape$53, [results]);
-const shape$54 = recordShape(['found']);
-const record$54 = (found_2: Value): Value => makeRecord(shape$54, [found_2]);
-const shape$55 = recordShape(['opened']);
-const record$55 = (opened: Value): Value => makeRecord(shape$55, [opened]);
-const shape$56 = recordShape(['mservers']);
-const record$56 = (mservers: Value): Value => makeRecord(shape$56, [mservers]);
-const shape$57 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
-const record$57 = (
+const shape$57 = recordShape(['results']);
+const record$57 = (results: Value): Value => makeRecord(shape$57, [results]);
+const shape$58 = recordShape(['found']);
+const record$58 = (found_2: Value): Value => makeRecord(shape$58, [found_2]);
+const shape$59 = recordShape(['opened']);
+const record$59 = (opened: Value): Value => makeRecord(shape$59, [opened]);
+const shape$60 = recordShape(['mservers']);
+const record$60 = (mservers: Value): Value => makeRecord(shape$60, [mservers]);
+const shape$61 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
+const record$61 = (
   client: Value,
   session: Value,
   idx: Value,
@@ -3971,106 +4125,106 @@ const record$57 = (
   key: Value,
   ok: Value,
   value: Value
-): Value => makeRecord(shape$57, [client, idx, key, ok, session, type_, value]);
-const shape$58 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
-const record$58 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
-  shape$58,
+): Value => makeRecord(shape$61, [client, idx, key, ok, session, type_, value]);
+const shape$62 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
+const record$62 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
+  shape$62,
   [client, failure_2, idx, isInDoubt]
 );
-const literal$10 = makeSet(['=', '!=', '<', '>']);
-const literal$11 = makeSet(['created', 'modified', 'version']);
-const literal$12 = makeSet(['value', 'lease']);
-const literal$13 = makeSet(['get']);
-const literal$14 = makeSet(['range']);
-const literal$15 = makeSet(['pairs', 'page', 'keys', 'count']);
-const literal$16 = makeSet(['key', 'value']);
-const literal$17 = makeSet(['put']);
-const literal$18 = makeSet(['delete']);
-const literal$19 = makeSet(['lease']);
-const literal$20 = makeSet(['leases']);
-const literal$21 = makeSet(['grant']);
-const literal$22 = makeSet(['renew']);
-const literal$23 = makeSet(['revoke']);
-const literal$24 = makeSet(['txn']);
-const literal$25 = makeSet(['history']);
-const literal$26 = makeSet(['compact']);
-const literal$27 = makeSet(['done']);
-const literal$28 = makeSet(['pairs']);
-const literal$29 = makeSet(['changes']);
-const literal$30 = makeSet(['repeated']);
-const literal$31 = makeSet(['error']);
-const literal$32 = makeSet([true]);
-const literal$33 = makeSet([1]);
-const literal$34 = makeSet([2]);
-const literal$35 = makeSet([3]);
-const literal$36 = makeSet(['a', 'b']);
-const shape$59 = recordShape(['dropped', 'entries']);
-const record$59 = (dropped: Value, entries: Value): Value => makeRecord(shape$59, [dropped, entries]);
-const shape$60 = recordShape(['levels', 'new', 'old']);
-const record$60 = (old: Value, new_: Value, levels: Value): Value => makeRecord(shape$60, [levels, new_, old]);
-const shape$61 = recordShape(['cluster', 'isMember', 'isOld']);
-const record$61 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
-  shape$61,
+const literal$11 = makeSet(['=', '!=', '<', '>']);
+const literal$12 = makeSet(['created', 'modified', 'version']);
+const literal$13 = makeSet(['value', 'lease']);
+const literal$14 = makeSet(['get']);
+const literal$15 = makeSet(['range']);
+const literal$16 = makeSet(['pairs', 'page', 'keys', 'count']);
+const literal$17 = makeSet(['key', 'value']);
+const literal$18 = makeSet(['put']);
+const literal$19 = makeSet(['delete']);
+const literal$20 = makeSet(['lease']);
+const literal$21 = makeSet(['leases']);
+const literal$22 = makeSet(['grant']);
+const literal$23 = makeSet(['renew']);
+const literal$24 = makeSet(['revoke']);
+const literal$25 = makeSet(['txn']);
+const literal$26 = makeSet(['history']);
+const literal$27 = makeSet(['compact']);
+const literal$28 = makeSet(['done']);
+const literal$29 = makeSet(['pairs']);
+const literal$30 = makeSet(['changes']);
+const literal$31 = makeSet(['repeated']);
+const literal$32 = makeSet(['error']);
+const literal$33 = makeSet([true]);
+const literal$34 = makeSet([1]);
+const literal$35 = makeSet([2]);
+const literal$36 = makeSet([3]);
+const literal$37 = makeSet(['a', 'b']);
+const shape$63 = recordShape(['dropped', 'entries']);
+const record$63 = (dropped: Value, entries: Value): Value => makeRecord(shape$63, [dropped, entries]);
+const shape$64 = recordShape(['levels', 'new', 'old']);
+const record$64 = (old: Value, new_: Value, levels: Value): Value => makeRecord(shape$64, [levels, new_, old]);
+const shape$65 = recordShape(['cluster', 'isMember', 'isOld']);
+const record$65 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
+  shape$65,
   [cluster, isMember_2, isOld]
 );
-const literal$37 = recordMaker(['end', 'start'])([emptyTuple, 2]);
-const literal$38 = recordMaker(['ops'])([
+const literal$38 = recordMaker(['end', 'start'])([emptyTuple, 2]);
+const literal$39 = recordMaker(['ops'])([
   makeTuple(recordMaker(['op', 'id', 'ttl', 'at'])(['grant', 'lease', 1, 0]))
 ]);
-const shape$62 = recordShape(['server', 'value']);
-const record$62 = (value: Value, server: Value): Value => makeRecord(shape$62, [server, value]);
-const shape$63 = recordShape(['from', 'limit']);
-const record$63 = (from_: Value, limit: Value): Value => makeRecord(shape$63, [from_, limit]);
-const literal$39 = recordMaker(['expected'])([emptyTuple]);
-const shape$64 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
-const record$64 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$64,
+const shape$66 = recordShape(['server', 'value']);
+const record$66 = (value: Value, server: Value): Value => makeRecord(shape$66, [server, value]);
+const shape$67 = recordShape(['from', 'limit']);
+const record$67 = (from_: Value, limit: Value): Value => makeRecord(shape$67, [from_, limit]);
+const literal$40 = recordMaker(['expected'])([emptyTuple]);
+const shape$68 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$68 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$68,
   [key, nonce, session, type_, value]
 );
-const shape$65 = recordShape(['once', 'value']);
-const record$65 = (value: Value, once_2: Value): Value => makeRecord(shape$65, [once_2, value]);
-const shape$66 = recordShape(['digest', 'key']);
-const record$66 = (key: Value, digest: Value): Value => makeRecord(shape$66, [digest, key]);
-const shape$67 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$67 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$67,
+const shape$69 = recordShape(['once', 'value']);
+const record$69 = (value: Value, once_2: Value): Value => makeRecord(shape$69, [once_2, value]);
+const shape$70 = recordShape(['digest', 'key']);
+const record$70 = (key: Value, digest: Value): Value => makeRecord(shape$70, [digest, key]);
+const shape$71 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$71 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$71,
   [data, isLast, last, sessions]
 );
-const literal$40 = makeTuple('data');
-const literal$41 = makeTuple('sessions');
-const shape$68 = recordShape(['store']);
-const record$68 = (store: Value): Value => makeRecord(shape$68, [store]);
-const shape$69 = recordShape(['members']);
-const record$69 = (members_2: Value): Value => makeRecord(shape$69, [members_2]);
-const shape$70 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
-const record$70 = (session: Value, idx: Value, type_: Value, key: Value, value: Value, once_2: Value): Value => makeRecord(
-  shape$70,
+const literal$41 = makeTuple('data');
+const literal$42 = makeTuple('sessions');
+const shape$72 = recordShape(['store']);
+const record$72 = (store: Value): Value => makeRecord(shape$72, [store]);
+const shape$73 = recordShape(['members']);
+const record$73 = (members_2: Value): Value => makeRecord(shape$73, [members_2]);
+const shape$74 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
+const record$74 = (session: Value, idx: Value, type_: Value, key: Value, value: Value, once_2: Value): Value => makeRecord(
+  shape$74,
   [idx, key, once_2, session, type_, value]
 );
 const rates$1 = { clock: [1, 1] } as const;
-const shape$71 = recordShape(['stamps']);
-const record$71 = (stamps: Value): Value => makeRecord(shape$71, [stamps]);
+const shape$75 = recordShape(['stamps']);
+const record$75 = (stamps: Value): Value => makeRecord(shape$75, [stamps]);
 const rates$2 = { quota: [-1, 0, 'step'] } as const;
 const rates$3 = { quota: [-1, -1, 'step'] } as const;
 const rates$4 = { quota: [1, 1] } as const;
-const shape$72 = recordShape(['room']);
-const record$72 = (room: Value): Value => makeRecord(shape$72, [room]);
-const shape$73 = recordShape(['cmd', 'cnt']);
-const record$73 = (cmd: Value, cnt: Value): Value => makeRecord(shape$73, [cmd, cnt]);
-const shape$74 = recordShape(['refusal']);
-const record$74 = (refusal_2: Value): Value => makeRecord(shape$74, [refusal_2]);
-const shape$75 = recordShape(['cmd', 'dropped']);
-const record$75 = (cmd: Value, dropped: Value): Value => makeRecord(shape$75, [cmd, dropped]);
-const literal$42 = recordMaker(['entries'])([emptyTuple]);
-const shape$76 = recordShape(['members', 'sm', 'start']);
-const record$76 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$76,
+const shape$76 = recordShape(['room']);
+const record$76 = (room: Value): Value => makeRecord(shape$76, [room]);
+const shape$77 = recordShape(['cmd', 'cnt']);
+const record$77 = (cmd: Value, cnt: Value): Value => makeRecord(shape$77, [cmd, cnt]);
+const shape$78 = recordShape(['refusal']);
+const record$78 = (refusal_2: Value): Value => makeRecord(shape$78, [refusal_2]);
+const shape$79 = recordShape(['cmd', 'dropped']);
+const record$79 = (cmd: Value, dropped: Value): Value => makeRecord(shape$79, [cmd, dropped]);
+const literal$43 = recordMaker(['entries'])([emptyTuple]);
+const shape$80 = recordShape(['members', 'sm', 'start']);
+const record$80 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$80,
   [members_2, sm, start]
 );
-const shape$77 = recordShape(['name', 'since']);
-const record$77 = (name: Value, since: Value): Value => makeRecord(shape$77, [name, since]);
-const shape$78 = recordShape(['bag', 'enabled']);
-const record$78 = (bag: Value, enabled: Value): Value => makeRecord(shape$78, [bag, enabled]);
+const shape$81 = recordShape(['name', 'since']);
+const record$81 = (name: Value, since: Value): Value => makeRecord(shape$81, [name, since]);
+const shape$82 = recordShape(['bag', 'enabled']);
+const record$82 = (bag: Value, enabled: Value): Value => makeRecord(shape$82, [bag, enabled]);
 
 const label$AServerRequestVote_serverRequestVoteLoop = 0;
 const label$AServerRequestVote_requestVoteLoop = 1;
@@ -5223,7 +5377,7 @@ export function isPending(
 
 /**
  * IsLong, RaftReplication.tla:20
- * This command takes long to apply, and checking IsPending costs less than logging a retry of it.
+ * This command may take long to apply, and checking IsPending costs less than logging a retry of it.
  */
 export function isLong(iface: ArchetypeInterface, cmd: Value): boolean {
   const IsLongWrite = (write: Value): boolean => greaterOrEqual(
@@ -5231,54 +5385,46 @@ export function isLong(iface: ArchetypeInterface, cmd: Value): boolean {
     10000,
     $RaftReplication_21_29b
   );
-  return notEquals(fieldOf(cmd, 'type', $RaftReplication_22_9), batch(iface), $RaftReplication_22_9b)
-    ? IsLongWrite(cmd)
-    : greaterThan(
-      len(fieldOf(cmd, 'ops', $RaftReplication_23_15), $RaftReplication_23_11),
+  const IsLongOp = (op: Value): boolean => equals(
+    fieldOf(op, 'op', $RaftReplication_22_28),
+    'put',
+    $RaftReplication_22_28b
+  )
+    ? IsLongWrite(op)
+    : equals(fieldOf(op, 'op', $RaftReplication_23_28), 'delete', $RaftReplication_23_28b)
+      ? notEquals(fieldOf(op, 'end', $RaftReplication_23_48), emptyTuple, $RaftReplication_23_48b)
+      : notMemberOf(fieldOf(op, 'op', $RaftReplication_24_37), literal$2, $RaftReplication_24_37b);
+  return equals(fieldOf(cmd, 'type', $RaftReplication_25_9), batch(iface), $RaftReplication_25_9b)
+    ? greaterThan(
+      len(fieldOf(cmd, 'ops', $RaftReplication_25_35), $RaftReplication_25_31),
       1,
-      $RaftReplication_23_11b
+      $RaftReplication_25_31b
     ) ||
-      equals(
-        fieldOf(
-          applyFunction(fieldOf(cmd, 'ops', $RaftReplication_23_31), 1, $RaftReplication_23_31b),
-          'op',
-          $RaftReplication_23_31c
-        ),
-        'txn',
-        $RaftReplication_23_31d
-      ) ||
-      (equals(
-        fieldOf(
-          applyFunction(fieldOf(cmd, 'ops', $RaftReplication_23_57), 1, $RaftReplication_23_57b),
-          'op',
-          $RaftReplication_23_57c
-        ),
-        'put',
-        $RaftReplication_23_57d
-      ) &&
-        IsLongWrite(applyFunction(fieldOf(cmd, 'ops', $RaftReplication_23_94), 1, $RaftReplication_23_94b)));
+      IsLongOp(applyFunction(fieldOf(cmd, 'ops', $RaftReplication_25_60), 1, $RaftReplication_25_60b))
+    : equals(fieldOf(cmd, 'type', $RaftReplication_25_77), expire(iface), $RaftReplication_25_77b) ||
+      IsLongWrite(cmd);
 }
 
-/** Affordable, RaftReplication.tla:28 */
+/** Affordable, RaftReplication.tla:30 */
 export function affordable(iface: ArchetypeInterface, xlog: Value, from_: Value, last: Value): Value {
   let next_from_ = from_;
   for (;;) {
     const from_ = next_from_;
-    if (greaterOrEqual(add(from_, 1, $RaftReplication_29_6), last, $RaftReplication_29_6b)) {
+    if (greaterOrEqual(add(from_, 1, $RaftReplication_31_6), last, $RaftReplication_31_6b)) {
       return last;
     }
     if (isLong(
       iface,
-      fieldOf(entryAt(iface, xlog, add(from_, 1, $RaftReplication_30_32)), 'cmd', $RaftReplication_30_18)
+      fieldOf(entryAt(iface, xlog, add(from_, 1, $RaftReplication_32_32)), 'cmd', $RaftReplication_32_18)
     )) {
-      return add(from_, 1, $RaftReplication_30_52);
+      return add(from_, 1, $RaftReplication_32_52);
     }
-    next_from_ = add(from_, 1, $RaftReplication_30_83);
+    next_from_ = add(from_, 1, $RaftReplication_32_83);
     continue;
   }
 }
 
-/** LastMatchingIndex, RaftReplication.tla:35 */
+/** LastMatchingIndex, RaftReplication.tla:37 */
 export function lastMatchingIndex(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -5289,142 +5435,142 @@ export function lastMatchingIndex(
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $RaftReplication_36_14), $RaftReplication_36_6)) {
-      return add(prev, known, $RaftReplication_36_32);
+    if (equals(known, len(entries, $RaftReplication_38_14), $RaftReplication_38_6)) {
+      return add(prev, known, $RaftReplication_38_32);
     }
-    if (equals(add(prev, known, $RaftReplication_37_11), lastIndex(iface, xlog), $RaftReplication_37_11b)) {
-      return add(prev, known, $RaftReplication_37_47);
+    if (equals(add(prev, known, $RaftReplication_39_11), lastIndex(iface, xlog), $RaftReplication_39_11b)) {
+      return add(prev, known, $RaftReplication_39_47);
     }
     if (greaterOrEqual(
-      add(prev, known, $RaftReplication_38_11),
-      fieldOf(xlog, 'index', $RaftReplication_38_27),
-      $RaftReplication_38_11b
+      add(prev, known, $RaftReplication_40_11),
+      fieldOf(xlog, 'index', $RaftReplication_40_27),
+      $RaftReplication_40_11b
     ) &&
       notEquals(
         fieldOf(
-          entryAt(iface, xlog, add(add(prev, known, $RaftReplication_38_55), 1, $RaftReplication_38_55b)),
+          entryAt(iface, xlog, add(add(prev, known, $RaftReplication_40_55), 1, $RaftReplication_40_55b)),
           'term',
-          $RaftReplication_38_41
+          $RaftReplication_40_41
         ),
         fieldOf(
-          applyFunction(entries, add(known, 1, $RaftReplication_38_88), $RaftReplication_38_80),
+          applyFunction(entries, add(known, 1, $RaftReplication_40_88), $RaftReplication_40_80),
           'term',
-          $RaftReplication_38_80b
+          $RaftReplication_40_80b
         ),
-        $RaftReplication_38_41b
+        $RaftReplication_40_41b
       )) {
-      return add(prev, known, $RaftReplication_39_8);
+      return add(prev, known, $RaftReplication_41_8);
     }
-    next_known = add(known, 1, $RaftReplication_40_47);
+    next_known = add(known, 1, $RaftReplication_42_47);
     continue;
   }
 }
 
-/** LastOfOtherTerm, RaftReplication.tla:44 */
+/** LastOfOtherTerm, RaftReplication.tla:46 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $RaftReplication_45_6)) {
+    if (lessOrEqual(index, low, $RaftReplication_47_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $RaftReplication_46_11)) {
+    if (notEquals(termAt(iface, xlog, index), term, $RaftReplication_48_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $RaftReplication_47_30);
+    next_index = subtract(index, 1, $RaftReplication_49_30);
     continue;
   }
 }
 
 /**
- * RejectHint, RaftReplication.tla:51
+ * RejectHint, RaftReplication.tla:53
  * The last index at which a log may match the leader's, after the consistency check failed at `prev`. It skips the
  * whole conflicting term (end of section 5.3). The entries up to `low` are committed, so they match.
  */
 export function rejectHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $RaftReplication_52_6)
+  return greaterThan(prev, lastIndex(iface, xlog), $RaftReplication_54_6)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
 /**
- * IsQuorum, RaftReplication.tla:55
+ * IsQuorum, RaftReplication.tla:57
  * s maps each server to a Boolean, and a majority are TRUE.
  */
 export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
   return greaterThan(
     multiply(
       countWhere(
-        domain(s, $RaftReplication_55_35),
-        (k) => applyFunction(s, k, $RaftReplication_55_46),
-        $RaftReplication_55_28,
-        $RaftReplication_55_16
+        domain(s, $RaftReplication_57_35),
+        (k) => applyFunction(s, k, $RaftReplication_57_46),
+        $RaftReplication_57_28,
+        $RaftReplication_57_16
       ),
       2,
-      $RaftReplication_55_16b
+      $RaftReplication_57_16b
     ),
-    cardinality(domain(s, $RaftReplication_55_71), $RaftReplication_55_59),
-    $RaftReplication_55_16c
+    cardinality(domain(s, $RaftReplication_57_71), $RaftReplication_57_59),
+    $RaftReplication_57_16c
   );
 }
 
 /**
- * Spare, RaftReplication.tla:59
+ * Spare, RaftReplication.tla:61
  * The voters that lack the entries up to index `agreed`. Those in `before` stay spare if the rest are a majority.
  * Otherwise a leader that reads two replies at once would need both followers again.
  */
 export function spare(iface: ArchetypeInterface, before: Value, matched: Value, agreed: Value): Value {
   const isNeeded = lazy(
     () => makeFunction(
-      domain(matched, $RaftReplication_60_26),
+      domain(matched, $RaftReplication_62_26),
       (k) => greaterOrEqual(
-        applyFunction(matched, k, $RaftReplication_60_45),
+        applyFunction(matched, k, $RaftReplication_62_45),
         agreed,
-        $RaftReplication_60_45b
+        $RaftReplication_62_45b
       ) &&
-        notMemberOf(k, before, $RaftReplication_60_69),
-      $RaftReplication_60_19
+        notMemberOf(k, before, $RaftReplication_62_69),
+      $RaftReplication_62_19
     )
   );
-  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_60_26, $RaftReplication_60_19)
-    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_60_45), agreed, $RaftReplication_60_45b) &&
-      notMemberOf(k, before, $RaftReplication_60_69)
-    : applyFunction(isNeeded(), k, $RaftReplication_60_19);
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_62_26, $RaftReplication_62_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_62_45), agreed, $RaftReplication_62_45b) &&
+      notMemberOf(k, before, $RaftReplication_62_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_62_19);
   const stay = lazy(() => isQuorum(iface, isNeeded()));
   return setFilter(
-    domain(matched, $RaftReplication_62_13),
+    domain(matched, $RaftReplication_64_13),
     (k) => stay()
-      ? !asBoolean(isNeeded_2(k), $RaftReplication_62_44)
-      : lessThan(applyFunction(matched, k, $RaftReplication_62_61), agreed, $RaftReplication_62_61b),
-    $RaftReplication_62_6
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_64_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_64_61), agreed, $RaftReplication_64_61b),
+    $RaftReplication_64_6
   );
 }
 
 /**
- * VoterMatchIndex, RaftReplication.tla:65
+ * VoterMatchIndex, RaftReplication.tla:67
  * The matchIndex of each voter, as it counts for commits. A learner counts only for entries that all voters have.
  */
 export function voterMatchIndex(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
   return equals(
-    len(matched, $RaftReplication_66_6),
-    cardinality(voters, $RaftReplication_66_21),
-    $RaftReplication_66_6b
+    len(matched, $RaftReplication_68_6),
+    cardinality(voters, $RaftReplication_68_21),
+    $RaftReplication_68_6b
   ) &&
-    equals(joining, emptyTuple, $RaftReplication_66_44)
+    equals(joining, emptyTuple, $RaftReplication_68_44)
     ? matched
     : makeFunction(
       voters,
-      (k) => inDomain(k, joining, $RaftReplication_67_35, $RaftReplication_67_29)
+      (k) => inDomain(k, joining, $RaftReplication_69_35, $RaftReplication_69_29)
         ? min(
           iface,
-          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_67_60), $RaftReplication_67_59)
+          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_69_60), $RaftReplication_69_59)
         )
-        : applyFunction(matched, k, $RaftReplication_67_93),
-      $RaftReplication_67_8
+        : applyFunction(matched, k, $RaftReplication_69_93),
+      $RaftReplication_69_8
     );
 }
 
-/** FindMaxAgreeIndexRec, RaftReplication.tla:71 */
+/** FindMaxAgreeIndexRec, RaftReplication.tla:73 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -5435,34 +5581,34 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $RaftReplication_72_6)) {
+    if (equals(index, 0, $RaftReplication_74_6)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $RaftReplication_73_27),
+        domain(matchIndex, $RaftReplication_75_27),
         (k) => greaterOrEqual(
-          applyFunction(matchIndex, k, $RaftReplication_73_49),
+          applyFunction(matchIndex, k, $RaftReplication_75_49),
           index,
-          $RaftReplication_73_49b
+          $RaftReplication_75_49b
         ),
-        $RaftReplication_73_20
+        $RaftReplication_75_20
       )
     )) {
       return index;
     }
     const ends = setMap(
-      domain(matchIndex, $RaftReplication_74_43),
-      (k) => applyFunction(matchIndex, k, $RaftReplication_74_21),
-      $RaftReplication_74_20
+      domain(matchIndex, $RaftReplication_76_43),
+      (k) => applyFunction(matchIndex, k, $RaftReplication_76_21),
+      $RaftReplication_76_20
     );
     next_index = max(
       iface,
       union(
-        literal$2,
-        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_75_84), $RaftReplication_75_70),
-        $RaftReplication_75_61
+        literal$3,
+        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_77_84), $RaftReplication_77_70),
+        $RaftReplication_77_61
       )
     );
     continue;
@@ -5470,7 +5616,7 @@ export function findMaxAgreeIndexRec(
 }
 
 /**
- * FindMaxAgreeIndex, RaftReplication.tla:79
+ * FindMaxAgreeIndex, RaftReplication.tla:81
  * The largest index that leader i knows to be on the disks of a majority, or Nil. The leader's own disk counts like
  * any other (thesis 10.2.1).
  */
@@ -5809,7 +5955,7 @@ export function hasRevisions(_iface: ArchetypeInterface, xsm: Value): boolean {
 
 /** NoLeases, RaftRevisions.tla:28 */
 export function noLeases(_iface: ArchetypeInterface): Value {
-  return literal$3;
+  return literal$4;
 }
 
 /**
@@ -5840,7 +5986,7 @@ export function withRevisions(iface: ArchetypeInterface, xsm: Value): Value {
             ? 1
             : 2
         ),
-        /* results: */ literal$4
+        /* results: */ literal$5
       ),
       xsm,
       $RaftRevisions_33_8
@@ -5908,116 +6054,82 @@ export function pairAt(iface: ArchetypeInterface, xsm: Value, key: Value): Value
   );
 }
 
-/** Trimmed, RaftRevisions.tla:56 */
-export function trimmed(iface: ArchetypeInterface, history: Value): Value {
-  let next_history = history;
-  for (;;) {
-    const history = next_history;
-    if (equals(
-      fieldOf(history, 'first', $RaftRevisions_57_6),
-      fieldOf(history, 'next', $RaftRevisions_57_22),
-      $RaftRevisions_57_6b
-    )) {
-      return history;
-    }
-    const change_2 = applyFunction(
-      fieldOf(history, 'changes', $RaftRevisions_58_22),
-      fieldOf(history, 'first', $RaftRevisions_58_38),
-      $RaftRevisions_58_22b
-    );
-    if (lessOrEqual(
-      subtract(
-        fieldOf(history, 'size', $RaftRevisions_59_14),
-        fieldOf(change_2, 'offset', $RaftRevisions_59_29),
-        $RaftRevisions_59_14b
-      ),
-      fieldOf(history, 'room', $RaftRevisions_59_46),
-      $RaftRevisions_59_14c
-    )) {
-      return history;
-    }
-    next_history = except(
-      except(
-        except(
-          history,
-          'changes',
-          (old) => withoutKey(iface, old, fieldOf(history, 'first', $RaftRevisions_60_66)),
-          $RaftRevisions_60_24
-        ),
-        'first',
-        (old) => add(old, 1, $RaftRevisions_60_92),
-        $RaftRevisions_60_24
-      ),
-      'oldest',
-      () => add(fieldOf(change_2, 'revision', $RaftRevisions_61_51), 1, $RaftRevisions_61_51b),
-      $RaftRevisions_60_24
-    );
-    continue;
-  }
-}
-
-/** WithRoom, RaftRevisions.tla:63 */
-export function withRoom(iface: ArchetypeInterface, xsm: Value, room: Value): Value {
-  return except(
-    xsm,
-    'history',
-    (old) => trimmed(iface, except(old, 'room', room, $RaftRevisions_63_56)),
-    $RaftRevisions_63_24
+/** RowOf, RaftRevisions.tla:55 */
+export function rowOf(
+  _iface: ArchetypeInterface,
+  offset: Value,
+  before: Value,
+  key: Value,
+  value: Value,
+  lease: Value,
+  revision: Value,
+  version: Value
+): Value {
+  return record$21(
+    /* offset: */ offset,
+    /* revision: */ revision,
+    /* key: */ key,
+    /* value: */ value,
+    /* lease: */ lease,
+    /* version: */ version,
+    /* created: */ equals(fieldOf(before, 'version', $RaftRevisions_57_19), 0, $RaftRevisions_57_19b)
+      ? revision
+      : fieldOf(before, 'created', $RaftRevisions_57_57),
+    /* oldValue: */ fieldOf(before, 'value', $RaftRevisions_58_17),
+    /* oldLease: */ fieldOf(before, 'lease', $RaftRevisions_58_44),
+    /* oldRevision: */ fieldOf(before, 'modified', $RaftRevisions_58_74),
+    /* oldVersion: */ fieldOf(before, 'version', $RaftRevisions_58_106)
   );
 }
 
-/** WithChange, RaftRevisions.tla:65 */
-export function withChange(iface: ArchetypeInterface, history: Value, before: Value, pair_2: Value): Value {
-  const change_2 = lazy(
-    () => record$21(
-      /* offset: */ fieldOf(history, 'size', $RaftRevisions_66_29),
-      /* revision: */ fieldOf(pair_2, 'modified', $RaftRevisions_66_56),
-      /* before: */ before,
-      /* pair: */ pair_2
+/** ChangeOf, RaftRevisions.tla:60 */
+export function changeOf(iface: ArchetypeInterface, row: Value): Value {
+  return record$22(
+    /* offset: */ fieldOf(row, 'offset', $RaftRevisions_61_15),
+    /* revision: */ fieldOf(row, 'revision', $RaftRevisions_61_40),
+    /* before: */ equals(fieldOf(row, 'oldVersion', $RaftRevisions_62_18), 0, $RaftRevisions_62_18b)
+      ? noPair(iface)
+      : pair(
+        iface,
+        fieldOf(row, 'key', $RaftRevisions_63_25),
+        fieldOf(row, 'oldValue', $RaftRevisions_63_34),
+        fieldOf(row, 'created', $RaftRevisions_63_48),
+        fieldOf(row, 'oldRevision', $RaftRevisions_63_61),
+        fieldOf(row, 'oldVersion', $RaftRevisions_63_78),
+        fieldOf(row, 'oldLease', $RaftRevisions_63_94)
+      ),
+    /* pair: */ pair(
+      iface,
+      fieldOf(row, 'key', $RaftRevisions_64_18),
+      fieldOf(row, 'value', $RaftRevisions_64_27),
+      equals(fieldOf(row, 'version', $RaftRevisions_64_41), 0, $RaftRevisions_64_41b)
+        ? 0
+        : fieldOf(row, 'created', $RaftRevisions_64_69),
+      fieldOf(row, 'revision', $RaftRevisions_64_82),
+      fieldOf(row, 'version', $RaftRevisions_64_96),
+      fieldOf(row, 'lease', $RaftRevisions_64_109)
     )
   );
-  const weight = lazy(
-    () => add(
+}
+
+/** OffsetAfter, RaftRevisions.tla:66 */
+export function offsetAfter(iface: ArchetypeInterface, row: Value): Value {
+  return add(
+    add(
       add(
-        add(
-          changeWeight(iface),
-          len(fieldOf(pair_2, 'key', $RaftRevisions_67_36), $RaftRevisions_67_32),
-          $RaftRevisions_67_17
-        ),
-        len(fieldOf(pair_2, 'value', $RaftRevisions_67_52), $RaftRevisions_67_48),
-        $RaftRevisions_67_17b
+        add(fieldOf(row, 'offset', $RaftRevisions_66_21), changeWeight(iface), $RaftRevisions_66_21b),
+        len(fieldOf(row, 'key', $RaftRevisions_66_53), $RaftRevisions_66_49),
+        $RaftRevisions_66_21c
       ),
-      len(fieldOf(before, 'value', $RaftRevisions_67_70), $RaftRevisions_67_66),
-      $RaftRevisions_67_17c
-    )
-  );
-  return trimmed(
-    iface,
-    except(
-      except(
-        except(
-          history,
-          'changes',
-          (old) => mergeWithPair(
-            fieldOf(history, 'next', $RaftRevisions_68_43),
-            change_2(),
-            old,
-            $RaftRevisions_68_42
-          ),
-          $RaftRevisions_68_14
-        ),
-        'next',
-        (old) => add(old, 1, $RaftRevisions_68_82),
-        $RaftRevisions_68_14
-      ),
-      'size',
-      (old) => add(old, weight(), $RaftRevisions_68_98),
-      $RaftRevisions_68_14
-    )
+      len(fieldOf(row, 'value', $RaftRevisions_66_68), $RaftRevisions_66_64),
+      $RaftRevisions_66_21d
+    ),
+    len(fieldOf(row, 'oldValue', $RaftRevisions_66_85), $RaftRevisions_66_81),
+    $RaftRevisions_66_21e
   );
 }
 
-/** Search, RaftRevisions.tla:72 */
+/** Search, RaftRevisions.tla:70 */
 export function search(
   _iface: ArchetypeInterface,
   changes: Value,
@@ -6031,213 +6143,448 @@ export function search(
   for (;;) {
     const low = next_low;
     const high = next_high;
-    if (equals(low, high, $RaftRevisions_73_6)) {
+    if (equals(low, high, $RaftRevisions_71_6)) {
       return low;
     }
-    const middle = divide(add(low, high, $RaftRevisions_74_23), 2, $RaftRevisions_74_22);
+    const middle = divide(add(low, high, $RaftRevisions_72_23), 2, $RaftRevisions_72_22);
     if (greaterOrEqual(
-      applyFunction(applyFunction(changes, middle, $RaftRevisions_75_14), field, $RaftRevisions_75_14b),
+      applyFunction(applyFunction(changes, middle, $RaftRevisions_73_14), field, $RaftRevisions_73_14b),
       bound,
-      $RaftRevisions_75_14c
+      $RaftRevisions_73_14c
     )) {
       next_low = low;
       next_high = middle;
       continue;
     }
-    next_low = add(middle, 1, $RaftRevisions_76_46);
+    next_low = add(middle, 1, $RaftRevisions_74_46);
     next_high = high;
     continue;
   }
 }
 
 /**
- * PositionOf, RaftRevisions.tla:79
+ * PositionOf, RaftRevisions.tla:77
  * The position of the first change of this revision or a later one.
  */
 export function positionOf(iface: ArchetypeInterface, history: Value, revision: Value): Value {
   return search$lazy(
     iface,
-    lazy(() => fieldOf(history, 'changes', $RaftRevisions_79_41)),
+    lazy(() => fieldOf(history, 'changes', $RaftRevisions_77_41)),
     () => 'revision',
     () => revision,
-    fieldOf(history, 'first', $RaftRevisions_79_80),
-    fieldOf(history, 'next', $RaftRevisions_79_95)
+    fieldOf(history, 'first', $RaftRevisions_77_80),
+    fieldOf(history, 'next', $RaftRevisions_77_95)
   );
 }
 
 /**
- * Reattached, RaftRevisions.tla:84
+ * RoomAfterTrimming, RaftRevisions.tla:80
+ * A full history gives up a little more than it must, so that most writes trim nothing.
+ */
+export function roomAfterTrimming(_iface: ArchetypeInterface, room: Value): Value {
+  return subtract(room, divide(room, 1024, $RaftRevisions_80_35), $RaftRevisions_80_28);
+}
+
+/** Trimmed, RaftRevisions.tla:82 */
+export function trimmed(iface: ArchetypeInterface, history: Value): Value {
+  const rows = lazy(() => fieldOf(history, 'changes', $RaftRevisions_83_15));
+  if (equals(
+    fieldOf(history, 'first', $RaftRevisions_84_9),
+    fieldOf(history, 'next', $RaftRevisions_84_25),
+    $RaftRevisions_84_9b
+  ) ||
+    lessOrEqual(
+      subtract(
+        fieldOf(history, 'size', $RaftRevisions_84_41),
+        fieldOf(
+          applyFunction(rows(), fieldOf(history, 'first', $RaftRevisions_84_61), $RaftRevisions_84_56),
+          'offset',
+          $RaftRevisions_84_56b
+        ),
+        $RaftRevisions_84_41b
+      ),
+      fieldOf(history, 'room', $RaftRevisions_84_86),
+      $RaftRevisions_84_41c
+    )) {
+    return history;
+  }
+  const least = lazy(
+    () => subtract(
+      fieldOf(history, 'size', $RaftRevisions_85_24),
+      roomAfterTrimming(iface, fieldOf(history, 'room', $RaftRevisions_85_57)),
+      $RaftRevisions_85_24b
+    )
+  );
+  const first = lazy(
+    () => search$lazy(
+      iface,
+      rows,
+      () => 'offset',
+      least,
+      add(fieldOf(history, 'first', $RaftRevisions_86_54), 1, $RaftRevisions_86_54b),
+      fieldOf(history, 'next', $RaftRevisions_86_73)
+    )
+  );
+  return except(
+    except(
+      except(
+        history,
+        'changes',
+        () => makeRestriction(
+          interval(
+            first(),
+            subtract(fieldOf(history, 'next', $RaftRevisions_87_57), 1, $RaftRevisions_87_57b),
+            $RaftRevisions_87_49
+          ),
+          () => rows(),
+          (n) => applyFunction(rows(), n, $RaftRevisions_87_79),
+          $RaftRevisions_87_42
+        ),
+        $RaftRevisions_87_14
+      ),
+      'first',
+      () => first(),
+      $RaftRevisions_87_14
+    ),
+    'oldest',
+    () => add(
+      fieldOf(
+        applyFunction(rows(), subtract(first(), 1, $RaftRevisions_88_46), $RaftRevisions_88_41),
+        'revision',
+        $RaftRevisions_88_41b
+      ),
+      1,
+      $RaftRevisions_88_41c
+    ),
+    $RaftRevisions_87_14
+  );
+}
+
+/** WithRoom, RaftRevisions.tla:90 */
+export function withRoom(iface: ArchetypeInterface, xsm: Value, room: Value): Value {
+  return except(
+    xsm,
+    'history',
+    (old) => trimmed(iface, except(old, 'room', room, $RaftRevisions_90_56)),
+    $RaftRevisions_90_24
+  );
+}
+
+/**
+ * WithRows, RaftRevisions.tla:93
+ * Appends a sequence of rows that is not empty.
+ */
+export function withRows(iface: ArchetypeInterface, history: Value, rows: Value): Value {
+  const last = lazy(() => subtract(fieldOf(history, 'next', $RaftRevisions_94_15), 1, $RaftRevisions_94_15b));
+  return trimmed(
+    iface,
+    except(
+      except(
+        except(
+          history,
+          'changes',
+          (old) => mergeFunctions(
+            old,
+            makeFunction(
+              interval(
+                add(last(), 1, $RaftRevisions_95_55),
+                add(last(), len(rows, $RaftRevisions_95_74), $RaftRevisions_95_67),
+                $RaftRevisions_95_54
+              ),
+              (n) => applyFunction(rows, subtract(n, last(), $RaftRevisions_95_94), $RaftRevisions_95_89),
+              $RaftRevisions_95_47
+            ),
+            $RaftRevisions_95_42
+          ),
+          $RaftRevisions_95_14
+        ),
+        'next',
+        (old) => add(old, len(rows, $RaftRevisions_96_43), $RaftRevisions_96_39),
+        $RaftRevisions_95_14
+      ),
+      'size',
+      () => offsetAfter(iface, applyFunction(rows, len(rows, $RaftRevisions_96_80), $RaftRevisions_96_75)),
+      $RaftRevisions_95_14
+    )
+  );
+}
+
+/**
+ * Reattached, RaftRevisions.tla:101
  * Moves a key from one lease to another.
  */
 export function reattached(iface: ArchetypeInterface, leases: Value, key: Value, from_: Value, to: Value): Value {
-  const detached = lazy(
-    () => equals(from_, noLease(iface), $RaftRevisions_85_22)
-      ? leases
-      : except(
-        leases,
-        'attached',
-        (old) => withoutKey(iface, old, makeTuple(from_, key)),
-        $RaftRevisions_85_54
-      )
-  );
-  return equals(from_, to, $RaftRevisions_86_9)
+  const detached = equals(from_, noLease(iface), $RaftRevisions_102_22)
     ? leases
-    : equals(to, noLease(iface), $RaftRevisions_87_14)
-      ? detached()
-      : except(
-        detached(),
-        'attached',
-        (old) => mergeWithPair(makeTuple(to, key), true, old, $RaftRevisions_87_76),
-        $RaftRevisions_87_46
-      );
+    : except(
+      leases,
+      'attached',
+      (old) => withoutKey(iface, old, makeTuple(from_, key)),
+      $RaftRevisions_102_54
+    );
+  return equals(to, noLease(iface), $RaftRevisions_103_9)
+    ? detached
+    : except(
+      detached,
+      'attached',
+      (old) => mergeWithPair(makeTuple(to, key), true, old, $RaftRevisions_103_71),
+      $RaftRevisions_103_41
+    );
 }
 
 /**
- * Stored, RaftRevisions.tla:90
- * Stores a value under a key whose pair is `before`.
+ * TablesAfter, RaftRevisions.tla:106
+ * The four tables of a state machine, after the put that a row describes.
  */
+export function tablesAfter(iface: ArchetypeInterface, tables: Value, row: Value): Value {
+  const isNew = equals(fieldOf(row, 'version', $RaftRevisions_107_16), 1, $RaftRevisions_107_16b) &&
+    equals(fieldOf(row, 'lease', $RaftRevisions_107_35), noLease(iface), $RaftRevisions_107_35b);
+  return record$23(
+    /* data: */ mergeWithPair(
+      fieldOf(row, 'key', $RaftRevisions_108_20),
+      fieldOf(row, 'value', $RaftRevisions_108_31),
+      fieldOf(tables, 'data', $RaftRevisions_108_45),
+      $RaftRevisions_108_19
+    ),
+    /* created: */ isNew
+      ? mergeWithPair(
+        fieldOf(row, 'key', $RaftRevisions_109_34),
+        fieldOf(row, 'revision', $RaftRevisions_109_45),
+        fieldOf(tables, 'created', $RaftRevisions_109_62),
+        $RaftRevisions_109_33
+      )
+      : fieldOf(tables, 'created', $RaftRevisions_109_82),
+    /* updated: */ isNew
+      ? fieldOf(tables, 'updated', $RaftRevisions_110_33)
+      : mergeWithPair(
+        fieldOf(row, 'key', $RaftRevisions_111_25),
+        record$24(
+          /* created: */ fieldOf(row, 'created', $RaftRevisions_111_49),
+          /* modified: */ fieldOf(row, 'revision', $RaftRevisions_111_75),
+          /* version: */ fieldOf(row, 'version', $RaftRevisions_111_101),
+          /* lease: */ fieldOf(row, 'lease', $RaftRevisions_112_47)
+        ),
+        fieldOf(tables, 'updated', $RaftRevisions_112_62),
+        $RaftRevisions_111_24
+      ),
+    /* leases: */ equals(
+      fieldOf(row, 'oldLease', $RaftRevisions_113_22),
+      fieldOf(row, 'lease', $RaftRevisions_113_37),
+      $RaftRevisions_113_22b
+    )
+      ? fieldOf(tables, 'leases', $RaftRevisions_113_52)
+      : reattached$lazy(
+        iface,
+        fieldOf(tables, 'leases', $RaftRevisions_114_35),
+        lazy(() => fieldOf(row, 'key', $RaftRevisions_114_50)),
+        fieldOf(row, 'oldLease', $RaftRevisions_114_59),
+        fieldOf(row, 'lease', $RaftRevisions_114_73)
+      )
+  );
+}
+
+/** StoredFrom, RaftRevisions.tla:118 */
+export function storedFrom(
+  iface: ArchetypeInterface,
+  tables: Value,
+  puts: Value,
+  rows: Value,
+  revision: Value,
+  offset: Value,
+  lastSize: Value
+): Value {
+  let next_tables = tables;
+  let next_rows = rows;
+  let next_revision = revision;
+  let next_offset = offset;
+  for (;;) {
+    const tables = next_tables;
+    const rows = next_rows;
+    const revision = next_revision;
+    const offset = next_offset;
+    const put_2 = applyFunction(
+      puts,
+      add(len(rows, $RaftRevisions_119_22), 1, $RaftRevisions_119_22b),
+      $RaftRevisions_119_17
+    );
+    const before = pairAt(iface, tables, fieldOf(put_2, 'key', $RaftRevisions_120_32));
+    const row = rowOf(
+      iface,
+      offset,
+      before,
+      fieldOf(put_2, 'key', $RaftRevisions_121_39),
+      fieldOf(put_2, 'value', $RaftRevisions_121_48),
+      fieldOf(put_2, 'lease', $RaftRevisions_121_59),
+      revision,
+      add(fieldOf(before, 'version', $RaftRevisions_121_80), 1, $RaftRevisions_121_80b)
+    );
+    const after = tablesAfter(iface, tables, row);
+    const size = offsetAfter(iface, row);
+    if (greaterOrEqual(size, lastSize, $RaftRevisions_124_9) ||
+      equals(
+        add(len(rows, $RaftRevisions_124_29), 1, $RaftRevisions_124_29b),
+        len(puts, $RaftRevisions_124_45),
+        $RaftRevisions_124_29c
+      )) {
+      return makeTuple(after, append(rows, row, $RaftRevisions_124_69));
+    }
+    next_tables = after;
+    next_rows = append(rows, row, $RaftRevisions_125_35);
+    next_revision = add(revision, 1, $RaftRevisions_125_54);
+    next_offset = size;
+    continue;
+  }
+}
+
+/**
+ * StoredAll, RaftRevisions.tla:129
+ * Stores a sequence of [key, value, lease]. The first gets `revision`, and each further one the next. It ends with the
+ * one at which the history's size reaches `lastSize`.
+ */
+export function storedAll(
+  iface: ArchetypeInterface,
+  xsm: Value,
+  puts: Value,
+  revision: Value,
+  lastSize: Value
+): Value {
+  const stored_2 = storedFrom(
+    iface,
+    xsm,
+    puts,
+    emptyTuple,
+    revision,
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_130_55), 'size', $RaftRevisions_130_55b),
+    lastSize
+  );
+  return mergeFunctions(
+    mergeFunctions(
+      record$25(
+        /* revision: */ add(
+          revision,
+          subtract(
+            len(applyFunction(stored_2, 2, $RaftRevisions_131_35), $RaftRevisions_131_31),
+            1,
+            $RaftRevisions_131_31b
+          ),
+          $RaftRevisions_131_20
+        ),
+        /* history: */ withRows$lazy(
+          iface,
+          fieldOf(xsm, 'history', $RaftRevisions_131_72),
+          lazy(() => applyFunction(stored_2, 2, $RaftRevisions_131_85))
+        )
+      ),
+      applyFunction(stored_2, 1, $RaftRevisions_131_100),
+      $RaftRevisions_131_6
+    ),
+    xsm,
+    $RaftRevisions_131_6b
+  );
+}
+
+/** Stored, RaftRevisions.tla:133 */
 export function stored(
   iface: ArchetypeInterface,
   xsm: Value,
-  before: Value,
   key: Value,
   value: Value,
   lease: Value,
   revision: Value
 ): Value {
-  const created = lazy(
-    () => equals(fieldOf(before, 'version', $RaftRevisions_91_21), 0, $RaftRevisions_91_21b)
-      ? revision
-      : fieldOf(before, 'created', $RaftRevisions_91_59)
+  return storedAll(
+    iface,
+    xsm,
+    makeTuple(record$26(/* key: */ key, /* value: */ value, /* lease: */ lease)),
+    revision,
+    0
   );
-  const pair_2 = lazy(
-    () => pair(
-      iface,
-      key,
-      value,
-      created(),
-      revision,
-      add(fieldOf(before, 'version', $RaftRevisions_92_54), 1, $RaftRevisions_92_54b),
-      lease
-    )
-  );
-  const after = except(
-    except(
-      except(xsm, 'revision', revision, $RaftRevisions_93_18),
-      'data',
-      (old) => mergeWithPair(key, value, old, $RaftRevisions_93_62),
-      $RaftRevisions_93_18
-    ),
-    'history',
-    (old) => withChange$lazy(iface, old, () => before, pair_2),
-    $RaftRevisions_93_18
-  );
-  const last = lazy(
-    () => record$22(
-      /* created: */ created(),
-      /* modified: */ revision,
-      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_95_75),
-      /* lease: */ lease
-    )
-  );
-  return equals(fieldOf(before, 'version', $RaftRevisions_96_9), 0, $RaftRevisions_96_9b) &&
-    equals(lease, noLease(iface), $RaftRevisions_96_31)
-    ? except(
-      after,
-      'created',
-      (old) => mergeWithPair(key, revision, old, $RaftRevisions_96_78),
-      $RaftRevisions_96_52
-    )
-    : except(
-      except(
-        after,
-        'updated',
-        (old) => mergeWithPair(key, last(), old, $RaftRevisions_97_37),
-        $RaftRevisions_97_11
-      ),
-      'leases',
-      (old) => reattached(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_97_87), lease),
-      $RaftRevisions_97_11
-    );
 }
 
-/** DeletedFrom, RaftRevisions.tla:101 */
+/** DeletedFrom, RaftRevisions.tla:138 */
 export function deletedFrom(iface: ArchetypeInterface, xsm: Value, keys: Value, n: Value, revision: Value): Value {
   let next_xsm = xsm;
   let next_n = n;
   for (;;) {
     const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $RaftRevisions_102_10), $RaftRevisions_102_6)) {
+    if (greaterThan(n, len(keys, $RaftRevisions_139_10), $RaftRevisions_139_6)) {
       return xsm;
     }
-    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_103_22));
+    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_140_22));
     const before = lazy(() => pairAt(iface, xsm, key()));
+    const row = lazy(
+      () => rowOf(
+        iface,
+        fieldOf(fieldOf(xsm, 'history', $RaftRevisions_142_28), 'size', $RaftRevisions_142_28b),
+        before(),
+        key(),
+        noValue(iface),
+        noLease(iface),
+        revision,
+        0
+      )
+    );
     const after = except(
       except(
         except(
           except(
             except(
-              except(xsm, 'revision', revision, $RaftRevisions_105_22),
+              except(xsm, 'revision', revision, $RaftRevisions_143_22),
               'data',
               (old) => withoutKey(iface, old, key()),
-              $RaftRevisions_105_22
+              $RaftRevisions_143_22
             ),
             'created',
             (old) => withoutKey(iface, old, key()),
-            $RaftRevisions_105_22
+            $RaftRevisions_143_22
           ),
           'updated',
           (old) => withoutKey(iface, old, key()),
-          $RaftRevisions_105_22
+          $RaftRevisions_143_22
         ),
         'leases',
         (old) => reattached$lazy(
           iface,
           old,
           key,
-          fieldOf(before(), 'lease', $RaftRevisions_106_96),
+          fieldOf(before(), 'lease', $RaftRevisions_144_96),
           noLease(iface)
         ),
-        $RaftRevisions_105_22
+        $RaftRevisions_143_22
       ),
       'history',
-      (old) => withChange$lazy(
-        iface,
-        old,
-        before,
-        lazy(() => pair(iface, key(), noValue(iface), 0, revision, 0, noLease(iface)))
-      ),
-      $RaftRevisions_105_22
+      (old) => withRows$lazy(iface, old, lazy(() => makeTuple(row()))),
+      $RaftRevisions_143_22
     );
     next_xsm = after;
-    next_n = add(n, 1, $RaftRevisions_108_36);
+    next_n = add(n, 1, $RaftRevisions_146_36);
     continue;
   }
 }
 
 /**
- * Deleted, RaftRevisions.tla:111
+ * Deleted, RaftRevisions.tla:149
  * If the history cannot hold that many changes, the keys go all at once.
  */
 export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_112_38), $RaftRevisions_112_35),
-      (n) => applyFunction(keys, n, $RaftRevisions_112_19),
-      $RaftRevisions_112_18
+      interval(1, len(keys, $RaftRevisions_150_38), $RaftRevisions_150_35),
+      (n) => applyFunction(keys, n, $RaftRevisions_150_19),
+      $RaftRevisions_150_18
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_113_27), gone(), $RaftRevisions_113_27b),
+    difference(domain(f, $RaftRevisions_151_27), gone(), $RaftRevisions_151_27b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_113_47),
-    $RaftRevisions_113_18
+    (key) => applyFunction(f, key, $RaftRevisions_151_47),
+    $RaftRevisions_151_18
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_114_9), changeWeight(iface), $RaftRevisions_114_9b),
-    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_114_37), 'room', $RaftRevisions_114_37b),
-    $RaftRevisions_114_9c
+    multiply(len(keys, $RaftRevisions_152_9), changeWeight(iface), $RaftRevisions_152_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_152_37), 'room', $RaftRevisions_152_37b),
+    $RaftRevisions_152_9c
   )
     ? deletedFrom(iface, xsm, keys, 1, revision)
     : except(
@@ -6245,44 +6592,44 @@ export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revi
         except(
           except(
             except(
-              except(xsm, 'revision', revision, $RaftRevisions_115_11),
+              except(xsm, 'revision', revision, $RaftRevisions_153_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_115_11
+              $RaftRevisions_153_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_115_11
+            $RaftRevisions_153_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_115_11
+          $RaftRevisions_153_11
         ),
         ['leases', 'attached'],
         (old) => makeFunction(
           setFilter(
-            domain(old, $RaftRevisions_116_59),
-            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_116_70), gone(), $RaftRevisions_116_70b),
-            $RaftRevisions_116_52
+            domain(old, $RaftRevisions_154_59),
+            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_154_70), gone(), $RaftRevisions_154_70b),
+            $RaftRevisions_154_52
           ),
           () => true,
-          $RaftRevisions_116_43
+          $RaftRevisions_154_43
         ),
-        $RaftRevisions_115_11
+        $RaftRevisions_153_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_117_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_155_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_117_73), 'next', $RaftRevisions_117_73b),
-          $RaftRevisions_117_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_155_73), 'next', $RaftRevisions_155_73b),
+          $RaftRevisions_155_35
         ),
         'oldest',
-        () => add(revision, 1, $RaftRevisions_117_102),
-        $RaftRevisions_117_35
+        () => add(revision, 1, $RaftRevisions_155_102),
+        $RaftRevisions_155_35
       ),
-      $RaftRevisions_115_11
+      $RaftRevisions_153_11
     );
 }
 
@@ -6304,7 +6651,7 @@ export function hasReceipts(_iface: ArchetypeInterface, xsm: Value): boolean {
  * There are two generations. `count` is the size of the recent one.
  */
 export function receiptsOf(iface: ArchetypeInterface, xsm: Value): Value {
-  return hasReceipts(iface, xsm) ? fieldOf(xsm, 'receipts', $RaftReceipts_15_45) : literal$5;
+  return hasReceipts(iface, xsm) ? fieldOf(xsm, 'receipts', $RaftReceipts_15_45) : literal$6;
 }
 
 /**
@@ -6365,12 +6712,12 @@ export function keyReused(_iface: ArchetypeInterface): Value {
 export function repeatedResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
   const receipt = lazy(() => applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftReceipts_33_18));
   return isReused(iface, cmd, xsm)
-    ? record$23(
+    ? record$27(
       /* kind: */ 'error',
       /* revision: */ fieldOf(xsm, 'revision', $RaftReceipts_34_65),
       /* error: */ keyReused(iface)
     )
-    : record$24(
+    : record$28(
       /* kind: */ 'repeated',
       /* ok: */ fieldOf(receipt(), 'ok', $RaftReceipts_35_40),
       /* revision: */ inDomain('revision', receipt(), $RaftReceipts_36_43, $RaftReceipts_36_28)
@@ -6387,25 +6734,25 @@ export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xs
   const had = receiptsOf(iface, xsm);
   const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_41_21), maxReceipts(iface), $RaftReceipts_41_21b)
     ? had
-    : record$28(
+    : record$32(
       /* count: */ 0,
       /* recent: */ emptyTuple,
       /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_41_102)
     );
   const receipt = lazy(
     () => mergeFunctions(
-      record$26(
+      record$30(
         /* digest: */ fieldOf(fieldOf(cmd, 'once', $RaftReceipts_42_30), 'digest', $RaftReceipts_42_30b),
         /* ok: */ ok
       ),
       hasRevisions(iface, xsm)
-        ? record$27(/* revision: */ fieldOf(xsm, 'revision', $RaftReceipts_43_61))
+        ? record$31(/* revision: */ fieldOf(xsm, 'revision', $RaftReceipts_43_61))
         : emptyTuple,
       $RaftReceipts_42_18
     )
   );
   return mergeFunctions(
-    record$25(
+    record$29(
       /* receipts: */ except(
         except(kept, 'count', (old) => add(old, 1, $RaftReceipts_44_43), $RaftReceipts_44_20),
         'recent',
@@ -6519,296 +6866,297 @@ export function changesIn(iface: ArchetypeInterface, history: Value, range: Valu
     ),
     $RaftRanges_30_18
   );
-  return selectSeq(
+  const rows = selectSeq(
     all,
-    (change_2) => isInRange(
-      iface,
-      fieldOf(fieldOf(change_2, 'pair', $RaftRanges_31_47), 'key', $RaftRanges_31_47b),
-      range
-    ),
-    $RaftRanges_31_6
+    (row) => isInRange(iface, fieldOf(row, 'key', $RaftRanges_31_56), range),
+    $RaftRanges_31_18
+  );
+  return makeFunction(
+    interval(1, len(rows, $RaftRanges_32_16), $RaftRanges_32_13),
+    (n) => changeOf(iface, applyFunction(rows, n, $RaftRanges_32_39)),
+    $RaftRanges_32_6
   );
 }
 
 /**
- * IsNegative, RaftRanges.tla:36
+ * IsNegative, RaftRanges.tla:37
  * The digits of a lease's id stand for a number with a sign. NoLease is 0.
  */
 export function isNegative(iface: ArchetypeInterface, id: Value): boolean {
   return !precedes(iface, id, '8');
 }
 
-/** IsLess, RaftRanges.tla:38 */
+/** IsLess, RaftRanges.tla:39 */
 export function isLess(iface: ArchetypeInterface, field: Value, a: Value, b: Value): boolean {
-  return equals(field, 'lease', $RaftRanges_39_6) &&
-    notEquals(isNegative(iface, a), isNegative(iface, b), $RaftRanges_39_25)
+  return equals(field, 'lease', $RaftRanges_40_6) &&
+    notEquals(isNegative(iface, a), isNegative(iface, b), $RaftRanges_40_25)
     ? isNegative(iface, a)
-    : equals(field, 'key', $RaftRanges_40_11) || equals(field, 'value', $RaftRanges_40_28) ||
-      equals(field, 'lease', $RaftRanges_40_47)
+    : equals(field, 'key', $RaftRanges_41_11) || equals(field, 'value', $RaftRanges_41_28) ||
+      equals(field, 'lease', $RaftRanges_41_47)
       ? precedes(iface, a, b)
-      : lessThan(a, b, $RaftRanges_40_88);
+      : lessThan(a, b, $RaftRanges_41_88);
 }
 
-/** Passes, RaftRanges.tla:42 */
+/** Passes, RaftRanges.tla:43 */
 export function passes(iface: ArchetypeInterface, pair_2: Value, test: Value): boolean {
-  return equals(fieldOf(test, 'relation', $RaftRanges_43_8), '=', $RaftRanges_43_8b)
+  return equals(fieldOf(test, 'relation', $RaftRanges_44_8), '=', $RaftRanges_44_8b)
     ? equals(
-      applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_43_37), $RaftRanges_43_32),
-      fieldOf(test, 'operand', $RaftRanges_43_51),
-      $RaftRanges_43_32b
+      applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_44_37), $RaftRanges_44_32),
+      fieldOf(test, 'operand', $RaftRanges_44_51),
+      $RaftRanges_44_32b
     )
-    : equals(fieldOf(test, 'relation', $RaftRanges_44_8), '!=', $RaftRanges_44_8b)
+    : equals(fieldOf(test, 'relation', $RaftRanges_45_8), '!=', $RaftRanges_45_8b)
       ? notEquals(
-        applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_44_37), $RaftRanges_44_32),
-        fieldOf(test, 'operand', $RaftRanges_44_51),
-        $RaftRanges_44_32b
+        applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_45_37), $RaftRanges_45_32),
+        fieldOf(test, 'operand', $RaftRanges_45_51),
+        $RaftRanges_45_32b
       )
-      : equals(fieldOf(test, 'relation', $RaftRanges_45_8), '<', $RaftRanges_45_8b)
+      : equals(fieldOf(test, 'relation', $RaftRanges_46_8), '<', $RaftRanges_46_8b)
         ? isLess$lazy(
           iface,
-          fieldOf(test, 'field', $RaftRanges_45_39),
-          applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_45_56), $RaftRanges_45_51),
-          lazy(() => fieldOf(test, 'operand', $RaftRanges_45_69))
+          fieldOf(test, 'field', $RaftRanges_46_39),
+          applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_46_56), $RaftRanges_46_51),
+          lazy(() => fieldOf(test, 'operand', $RaftRanges_46_69))
         )
-        : equals(fieldOf(test, 'relation', $RaftRanges_46_8), '>', $RaftRanges_46_8b)
+        : equals(fieldOf(test, 'relation', $RaftRanges_47_8), '>', $RaftRanges_47_8b)
           ? isLess$lazy(
             iface,
-            fieldOf(test, 'field', $RaftRanges_46_39),
-            fieldOf(test, 'operand', $RaftRanges_46_51),
-            lazy(() => applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_46_70), $RaftRanges_46_65))
+            fieldOf(test, 'field', $RaftRanges_47_39),
+            fieldOf(test, 'operand', $RaftRanges_47_51),
+            lazy(() => applyFunction(pair_2, fieldOf(test, 'field', $RaftRanges_47_70), $RaftRanges_47_65))
           )
-          : fail('case-without-match', 'no arm of this CASE applies', [], $RaftRanges_43_3);
+          : fail('case-without-match', 'no arm of this CASE applies', [], $RaftRanges_44_3);
 }
 
-/** Undone, RaftRanges.tla:52 */
+/** Undone, RaftRanges.tla:53 */
 export function undone(_iface: ArchetypeInterface, view: Value, changes: Value, n: Value): Value {
   let next_view = view;
   let next_n = n;
   for (;;) {
     const view = next_view;
     const n = next_n;
-    if (equals(n, 0, $RaftRanges_53_6)) {
+    if (equals(n, 0, $RaftRanges_54_6)) {
       return view;
     }
     const key = fieldOf(
-      fieldOf(applyFunction(changes, n, $RaftRanges_54_22), 'pair', $RaftRanges_54_22b),
+      fieldOf(applyFunction(changes, n, $RaftRanges_55_22), 'pair', $RaftRanges_55_22b),
       'key',
-      $RaftRanges_54_22c
+      $RaftRanges_55_22c
     );
-    const before = fieldOf(applyFunction(changes, n, $RaftRanges_55_22), 'before', $RaftRanges_55_22b);
-    next_view = record$29(
-      /* keys: */ equals(fieldOf(before, 'version', $RaftRanges_56_31), 0, $RaftRanges_56_31b)
-        ? differenceWith(fieldOf(view, 'keys', $RaftRanges_56_55), key, $RaftRanges_56_55b)
-        : unionWith(fieldOf(view, 'keys', $RaftRanges_56_78), key, $RaftRanges_56_78b),
-      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $RaftRanges_57_48), $RaftRanges_57_29)
+    const before = fieldOf(applyFunction(changes, n, $RaftRanges_56_22), 'before', $RaftRanges_56_22b);
+    next_view = record$33(
+      /* keys: */ equals(fieldOf(before, 'version', $RaftRanges_57_31), 0, $RaftRanges_57_31b)
+        ? differenceWith(fieldOf(view, 'keys', $RaftRanges_57_55), key, $RaftRanges_57_55b)
+        : unionWith(fieldOf(view, 'keys', $RaftRanges_57_78), key, $RaftRanges_57_78b),
+      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $RaftRanges_58_48), $RaftRanges_58_29)
     );
-    next_n = subtract(n, 1, $RaftRanges_57_70);
+    next_n = subtract(n, 1, $RaftRanges_58_70);
     continue;
   }
 }
 
 /**
- * ViewAt, RaftRanges.tla:60
+ * ViewAt, RaftRanges.tla:61
  * The view is right only within the range. Revision 0 means the present.
  */
 export function viewAt(iface: ArchetypeInterface, xsm: Value, range: Value, revision: Value): Value {
-  const present = record$29(
-    /* keys: */ domain(fieldOf(xsm, 'data', $RaftRanges_61_35), $RaftRanges_61_28),
+  const present = record$33(
+    /* keys: */ domain(fieldOf(xsm, 'data', $RaftRanges_62_35), $RaftRanges_62_28),
     /* pairs: */ emptyTuple
   );
   const changes = lazy(
     () => changesIn$lazy(
       iface,
-      fieldOf(xsm, 'history', $RaftRanges_62_28),
+      fieldOf(xsm, 'history', $RaftRanges_63_28),
       () => range,
-      lazy(() => add(revision, 1, $RaftRanges_62_48)),
-      lazy(() => fieldOf(xsm, 'revision', $RaftRanges_62_62))
+      lazy(() => add(revision, 1, $RaftRanges_63_48)),
+      lazy(() => fieldOf(xsm, 'revision', $RaftRanges_63_62))
     )
   );
-  return equals(revision, 0, $RaftRanges_63_9)
+  return equals(revision, 0, $RaftRanges_64_9)
     ? present
-    : undone$lazy(iface, present, changes, len(changes(), $RaftRanges_63_65));
+    : undone$lazy(iface, present, changes, len(changes(), $RaftRanges_64_65));
 }
 
-/** IsInKeyOrder, RaftRanges.tla:65 */
+/** IsInKeyOrder, RaftRanges.tla:66 */
 export function isInKeyOrder(_iface: ArchetypeInterface, op: Value): boolean {
-  return equals(fieldOf(op, 'order', $RaftRanges_65_21), 'key', $RaftRanges_65_21b) &&
-    equals(fieldOf(op, 'filters', $RaftRanges_65_41), emptyTuple, $RaftRanges_65_41b);
+  return equals(fieldOf(op, 'order', $RaftRanges_66_21), 'key', $RaftRanges_66_21b) &&
+    equals(fieldOf(op, 'filters', $RaftRanges_66_41), emptyTuple, $RaftRanges_66_41b);
 }
 
 /**
- * Selection, RaftRanges.tla:69
+ * Selection, RaftRanges.tla:70
  * The [count, pairs, more] of a "range" operation. The count ignores filters and the limit, of which 0 means none.
  * Pairs that tie stay in the order of their keys.
  */
 export function selection(iface: ArchetypeInterface, xsm: Value, op: Value): Value {
-  const view = viewAt(iface, xsm, op, fieldOf(op, 'revision', $RaftRanges_70_36));
-  const count = countIn(iface, fieldOf(view, 'keys', $RaftRanges_71_28), op);
+  const view = viewAt(iface, xsm, op, fieldOf(op, 'revision', $RaftRanges_71_36));
+  const count = countIn(iface, fieldOf(view, 'keys', $RaftRanges_72_28), op);
   const skipped = lazy(
-    () => rank(iface, fieldOf(view, 'keys', $RaftRanges_72_25), fieldOf(op, 'key', $RaftRanges_72_36))
+    () => rank(iface, fieldOf(view, 'keys', $RaftRanges_73_25), fieldOf(op, 'key', $RaftRanges_73_36))
   );
   const Nth = (n: Value): Value => {
-    const key = keyAt(iface, fieldOf(view, 'keys', $RaftRanges_73_37), add(skipped(), n, $RaftRanges_73_48));
-    return inDomain(key, fieldOf(view, 'pairs', $RaftRanges_74_41), $RaftRanges_74_34, $RaftRanges_74_26)
-      ? applyFunction(fieldOf(view, 'pairs', $RaftRanges_74_57), key, $RaftRanges_74_57b)
+    const key = keyAt(iface, fieldOf(view, 'keys', $RaftRanges_74_37), add(skipped(), n, $RaftRanges_74_48));
+    return inDomain(key, fieldOf(view, 'pairs', $RaftRanges_75_41), $RaftRanges_75_34, $RaftRanges_75_26)
+      ? applyFunction(fieldOf(view, 'pairs', $RaftRanges_75_57), key, $RaftRanges_75_57b)
       : pairAt(iface, xsm, key);
   };
   const Ahead = (p: Value, q: Value): boolean => asBoolean(
-    fieldOf(op, 'isDescending', $RaftRanges_75_25),
-    $RaftRanges_75_25
+    fieldOf(op, 'isDescending', $RaftRanges_76_25),
+    $RaftRanges_76_25
   )
     ? isLess$lazy(
       iface,
-      fieldOf(op, 'order', $RaftRanges_75_53),
-      applyFunction(q, fieldOf(op, 'order', $RaftRanges_75_65), $RaftRanges_75_63),
-      lazy(() => applyFunction(p, fieldOf(op, 'order', $RaftRanges_75_78), $RaftRanges_75_76))
+      fieldOf(op, 'order', $RaftRanges_76_53),
+      applyFunction(q, fieldOf(op, 'order', $RaftRanges_76_65), $RaftRanges_76_63),
+      lazy(() => applyFunction(p, fieldOf(op, 'order', $RaftRanges_76_78), $RaftRanges_76_76))
     )
     : isLess$lazy(
       iface,
-      fieldOf(op, 'order', $RaftRanges_76_34),
-      applyFunction(p, fieldOf(op, 'order', $RaftRanges_76_46), $RaftRanges_76_44),
-      lazy(() => applyFunction(q, fieldOf(op, 'order', $RaftRanges_76_59), $RaftRanges_76_57))
+      fieldOf(op, 'order', $RaftRanges_77_34),
+      applyFunction(p, fieldOf(op, 'order', $RaftRanges_77_46), $RaftRanges_77_44),
+      lazy(() => applyFunction(q, fieldOf(op, 'order', $RaftRanges_77_59), $RaftRanges_77_57))
     );
   const sorted = lazy(
     () => sortSeq(
       selectSeq(
-        makeFunction(interval(1, count, $RaftRanges_77_45), (n) => Nth(n), $RaftRanges_77_38),
+        makeFunction(interval(1, count, $RaftRanges_78_45), (n) => Nth(n), $RaftRanges_78_38),
         (p) => forAll(
-          interval(1, len(fieldOf(op, 'filters', $RaftRanges_78_65), $RaftRanges_78_61), $RaftRanges_78_58),
+          interval(1, len(fieldOf(op, 'filters', $RaftRanges_79_65), $RaftRanges_79_61), $RaftRanges_79_58),
           (k) => passes(
             iface,
             p,
-            applyFunction(fieldOf(op, 'filters', $RaftRanges_78_89), k, $RaftRanges_78_89b)
+            applyFunction(fieldOf(op, 'filters', $RaftRanges_79_89), k, $RaftRanges_79_89b)
           ),
-          $RaftRanges_78_49
+          $RaftRanges_79_49
         ),
-        $RaftRanges_77_28
+        $RaftRanges_78_28
       ),
       Ahead,
-      $RaftRanges_77_20
+      $RaftRanges_78_20
     )
   );
-  const available = equals(fieldOf(op, 'shows', $RaftRanges_79_23), 'count', $RaftRanges_79_23b)
+  const available = equals(fieldOf(op, 'shows', $RaftRanges_80_23), 'count', $RaftRanges_80_23b)
     ? 0
-    : isInKeyOrder(iface, op) ? count : len(sorted(), $RaftRanges_79_90);
-  const taken = equals(fieldOf(op, 'limit', $RaftRanges_80_23), 0, $RaftRanges_80_23b)
+    : isInKeyOrder(iface, op) ? count : len(sorted(), $RaftRanges_80_90);
+  const taken = equals(fieldOf(op, 'limit', $RaftRanges_81_23), 0, $RaftRanges_81_23b)
     ? available
-    : lesser(iface, fieldOf(op, 'limit', $RaftRanges_80_63), available);
+    : lesser(iface, fieldOf(op, 'limit', $RaftRanges_81_63), available);
   const Shown = (n: Value): Value => {
     const pair_2 = isInKeyOrder(iface, op)
       ? Nth(
-        asBoolean(fieldOf(op, 'isDescending', $RaftRanges_81_64), $RaftRanges_81_64)
-          ? add(count, subtract(1, n, $RaftRanges_81_93), $RaftRanges_81_85)
+        asBoolean(fieldOf(op, 'isDescending', $RaftRanges_82_64), $RaftRanges_82_64)
+          ? add(count, subtract(1, n, $RaftRanges_82_93), $RaftRanges_82_85)
           : n
       )
-      : applyFunction(sorted(), n, $RaftRanges_81_112);
-    return equals(fieldOf(op, 'shows', $RaftRanges_82_26), 'keys', $RaftRanges_82_26b)
-      ? except(pair_2, 'value', noValue(iface), $RaftRanges_82_49)
+      : applyFunction(sorted(), n, $RaftRanges_82_112);
+    return equals(fieldOf(op, 'shows', $RaftRanges_83_26), 'keys', $RaftRanges_83_26b)
+      ? except(pair_2, 'value', noValue(iface), $RaftRanges_83_49)
       : pair_2;
   };
-  return record$30(
+  return record$34(
     /* count: */ count,
-    /* pairs: */ makeFunction(interval(1, taken, $RaftRanges_83_41), (n) => Shown(n), $RaftRanges_83_34),
-    /* more: */ lessThan(taken, available, $RaftRanges_83_74)
+    /* pairs: */ makeFunction(interval(1, taken, $RaftRanges_84_41), (n) => Shown(n), $RaftRanges_84_34),
+    /* more: */ lessThan(taken, available, $RaftRanges_84_74)
   );
 }
 
 /**
- * MaxPage, RaftRanges.tla:86
+ * MaxPage, RaftRanges.tla:87
  * A selection that shows a "page" ends with the pair at which its keys and values reach this length.
  */
 export function maxPage(_iface: ArchetypeInterface): Value {
   return 1048576;
 }
 
-/** PageEnd, RaftRanges.tla:89 */
+/** PageEnd, RaftRanges.tla:90 */
 export function pageEnd(iface: ArchetypeInterface, pairs: Value, n: Value, length: Value): Value {
-  return equals(n, len(pairs, $RaftRanges_90_10), $RaftRanges_90_6) ||
-    greaterOrEqual(length, maxPage(iface), $RaftRanges_90_24)
+  return equals(n, len(pairs, $RaftRanges_91_10), $RaftRanges_91_6) ||
+    greaterOrEqual(length, maxPage(iface), $RaftRanges_91_24)
     ? n
     : pageEnd$lazy(
       iface,
       pairs,
-      add(n, 1, $RaftRanges_91_23),
+      add(n, 1, $RaftRanges_92_23),
       lazy(
         () => add(
           add(
             length,
             len(
               fieldOf(
-                applyFunction(pairs, add(n, 1, $RaftRanges_91_49), $RaftRanges_91_43),
+                applyFunction(pairs, add(n, 1, $RaftRanges_92_49), $RaftRanges_92_43),
                 'key',
-                $RaftRanges_91_43b
+                $RaftRanges_92_43b
               ),
-              $RaftRanges_91_39
+              $RaftRanges_92_39
             ),
-            $RaftRanges_91_30
+            $RaftRanges_92_30
           ),
           len(
             fieldOf(
-              applyFunction(pairs, add(n, 1, $RaftRanges_91_73), $RaftRanges_91_67),
+              applyFunction(pairs, add(n, 1, $RaftRanges_92_73), $RaftRanges_92_67),
               'value',
-              $RaftRanges_91_67b
+              $RaftRanges_92_67b
             ),
-            $RaftRanges_91_63
+            $RaftRanges_92_63
           ),
-          $RaftRanges_91_30b
+          $RaftRanges_92_30b
         )
       )
     );
 }
 
-/** Paged, RaftRanges.tla:93 */
+/** Paged, RaftRanges.tla:94 */
 export function paged(iface: ArchetypeInterface, selection_2: Value, op: Value): Value {
-  const last = lazy(() => pageEnd(iface, fieldOf(selection_2, 'pairs', $RaftRanges_94_23), 0, 0));
-  return notEquals(fieldOf(op, 'shows', $RaftRanges_95_9), 'page', $RaftRanges_95_9b)
+  const last = lazy(() => pageEnd(iface, fieldOf(selection_2, 'pairs', $RaftRanges_95_23), 0, 0));
+  return notEquals(fieldOf(op, 'shows', $RaftRanges_96_9), 'page', $RaftRanges_96_9b)
     ? selection_2
     : except(
-      except(selection_2, 'pairs', (old) => subSeq(old, 1, last(), $RaftRanges_96_39), $RaftRanges_96_11),
+      except(selection_2, 'pairs', (old) => subSeq(old, 1, last(), $RaftRanges_97_39), $RaftRanges_97_11),
       'more',
-      (old) => asBoolean(old, $RaftRanges_96_68) ||
+      (old) => asBoolean(old, $RaftRanges_97_68) ||
         lessThan(
           last(),
-          len(fieldOf(selection_2, 'pairs', $RaftRanges_96_84), $RaftRanges_96_80),
-          $RaftRanges_96_73
+          len(fieldOf(selection_2, 'pairs', $RaftRanges_97_84), $RaftRanges_97_80),
+          $RaftRanges_97_73
         ),
-      $RaftRanges_96_11
+      $RaftRanges_97_11
     );
 }
 
 /**
- * SelectionCost, RaftRanges.tla:99
+ * SelectionCost, RaftRanges.tla:100
  * About the number of pairs and changes that Selection visits.
  */
 export function selectionCost(iface: ArchetypeInterface, xsm: Value, op: Value): Value {
   const count = lazy(
-    () => countIn(iface, domain(fieldOf(xsm, 'data', $RaftRanges_100_33), $RaftRanges_100_26), op)
+    () => countIn(iface, domain(fieldOf(xsm, 'data', $RaftRanges_101_33), $RaftRanges_101_26), op)
   );
-  const changes = equals(fieldOf(op, 'revision', $RaftRanges_101_21), 0, $RaftRanges_101_21b) ||
+  const changes = equals(fieldOf(op, 'revision', $RaftRanges_102_21), 0, $RaftRanges_102_21b) ||
     greaterThan(
-      fieldOf(op, 'revision', $RaftRanges_101_40),
-      fieldOf(xsm, 'revision', $RaftRanges_101_54),
-      $RaftRanges_101_40b
+      fieldOf(op, 'revision', $RaftRanges_102_40),
+      fieldOf(xsm, 'revision', $RaftRanges_102_54),
+      $RaftRanges_102_40b
     )
     ? 0
     : subtract(
-      fieldOf(fieldOf(xsm, 'history', $RaftRanges_102_23), 'next', $RaftRanges_102_23b),
+      fieldOf(fieldOf(xsm, 'history', $RaftRanges_103_23), 'next', $RaftRanges_103_23b),
       positionOf$lazy(
         iface,
-        fieldOf(xsm, 'history', $RaftRanges_102_53),
-        lazy(() => add(fieldOf(op, 'revision', $RaftRanges_102_66), 1, $RaftRanges_102_66b))
+        fieldOf(xsm, 'history', $RaftRanges_103_53),
+        lazy(() => add(fieldOf(op, 'revision', $RaftRanges_103_66), 1, $RaftRanges_103_66b))
       ),
-      $RaftRanges_102_23c
+      $RaftRanges_103_23c
     );
   return add(
     changes,
-    equals(fieldOf(op, 'shows', $RaftRanges_103_19), 'count', $RaftRanges_103_19b)
+    equals(fieldOf(op, 'shows', $RaftRanges_104_19), 'count', $RaftRanges_104_19b)
       ? 0
       : isInKeyOrder(iface, op) &&
-        greaterThan(fieldOf(op, 'limit', $RaftRanges_104_44), 0, $RaftRanges_104_44b)
-        ? lesser(iface, fieldOf(op, 'limit', $RaftRanges_104_69), count())
+        greaterThan(fieldOf(op, 'limit', $RaftRanges_105_44), 0, $RaftRanges_105_44b)
+        ? lesser(iface, fieldOf(op, 'limit', $RaftRanges_105_69), count())
         : count(),
-    $RaftRanges_103_6
+    $RaftRanges_104_6
   );
 }
 
@@ -6976,7 +7324,7 @@ export function stamped(iface: ArchetypeInterface, xsm: Value, id: Value, lease:
 
 /** Granted, RaftLeases.tla:45 */
 export function granted(iface: ArchetypeInterface, xsm: Value, id: Value, ttl: Value, at: Value): Value {
-  return stamped(iface, xsm, id, record$31(/* ttl: */ ttl, /* at: */ at, /* stamp: */ 0));
+  return stamped(iface, xsm, id, record$35(/* ttl: */ ttl, /* at: */ at, /* stamp: */ 0));
 }
 
 /** Renewed, RaftLeases.tla:47 */
@@ -7209,410 +7557,410 @@ export function pairWeight(_iface: ArchetypeInterface): Value {
   return 150;
 }
 
-/** Succeeded, RaftOperations.tla:24 */
-export function succeeded(_iface: ArchetypeInterface, xsm: Value): Value {
-  return record$32(/* kind: */ 'done', /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_24_54));
+/** DoneAt, RaftOperations.tla:24 */
+export function doneAt(_iface: ArchetypeInterface, revision: Value): Value {
+  return record$36(/* kind: */ 'done', /* revision: */ revision);
 }
 
-/** Failed, RaftOperations.tla:25 */
+/** Succeeded, RaftOperations.tla:25 */
+export function succeeded(iface: ArchetypeInterface, xsm: Value): Value {
+  return doneAt(iface, fieldOf(xsm, 'revision', $RaftOperations_25_30));
+}
+
+/** Failed, RaftOperations.tla:26 */
 export function failed(_iface: ArchetypeInterface, xsm: Value, cause: Value): Value {
-  return record$23(
+  return record$27(
     /* kind: */ 'error',
-    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_25_55),
+    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_26_55),
     /* error: */ cause
   );
 }
 
-/** Found, RaftOperations.tla:27 */
+/** Found, RaftOperations.tla:28 */
 export function found(_iface: ArchetypeInterface, xsm: Value, count: Value, pairs: Value, more: Value): Value {
-  return record$33(
+  return record$37(
     /* kind: */ 'pairs',
-    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_28_35),
+    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_29_35),
     /* count: */ count,
     /* pairs: */ pairs,
     /* more: */ more
   );
 }
 
-/** FoundPair, RaftOperations.tla:30 */
+/** FoundPair, RaftOperations.tla:31 */
 export function foundPair(iface: ArchetypeInterface, xsm: Value, pair_2: Value): Value {
-  return equals(fieldOf(pair_2, 'version', $RaftOperations_30_28), 0, $RaftOperations_30_28b)
+  return equals(fieldOf(pair_2, 'version', $RaftOperations_31_28), 0, $RaftOperations_31_28b)
     ? found(iface, xsm, 0, emptyTuple, false)
     : found(iface, xsm, 1, makeTuple(pair_2), false);
 }
 
-/** FoundLease, RaftOperations.tla:32 */
+/** FoundLease, RaftOperations.tla:33 */
 export function foundLease(iface: ArchetypeInterface, xsm: Value, id: Value, withKeys: Value): Value {
   const lease = applyFunction(
-    fieldOf(fieldOf(xsm, 'leases', $RaftOperations_33_16), 'granted', $RaftOperations_33_16b),
+    fieldOf(fieldOf(xsm, 'leases', $RaftOperations_34_16), 'granted', $RaftOperations_34_16b),
     id,
-    $RaftOperations_33_16c
+    $RaftOperations_34_16c
   );
-  return record$34(
+  return record$38(
     /* kind: */ 'lease',
-    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_34_38),
-    /* ttl: */ fieldOf(lease, 'ttl', $RaftOperations_34_60),
-    /* at: */ fieldOf(lease, 'at', $RaftOperations_34_78),
-    /* keys: */ asBoolean(withKeys, $RaftOperations_35_19)
-      ? leasedKeys(iface, fieldOf(xsm, 'leases', $RaftOperations_35_44), id)
+    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_35_38),
+    /* ttl: */ fieldOf(lease, 'ttl', $RaftOperations_35_60),
+    /* at: */ fieldOf(lease, 'at', $RaftOperations_35_78),
+    /* keys: */ asBoolean(withKeys, $RaftOperations_36_19)
+      ? leasedKeys(iface, fieldOf(xsm, 'leases', $RaftOperations_36_44), id)
       : emptyTuple
   );
 }
 
 /**
- * FoundHistory, RaftOperations.tla:38
+ * FoundHistory, RaftOperations.tla:39
  * A new watch may start at revision `first`.
  */
 export function foundHistory(iface: ArchetypeInterface, xsm: Value): Value {
-  return record$35(
+  return record$39(
     /* kind: */ 'history',
-    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_39_37),
+    /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_40_37),
     /* first: */ greater(
       iface,
-      fieldOf(fieldOf(xsm, 'history', $RaftOperations_39_69), 'oldest', $RaftOperations_39_69b),
-      fieldOf(fieldOf(xsm, 'history', $RaftOperations_39_89), 'compacted', $RaftOperations_39_89b)
+      fieldOf(fieldOf(xsm, 'history', $RaftOperations_40_69), 'oldest', $RaftOperations_40_69b),
+      fieldOf(fieldOf(xsm, 'history', $RaftOperations_40_89), 'compacted', $RaftOperations_40_89b)
     )
   );
 }
 
-/** SumFrom, RaftOperations.tla:42 */
+/** SumFrom, RaftOperations.tla:43 */
 export function sumFrom(_iface: ArchetypeInterface, numbers: Value, n: Value, sum: Value): Value {
   let next_n = n;
   let next_sum = sum;
   for (;;) {
     const n = next_n;
     const sum = next_sum;
-    if (greaterThan(n, len(numbers, $RaftOperations_42_36), $RaftOperations_42_32)) {
+    if (greaterThan(n, len(numbers, $RaftOperations_43_36), $RaftOperations_43_32)) {
       return sum;
     }
-    next_n = add(n, 1, $RaftOperations_42_80);
-    next_sum = add(sum, applyFunction(numbers, n, $RaftOperations_42_93), $RaftOperations_42_87);
+    next_n = add(n, 1, $RaftOperations_43_80);
+    next_sum = add(sum, applyFunction(numbers, n, $RaftOperations_43_93), $RaftOperations_43_87);
     continue;
   }
 }
 
-/** SumOver, RaftOperations.tla:44 */
+/** SumOver, RaftOperations.tla:45 */
 export function sumOver(iface: ArchetypeInterface, items: Value, Of: (x1: Value) => Value): Value {
   return sumFrom(
     iface,
     makeFunction(
-      interval(1, len(items, $RaftOperations_44_44), $RaftOperations_44_41),
-      (n) => Of(applyFunction(items, n, $RaftOperations_44_62)),
-      $RaftOperations_44_34
+      interval(1, len(items, $RaftOperations_45_44), $RaftOperations_45_41),
+      (n) => Of(applyFunction(items, n, $RaftOperations_45_62)),
+      $RaftOperations_45_34
     ),
     1,
     0
   );
 }
 
-/** WeightOf, RaftOperations.tla:47 */
+/** WeightOf, RaftOperations.tla:48 */
 export function weightOf(iface: ArchetypeInterface, result: Value): Value {
   return add(
     pairWeight(iface),
-    equals(fieldOf(result, 'kind', $RaftOperations_48_21), 'done', $RaftOperations_48_21b)
+    equals(fieldOf(result, 'kind', $RaftOperations_49_21), 'done', $RaftOperations_49_21b)
       ? 0
-      : equals(fieldOf(result, 'kind', $RaftOperations_49_21), 'pairs', $RaftOperations_49_21b)
+      : equals(fieldOf(result, 'kind', $RaftOperations_50_21), 'pairs', $RaftOperations_50_21b)
         ? sumOver(
           iface,
-          fieldOf(result, 'pairs', $RaftOperations_49_55),
+          fieldOf(result, 'pairs', $RaftOperations_50_55),
           (p) => add(
             add(
               pairWeight(iface),
-              len(fieldOf(p, 'key', $RaftOperations_49_97), $RaftOperations_49_93),
-              $RaftOperations_49_80
+              len(fieldOf(p, 'key', $RaftOperations_50_97), $RaftOperations_50_93),
+              $RaftOperations_50_80
             ),
-            len(fieldOf(p, 'value', $RaftOperations_49_110), $RaftOperations_49_106),
-            $RaftOperations_49_80b
+            len(fieldOf(p, 'value', $RaftOperations_50_110), $RaftOperations_50_106),
+            $RaftOperations_50_80b
           )
         )
-        : equals(fieldOf(result, 'kind', $RaftOperations_50_21), 'txn', $RaftOperations_50_21b)
+        : equals(fieldOf(result, 'kind', $RaftOperations_51_21), 'txn', $RaftOperations_51_21b)
           ? sumOver(
             iface,
-            fieldOf(result, 'results', $RaftOperations_50_55),
+            fieldOf(result, 'results', $RaftOperations_51_55),
             (inner) => weightOf(iface, inner)
           )
-          : equals(fieldOf(result, 'kind', $RaftOperations_51_21), 'lease', $RaftOperations_51_21b)
+          : equals(fieldOf(result, 'kind', $RaftOperations_52_21), 'lease', $RaftOperations_52_21b)
             ? sumOver(
               iface,
-              fieldOf(result, 'keys', $RaftOperations_51_55),
-              (key) => add(pairWeight(iface), len(key, $RaftOperations_51_94), $RaftOperations_51_81)
+              fieldOf(result, 'keys', $RaftOperations_52_55),
+              (key) => add(pairWeight(iface), len(key, $RaftOperations_52_94), $RaftOperations_52_81)
             )
-            : equals(fieldOf(result, 'kind', $RaftOperations_52_21), 'leases', $RaftOperations_52_21b)
+            : equals(fieldOf(result, 'kind', $RaftOperations_53_21), 'leases', $RaftOperations_53_21b)
               ? multiply(
                 pairWeight(iface),
-                len(fieldOf(result, 'ids', $RaftOperations_52_64), $RaftOperations_52_60),
-                $RaftOperations_52_47
+                len(fieldOf(result, 'ids', $RaftOperations_53_64), $RaftOperations_53_60),
+                $RaftOperations_53_47
               )
               : 0,
-    $RaftOperations_48_3
+    $RaftOperations_49_3
   );
 }
 
 /**
- * Holds, RaftOperations.tla:58
+ * Holds, RaftOperations.tla:59
  * A comparison holds if all pairs of its range pass. An empty range counts as NoPair, but has no value to compare.
  */
 export function holds(iface: ArchetypeInterface, comparison_2: Value, xsm: Value): boolean {
   const keys = keysIn(
     iface,
-    domain(fieldOf(xsm, 'data', $RaftOperations_59_29), $RaftOperations_59_22),
+    domain(fieldOf(xsm, 'data', $RaftOperations_60_29), $RaftOperations_60_22),
     comparison_2
   );
-  return equals(keys, emptyTuple, $RaftOperations_60_9)
-    ? notEquals(fieldOf(comparison_2, 'field', $RaftOperations_60_26), 'value', $RaftOperations_60_26b) &&
+  return equals(keys, emptyTuple, $RaftOperations_61_9)
+    ? notEquals(fieldOf(comparison_2, 'field', $RaftOperations_61_26), 'value', $RaftOperations_61_26b) &&
       passes$lazy(iface, lazy(() => noPair(iface)), comparison_2)
     : forAll(
-      interval(1, len(keys, $RaftOperations_61_23), $RaftOperations_61_20),
+      interval(1, len(keys, $RaftOperations_62_23), $RaftOperations_62_20),
       (n) => passes$lazy(
         iface,
-        lazy(() => pairAt(iface, xsm, applyFunction(keys, n, $RaftOperations_61_54))),
+        lazy(() => pairAt(iface, xsm, applyFunction(keys, n, $RaftOperations_62_54))),
         comparison_2
       ),
-      $RaftOperations_61_11
+      $RaftOperations_62_11
     );
 }
 
-/** Decided, RaftOperations.tla:65 */
+/** Decided, RaftOperations.tla:66 */
 export function decided(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
-  if (notEquals(fieldOf(op, 'op', $RaftOperations_66_6), 'txn', $RaftOperations_66_6b)) {
+  if (notEquals(fieldOf(op, 'op', $RaftOperations_67_6), 'txn', $RaftOperations_67_6b)) {
     return op;
   }
   const ok = forAll(
     interval(
       1,
-      len(fieldOf(op, 'compare', $RaftOperations_67_36), $RaftOperations_67_32),
-      $RaftOperations_67_29
+      len(fieldOf(op, 'compare', $RaftOperations_68_36), $RaftOperations_68_32),
+      $RaftOperations_68_29
     ),
     (n) => holds(
       iface,
-      applyFunction(fieldOf(op, 'compare', $RaftOperations_67_56), n, $RaftOperations_67_56b),
+      applyFunction(fieldOf(op, 'compare', $RaftOperations_68_56), n, $RaftOperations_68_56b),
       xsm
     ),
-    $RaftOperations_67_20
+    $RaftOperations_68_20
   );
   const list_2 = ok
-    ? fieldOf(op, 'success', $RaftOperations_68_31)
-    : fieldOf(op, 'failure', $RaftOperations_68_47);
-  return record$36(
+    ? fieldOf(op, 'success', $RaftOperations_69_31)
+    : fieldOf(op, 'failure', $RaftOperations_69_47);
+  return record$40(
     /* op: */ 'list',
     /* ok: */ ok,
     /* ops: */ makeFunction(
-      interval(1, len(list_2, $RaftOperations_69_56), $RaftOperations_69_53),
-      (n) => decided(iface, applyFunction(list_2, n, $RaftOperations_69_78), xsm),
-      $RaftOperations_69_46
+      interval(1, len(list_2, $RaftOperations_70_56), $RaftOperations_70_53),
+      (n) => decided(iface, applyFunction(list_2, n, $RaftOperations_70_78), xsm),
+      $RaftOperations_70_46
     )
   );
 }
 
-/** CostOf, RaftOperations.tla:73 */
+/** CostOf, RaftOperations.tla:74 */
 export function costOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
-  return equals(fieldOf(op, 'op', $RaftOperations_74_8), 'put', $RaftOperations_74_8b) ||
-    equals(fieldOf(op, 'op', $RaftOperations_74_25), 'get', $RaftOperations_74_25b)
+  return equals(fieldOf(op, 'op', $RaftOperations_75_8), 'put', $RaftOperations_75_8b) ||
+    equals(fieldOf(op, 'op', $RaftOperations_75_25), 'get', $RaftOperations_75_25b)
     ? 0
-    : equals(fieldOf(op, 'op', $RaftOperations_75_8), 'range', $RaftOperations_75_8b)
+    : equals(fieldOf(op, 'op', $RaftOperations_76_8), 'range', $RaftOperations_76_8b)
       ? selectionCost(iface, xsm, op)
-      : equals(fieldOf(op, 'op', $RaftOperations_76_8), 'delete', $RaftOperations_76_8b)
-        ? asBoolean(fieldOf(op, 'withPairs', $RaftOperations_76_31), $RaftOperations_76_31)
-          ? countIn(iface, domain(fieldOf(xsm, 'data', $RaftOperations_76_64), $RaftOperations_76_57), op)
+      : equals(fieldOf(op, 'op', $RaftOperations_77_8), 'delete', $RaftOperations_77_8b)
+        ? asBoolean(fieldOf(op, 'withPairs', $RaftOperations_77_31), $RaftOperations_77_31)
+          ? countIn(iface, domain(fieldOf(xsm, 'data', $RaftOperations_77_64), $RaftOperations_77_57), op)
           : 0
-        : equals(fieldOf(op, 'op', $RaftOperations_77_8), 'txn', $RaftOperations_77_8b)
+        : equals(fieldOf(op, 'op', $RaftOperations_78_8), 'txn', $RaftOperations_78_8b)
           ? add(
             sumOver(
               iface,
-              fieldOf(op, 'compare', $RaftOperations_77_36),
+              fieldOf(op, 'compare', $RaftOperations_78_36),
               (comparison_2) => countIn(
                 iface,
-                domain(fieldOf(xsm, 'data', $RaftOperations_77_83), $RaftOperations_77_76),
+                domain(fieldOf(xsm, 'data', $RaftOperations_78_83), $RaftOperations_78_76),
                 comparison_2
               )
             ),
             sumOver(
               iface,
               concat(
-                fieldOf(op, 'success', $RaftOperations_78_38),
-                fieldOf(op, 'failure', $RaftOperations_78_52),
-                $RaftOperations_78_38b
+                fieldOf(op, 'success', $RaftOperations_79_38),
+                fieldOf(op, 'failure', $RaftOperations_79_52),
+                $RaftOperations_79_38b
               ),
               (inner) => costOf(iface, inner, xsm)
             ),
-            $RaftOperations_77_28
+            $RaftOperations_78_28
           )
-          : equals(fieldOf(op, 'op', $RaftOperations_79_8), 'lease', $RaftOperations_79_8b)
-            ? asBoolean(fieldOf(op, 'withKeys', $RaftOperations_79_31), $RaftOperations_79_31) &&
-              hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_79_60))
+          : equals(fieldOf(op, 'op', $RaftOperations_80_8), 'lease', $RaftOperations_80_8b)
+            ? asBoolean(fieldOf(op, 'withKeys', $RaftOperations_80_31), $RaftOperations_80_31) &&
+              hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_80_60))
               ? keyCount(
                 iface,
-                fieldOf(xsm, 'leases', $RaftOperations_79_81),
-                fieldOf(op, 'id', $RaftOperations_79_93)
+                fieldOf(xsm, 'leases', $RaftOperations_80_81),
+                fieldOf(op, 'id', $RaftOperations_80_93)
               )
               : 0
-            : equals(fieldOf(op, 'op', $RaftOperations_80_8), 'leases', $RaftOperations_80_8b)
+            : equals(fieldOf(op, 'op', $RaftOperations_81_8), 'leases', $RaftOperations_81_8b)
               ? cardinality(
                 domain(
-                  fieldOf(fieldOf(xsm, 'leases', $RaftOperations_80_47), 'granted', $RaftOperations_80_47b),
-                  $RaftOperations_80_40
+                  fieldOf(fieldOf(xsm, 'leases', $RaftOperations_81_47), 'granted', $RaftOperations_81_47b),
+                  $RaftOperations_81_40
                 ),
-                $RaftOperations_80_28
+                $RaftOperations_81_28
               )
               : 0;
 }
 
-/** LacksKey, RaftOperations.tla:83 */
+/** LacksKey, RaftOperations.tla:84 */
 export function lacksKey(_iface: ArchetypeInterface, op: Value, xsm: Value): boolean {
-  return equals(fieldOf(op, 'op', $RaftOperations_83_22), 'put', $RaftOperations_83_22b) &&
-    (asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_83_40), $RaftOperations_83_40) ||
-      asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_83_57), $RaftOperations_83_57)) &&
+  return equals(fieldOf(op, 'op', $RaftOperations_84_22), 'put', $RaftOperations_84_22b) &&
+    (asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_84_40), $RaftOperations_84_40) ||
+      asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_84_57), $RaftOperations_84_57)) &&
     !inDomain(
-      fieldOf(op, 'key', $RaftOperations_83_75),
-      fieldOf(xsm, 'data', $RaftOperations_83_96),
-      $RaftOperations_83_89,
-      $RaftOperations_83_75b
+      fieldOf(op, 'key', $RaftOperations_84_75),
+      fieldOf(xsm, 'data', $RaftOperations_84_96),
+      $RaftOperations_84_89,
+      $RaftOperations_84_75b
     );
 }
 
-/** FaultOf, RaftOperations.tla:88 */
+/** FaultOf, RaftOperations.tla:89 */
 export function faultOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
-  if (equals(fieldOf(op, 'op', $RaftOperations_89_8), 'put', $RaftOperations_89_8b)) {
-    return notEquals(fieldOf(op, 'lease', $RaftOperations_90_13), noLease(iface), $RaftOperations_90_13b) &&
-      !hasLease(iface, xsm, fieldOf(op, 'lease', $RaftOperations_90_50))
+  if (equals(fieldOf(op, 'op', $RaftOperations_90_8), 'put', $RaftOperations_90_8b)) {
+    return notEquals(fieldOf(op, 'lease', $RaftOperations_91_13), noLease(iface), $RaftOperations_91_13b) &&
+      !hasLease(iface, xsm, fieldOf(op, 'lease', $RaftOperations_91_50))
       ? noSuchLease(iface)
       : lacksKey(iface, op, xsm) ? noSuchKey(iface) : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_92_8), 'range', $RaftOperations_92_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_93_8), 'range', $RaftOperations_93_8b)) {
     return greaterThan(
-      fieldOf(op, 'revision', $RaftOperations_93_13),
-      fieldOf(xsm, 'revision', $RaftOperations_93_27),
-      $RaftOperations_93_13b
+      fieldOf(op, 'revision', $RaftOperations_94_13),
+      fieldOf(xsm, 'revision', $RaftOperations_94_27),
+      $RaftOperations_94_13b
     )
       ? futureRevision(iface)
-      : greaterThan(fieldOf(op, 'revision', $RaftOperations_94_18), 0, $RaftOperations_94_18b) &&
+      : greaterThan(fieldOf(op, 'revision', $RaftOperations_95_18), 0, $RaftOperations_95_18b) &&
         lessThan(
-          fieldOf(op, 'revision', $RaftOperations_94_37),
+          fieldOf(op, 'revision', $RaftOperations_95_37),
           greater(
             iface,
             subtract(
-              fieldOf(fieldOf(xsm, 'history', $RaftOperations_94_59), 'oldest', $RaftOperations_94_59b),
+              fieldOf(fieldOf(xsm, 'history', $RaftOperations_95_59), 'oldest', $RaftOperations_95_59b),
               1,
-              $RaftOperations_94_59c
+              $RaftOperations_95_59c
             ),
-            fieldOf(fieldOf(xsm, 'history', $RaftOperations_94_83), 'compacted', $RaftOperations_94_83b)
+            fieldOf(fieldOf(xsm, 'history', $RaftOperations_95_83), 'compacted', $RaftOperations_95_83b)
           ),
-          $RaftOperations_94_37b
+          $RaftOperations_95_37b
         )
         ? pastRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_96_8), 'list', $RaftOperations_96_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_97_8), 'list', $RaftOperations_97_8b)) {
     const Nth = (n: Value): Value => lacksKey(
       iface,
-      applyFunction(fieldOf(op, 'ops', $RaftOperations_97_36), n, $RaftOperations_97_36b),
+      applyFunction(fieldOf(op, 'ops', $RaftOperations_98_36), n, $RaftOperations_98_36b),
       xsm
     )
       ? noSuchKey(iface)
       : faultOf(
         iface,
-        applyFunction(fieldOf(op, 'ops', $RaftOperations_97_80), n, $RaftOperations_97_80b),
+        applyFunction(fieldOf(op, 'ops', $RaftOperations_98_80), n, $RaftOperations_98_80b),
         xsm
       );
     const faults = selectSeq(
       makeFunction(
         interval(
           1,
-          len(fieldOf(op, 'ops', $RaftOperations_98_48), $RaftOperations_98_44),
-          $RaftOperations_98_41
+          len(fieldOf(op, 'ops', $RaftOperations_99_48), $RaftOperations_99_44),
+          $RaftOperations_99_41
         ),
         (n) => Nth(n),
-        $RaftOperations_98_34
+        $RaftOperations_99_34
       ),
-      (f) => notEquals(f, noValue(iface), $RaftOperations_98_80),
-      $RaftOperations_98_24
+      (f) => notEquals(f, noValue(iface), $RaftOperations_99_80),
+      $RaftOperations_99_24
     );
     return head(
       concat(
         concat(
           selectSeq(
             faults,
-            (f) => equals(f, noSuchKey(iface), $RaftOperations_99_47) ||
-              equals(f, noSuchLease(iface), $RaftOperations_99_64),
-            $RaftOperations_99_18
+            (f) => equals(f, noSuchKey(iface), $RaftOperations_100_47) ||
+              equals(f, noSuchLease(iface), $RaftOperations_100_64),
+            $RaftOperations_100_18
           ),
           faults,
-          $RaftOperations_99_18b
+          $RaftOperations_100_18b
         ),
         makeTuple(noValue(iface)),
-        $RaftOperations_99_18c
+        $RaftOperations_100_18c
       ),
-      $RaftOperations_99_13
+      $RaftOperations_100_13
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_100_8), 'compact', $RaftOperations_100_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_101_8), 'compact', $RaftOperations_101_8b)) {
     return lessOrEqual(
-      fieldOf(op, 'revision', $RaftOperations_101_13),
-      fieldOf(fieldOf(xsm, 'history', $RaftOperations_101_28), 'compacted', $RaftOperations_101_28b),
-      $RaftOperations_101_13b
+      fieldOf(op, 'revision', $RaftOperations_102_13),
+      fieldOf(fieldOf(xsm, 'history', $RaftOperations_102_28), 'compacted', $RaftOperations_102_28b),
+      $RaftOperations_102_13b
     )
       ? pastRevision(iface)
       : greaterThan(
-        fieldOf(op, 'revision', $RaftOperations_102_18),
-        fieldOf(xsm, 'revision', $RaftOperations_102_32),
-        $RaftOperations_102_18b
+        fieldOf(op, 'revision', $RaftOperations_103_18),
+        fieldOf(xsm, 'revision', $RaftOperations_103_32),
+        $RaftOperations_103_18b
       )
         ? futureRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_103_8), 'grant', $RaftOperations_103_8b)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_103_44))
+  if (equals(fieldOf(op, 'op', $RaftOperations_104_8), 'grant', $RaftOperations_104_8b)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_104_44))
       ? leaseExists(iface)
       : noValue(iface);
   }
-  if (memberOf(fieldOf(op, 'op', $RaftOperations_104_8), literal$6, $RaftOperations_104_8b)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_104_67))
+  if (memberOf(fieldOf(op, 'op', $RaftOperations_105_8), literal$7, $RaftOperations_105_8b)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $RaftOperations_105_67))
       ? noValue(iface)
       : noSuchLease(iface);
   }
   return noValue(iface);
 }
 
-/** Performed, RaftOperations.tla:110 */
+/** Performed, RaftOperations.tla:111 */
 export function performed(iface: ArchetypeInterface, op: Value, start: Value, xsm: Value): Value {
-  if (equals(fieldOf(op, 'op', $RaftOperations_111_8), 'put', $RaftOperations_111_8b)) {
-    const before = pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_112_36));
-    const after = stored$lazy(
+  if (equals(fieldOf(op, 'op', $RaftOperations_112_8), 'put', $RaftOperations_112_8b)) {
+    const before = lazy(() => pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_113_36)));
+    const after = stored(
       iface,
       xsm,
-      before,
-      lazy(() => fieldOf(op, 'key', $RaftOperations_113_44)),
-      lazy(
-        () => asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_113_55), $RaftOperations_113_55)
-          ? fieldOf(before, 'value', $RaftOperations_113_74)
-          : fieldOf(op, 'value', $RaftOperations_113_92)
-      ),
-      lazy(
-        () => asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_114_34), $RaftOperations_114_34)
-          ? fieldOf(before, 'lease', $RaftOperations_114_53)
-          : fieldOf(op, 'lease', $RaftOperations_114_71)
-      ),
-      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_114_81), 1, $RaftOperations_114_81b))
+      fieldOf(op, 'key', $RaftOperations_114_36),
+      asBoolean(fieldOf(op, 'keepsValue', $RaftOperations_114_47), $RaftOperations_114_47)
+        ? fieldOf(before(), 'value', $RaftOperations_114_66)
+        : fieldOf(op, 'value', $RaftOperations_114_84),
+      asBoolean(fieldOf(op, 'keepsLease', $RaftOperations_115_34), $RaftOperations_115_34)
+        ? fieldOf(before(), 'lease', $RaftOperations_115_53)
+        : fieldOf(op, 'lease', $RaftOperations_115_71),
+      add(fieldOf(start, 'revision', $RaftOperations_115_81), 1, $RaftOperations_115_81b)
     );
     return makeTuple(
       after,
-      asBoolean(fieldOf(op, 'withPairs', $RaftOperations_115_25), $RaftOperations_115_25)
-        ? foundPair(iface, after, before)
+      asBoolean(fieldOf(op, 'withPairs', $RaftOperations_116_25), $RaftOperations_116_25)
+        ? foundPair(iface, after, before())
         : succeeded(iface, after)
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_116_8), 'get', $RaftOperations_116_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_117_8), 'get', $RaftOperations_117_8b)) {
     return makeTuple(
       xsm,
-      foundPair(iface, xsm, pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_116_59)))
+      foundPair(iface, xsm, pairAt(iface, xsm, fieldOf(op, 'key', $RaftOperations_117_59)))
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_117_8), 'range', $RaftOperations_117_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_118_8), 'range', $RaftOperations_118_8b)) {
     const selection_2 = paged(
       iface,
       selection(
         iface,
-        equals(fieldOf(op, 'revision', $RaftOperations_119_46), 0, $RaftOperations_119_46b) ? xsm : start,
+        equals(fieldOf(op, 'revision', $RaftOperations_120_46), 0, $RaftOperations_120_46b) ? xsm : start,
         op
       ),
       op
@@ -7622,145 +7970,145 @@ export function performed(iface: ArchetypeInterface, op: Value, start: Value, xs
       found(
         iface,
         xsm,
-        fieldOf(selection_2, 'count', $RaftOperations_120_31),
-        fieldOf(selection_2, 'pairs', $RaftOperations_120_48),
-        fieldOf(selection_2, 'more', $RaftOperations_120_65)
+        fieldOf(selection_2, 'count', $RaftOperations_121_31),
+        fieldOf(selection_2, 'pairs', $RaftOperations_121_48),
+        fieldOf(selection_2, 'more', $RaftOperations_121_65)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_121_8), 'delete', $RaftOperations_121_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_122_8), 'delete', $RaftOperations_122_8b)) {
     const keys = keysIn(
       iface,
-      domain(fieldOf(xsm, 'data', $RaftOperations_122_37), $RaftOperations_122_30),
+      domain(fieldOf(xsm, 'data', $RaftOperations_123_37), $RaftOperations_123_30),
       op
     );
     const after = deleted$lazy(
       iface,
       xsm,
       keys,
-      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_123_42), 1, $RaftOperations_123_42b))
+      lazy(() => add(fieldOf(start, 'revision', $RaftOperations_124_42), 1, $RaftOperations_124_42b))
     );
     return makeTuple(
       after,
       found(
         iface,
         after,
-        len(keys, $RaftOperations_124_35),
-        asBoolean(fieldOf(op, 'withPairs', $RaftOperations_124_49), $RaftOperations_124_49)
+        len(keys, $RaftOperations_125_35),
+        asBoolean(fieldOf(op, 'withPairs', $RaftOperations_125_49), $RaftOperations_125_49)
           ? pairsAt(iface, xsm, keys)
           : emptyTuple,
         false
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_125_8), 'list', $RaftOperations_125_8b)) {
-    const all = performedAll(iface, fieldOf(op, 'ops', $RaftOperations_126_34), start, xsm, emptyTuple);
+  if (equals(fieldOf(op, 'op', $RaftOperations_126_8), 'list', $RaftOperations_126_8b)) {
+    const all = performedAll(iface, fieldOf(op, 'ops', $RaftOperations_127_34), start, xsm, emptyTuple);
     return makeTuple(
-      applyFunction(all, 1, $RaftOperations_127_15),
-      record$37(
+      applyFunction(all, 1, $RaftOperations_128_15),
+      record$41(
         /* kind: */ 'txn',
         /* revision: */ fieldOf(
-          applyFunction(all, 1, $RaftOperations_127_53),
+          applyFunction(all, 1, $RaftOperations_128_53),
           'revision',
-          $RaftOperations_127_53b
+          $RaftOperations_128_53b
         ),
-        /* ok: */ fieldOf(op, 'ok', $RaftOperations_127_77),
-        /* results: */ applyFunction(all, 2, $RaftOperations_127_96)
+        /* ok: */ fieldOf(op, 'ok', $RaftOperations_128_77),
+        /* results: */ applyFunction(all, 2, $RaftOperations_128_96)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_128_8), 'compact', $RaftOperations_128_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_129_8), 'compact', $RaftOperations_129_8b)) {
     return makeTuple(
       exceptPath(
         xsm,
         ['history', 'compacted'],
-        () => fieldOf(op, 'revision', $RaftOperations_128_65),
-        $RaftOperations_128_31
+        () => fieldOf(op, 'revision', $RaftOperations_129_65),
+        $RaftOperations_129_31
       ),
       succeeded(iface, xsm)
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_129_8), 'history', $RaftOperations_129_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_130_8), 'history', $RaftOperations_130_8b)) {
     return makeTuple(xsm, foundHistory(iface, xsm));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_130_8), 'grant', $RaftOperations_130_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_131_8), 'grant', $RaftOperations_131_8b)) {
     const after = granted$lazy(
       iface,
       xsm,
-      lazy(() => fieldOf(op, 'id', $RaftOperations_130_54)),
-      lazy(() => fieldOf(op, 'ttl', $RaftOperations_130_61)),
-      lazy(() => fieldOf(op, 'at', $RaftOperations_130_69))
+      lazy(() => fieldOf(op, 'id', $RaftOperations_131_54)),
+      lazy(() => fieldOf(op, 'ttl', $RaftOperations_131_61)),
+      lazy(() => fieldOf(op, 'at', $RaftOperations_131_69))
     );
-    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_130_106), false));
+    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_131_106), false));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_131_8), 'renew', $RaftOperations_131_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_132_8), 'renew', $RaftOperations_132_8b)) {
     const after = renewed$lazy(
       iface,
       xsm,
-      lazy(() => fieldOf(op, 'id', $RaftOperations_131_54)),
-      lazy(() => fieldOf(op, 'at', $RaftOperations_131_61))
+      lazy(() => fieldOf(op, 'id', $RaftOperations_132_54)),
+      lazy(() => fieldOf(op, 'at', $RaftOperations_132_61))
     );
-    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_131_98), false));
+    return makeTuple(after, foundLease(iface, after, fieldOf(op, 'id', $RaftOperations_132_98), false));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_132_8), 'revoke', $RaftOperations_132_8b)) {
-    const after = revoked(iface, xsm, fieldOf(op, 'id', $RaftOperations_132_54));
+  if (equals(fieldOf(op, 'op', $RaftOperations_133_8), 'revoke', $RaftOperations_133_8b)) {
+    const after = revoked(iface, xsm, fieldOf(op, 'id', $RaftOperations_133_54));
     return makeTuple(after, succeeded(iface, after));
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_133_8), 'lease', $RaftOperations_133_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_134_8), 'lease', $RaftOperations_134_8b)) {
     return makeTuple(
       xsm,
       foundLease(
         iface,
         xsm,
-        fieldOf(op, 'id', $RaftOperations_133_51),
-        fieldOf(op, 'withKeys', $RaftOperations_133_58)
+        fieldOf(op, 'id', $RaftOperations_134_51),
+        fieldOf(op, 'withKeys', $RaftOperations_134_58)
       )
     );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_134_8), 'leases', $RaftOperations_134_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_135_8), 'leases', $RaftOperations_135_8b)) {
     return makeTuple(
       xsm,
-      record$38(
+      record$42(
         /* kind: */ 'leases',
-        /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_135_50),
+        /* revision: */ fieldOf(xsm, 'revision', $RaftOperations_136_50),
         /* ids: */ byRemainingTime(
           iface,
-          fieldOf(fieldOf(xsm, 'leases', $RaftOperations_135_88), 'granted', $RaftOperations_135_88b)
+          fieldOf(fieldOf(xsm, 'leases', $RaftOperations_136_88), 'granted', $RaftOperations_136_88b)
         )
       )
     );
   }
-  return fail('case-without-match', 'no arm of this CASE applies', [], $RaftOperations_111_3);
+  return fail('case-without-match', 'no arm of this CASE applies', [], $RaftOperations_112_3);
 }
 
-/** PerformedAll, RaftOperations.tla:137 */
+/** PerformedAll, RaftOperations.tla:138 */
 export function performedAll(iface: ArchetypeInterface, ops: Value, start: Value, xsm: Value, results: Value): Value {
   let next_xsm = xsm;
   let next_results = results;
   for (;;) {
     const xsm = next_xsm;
     const results = next_results;
-    if (equals(len(results, $RaftOperations_138_6), len(ops, $RaftOperations_138_21), $RaftOperations_138_6b)) {
+    if (equals(len(results, $RaftOperations_139_6), len(ops, $RaftOperations_139_21), $RaftOperations_139_6b)) {
       return makeTuple(xsm, results);
     }
     const next = performed(
       iface,
       applyFunction(
         ops,
-        add(len(results, $RaftOperations_139_34), 1, $RaftOperations_139_34b),
-        $RaftOperations_139_30
+        add(len(results, $RaftOperations_140_34), 1, $RaftOperations_140_34b),
+        $RaftOperations_140_30
       ),
       start,
       xsm
     );
-    next_xsm = applyFunction(next, 1, $RaftOperations_140_36);
-    next_results = append(results, applyFunction(next, 2, $RaftOperations_140_61), $RaftOperations_140_45);
+    next_xsm = applyFunction(next, 1, $RaftOperations_141_36);
+    next_results = append(results, applyFunction(next, 2, $RaftOperations_141_61), $RaftOperations_141_45);
     continue;
   }
 }
 
 /**
- * Executed, RaftOperations.tla:143
+ * Executed, RaftOperations.tla:144
  * Executes one operation. Returns <<the state machine, the result, a weight for the result and the work>>.
  */
 export function executed(iface: ArchetypeInterface, op: Value, xsm: Value): Value {
@@ -7768,56 +8116,56 @@ export function executed(iface: ArchetypeInterface, op: Value, xsm: Value): Valu
   const decided_2 = lazy(() => decided(iface, op, xsm));
   const fault = lazy(() => faultOf(iface, decided_2(), xsm));
   const performed_2 = lazy(() => performed(iface, decided_2(), xsm, xsm));
-  const weight = lazy(() => weightOf(iface, applyFunction(performed_2(), 2, $RaftOperations_148_31)));
+  const weight = lazy(() => weightOf(iface, applyFunction(performed_2(), 2, $RaftOperations_149_31)));
   const Refused = (cause: Value, work: Value): Value => makeTuple(
     xsm,
     failed(iface, xsm, cause),
-    multiply(pairWeight(iface), add(1, work, $RaftOperations_149_72), $RaftOperations_149_58)
+    multiply(pairWeight(iface), add(1, work, $RaftOperations_150_72), $RaftOperations_150_58)
   );
-  return greaterThan(cost, maxCost(iface), $RaftOperations_150_9)
+  return greaterThan(cost, maxCost(iface), $RaftOperations_151_9)
     ? Refused(tooLarge(iface), 0)
-    : notEquals(fault(), noValue(iface), $RaftOperations_151_14)
+    : notEquals(fault(), noValue(iface), $RaftOperations_152_14)
       ? Refused(fault(), cost)
-      : greaterThan(weight(), maxResult(iface), $RaftOperations_152_14)
+      : greaterThan(weight(), maxResult(iface), $RaftOperations_153_14)
         ? Refused(tooLarge(iface), maxCost(iface))
         : makeTuple(
-          applyFunction(performed_2(), 1, $RaftOperations_153_13),
-          applyFunction(performed_2(), 2, $RaftOperations_153_27),
-          greater(iface, weight(), multiply(pairWeight(iface), cost, $RaftOperations_153_57))
+          applyFunction(performed_2(), 1, $RaftOperations_154_13),
+          applyFunction(performed_2(), 2, $RaftOperations_154_27),
+          greater(iface, weight(), multiply(pairWeight(iface), cost, $RaftOperations_154_57))
         );
 }
 
-/** MayGrow, RaftOperations.tla:157 */
+/** MayGrow, RaftOperations.tla:158 */
 export function mayGrow(iface: ArchetypeInterface, op: Value, data: Value): boolean {
-  if (equals(fieldOf(op, 'op', $RaftOperations_158_8), 'put', $RaftOperations_158_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'put', $RaftOperations_159_8b)) {
     return !inDomain(
-      fieldOf(op, 'key', $RaftOperations_158_25),
+      fieldOf(op, 'key', $RaftOperations_159_25),
       data,
-      $RaftOperations_158_36,
-      $RaftOperations_158_25b
+      $RaftOperations_159_36,
+      $RaftOperations_159_25b
     ) ||
       greaterThan(
-        len(fieldOf(op, 'value', $RaftOperations_158_55), $RaftOperations_158_51),
+        len(fieldOf(op, 'value', $RaftOperations_159_55), $RaftOperations_159_51),
         len(
-          applyFunction(data, fieldOf(op, 'key', $RaftOperations_158_76), $RaftOperations_158_71),
-          $RaftOperations_158_67
+          applyFunction(data, fieldOf(op, 'key', $RaftOperations_159_76), $RaftOperations_159_71),
+          $RaftOperations_159_67
         ),
-        $RaftOperations_158_51b
+        $RaftOperations_159_51b
       );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'txn', $RaftOperations_159_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_160_8), 'txn', $RaftOperations_160_8b)) {
     const ops = concat(
-      fieldOf(op, 'success', $RaftOperations_159_36),
-      fieldOf(op, 'failure', $RaftOperations_159_50),
-      $RaftOperations_159_36b
+      fieldOf(op, 'success', $RaftOperations_160_36),
+      fieldOf(op, 'failure', $RaftOperations_160_50),
+      $RaftOperations_160_36b
     );
     return exists(
-      interval(1, len(ops, $RaftOperations_159_76), $RaftOperations_159_73),
-      (n) => mayGrow(iface, applyFunction(ops, n, $RaftOperations_159_95), data),
-      $RaftOperations_159_64
+      interval(1, len(ops, $RaftOperations_160_76), $RaftOperations_160_73),
+      (n) => mayGrow(iface, applyFunction(ops, n, $RaftOperations_160_95), data),
+      $RaftOperations_160_64
     );
   }
-  return equals(fieldOf(op, 'op', $RaftOperations_160_17), 'grant', $RaftOperations_160_17b);
+  return equals(fieldOf(op, 'op', $RaftOperations_161_17), 'grant', $RaftOperations_161_17b);
 }
 
 /**
@@ -7841,7 +8189,34 @@ export function keptResults(_iface: ArchetypeInterface, xsm: Value): Value {
   );
 }
 
-/** ExecutedFrom, RaftBatches.tla:17 */
+/**
+ * IsPlainPut, RaftBatches.tla:16
+ * This operation succeeds, whichever puts precede it, and its result is only a revision.
+ */
+export function isPlainPut(iface: ArchetypeInterface, op: Value, xsm: Value): boolean {
+  return equals(fieldOf(op, 'op', $RaftBatches_17_3), 'put', $RaftBatches_17_3b) &&
+    !asBoolean(fieldOf(op, 'keepsValue', $RaftBatches_17_21), $RaftBatches_17_21) &&
+    !asBoolean(fieldOf(op, 'keepsLease', $RaftBatches_17_39), $RaftBatches_17_39) &&
+    !asBoolean(fieldOf(op, 'withPairs', $RaftBatches_17_57), $RaftBatches_17_57) &&
+    (equals(fieldOf(op, 'lease', $RaftBatches_17_74), noLease(iface), $RaftBatches_17_74b) ||
+      hasLease(iface, xsm, fieldOf(op, 'lease', $RaftBatches_17_110)));
+}
+
+/** EndOfPuts, RaftBatches.tla:21 */
+export function endOfPuts(iface: ArchetypeInterface, ops: Value, xsm: Value, n: Value, last: Value): Value {
+  let next_n = n;
+  for (;;) {
+    const n = next_n;
+    if (lessThan(n, last, $RaftBatches_21_36) &&
+      isPlainPut(iface, applyFunction(ops, add(n, 1, $RaftBatches_21_63), $RaftBatches_21_59), xsm)) {
+      next_n = add(n, 1, $RaftBatches_21_101);
+      continue;
+    }
+    return n;
+  }
+}
+
+/** ExecutedFrom, RaftBatches.tla:25 */
 export function executedFrom(
   iface: ArchetypeInterface,
   ops: Value,
@@ -7857,28 +8232,78 @@ export function executedFrom(
     const xsm = next_xsm;
     const results = next_results;
     const weight = next_weight;
-    if (equals(len(results, $RaftBatches_18_6), len(ops, $RaftBatches_18_21), $RaftBatches_18_6b) ||
-      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_18_33) ||
+    if (equals(len(results, $RaftBatches_26_6), len(ops, $RaftBatches_26_21), $RaftBatches_26_6b) ||
+      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_26_33) ||
       greaterOrEqual(
-        fieldOf(fieldOf(xsm, 'history', $RaftBatches_18_56), 'size', $RaftBatches_18_56b),
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_26_56), 'size', $RaftBatches_26_56b),
         lastSize,
-        $RaftBatches_18_56c
+        $RaftBatches_26_56c
       )) {
       return makeTuple(xsm, results, weight);
     }
+    const done = len(results, $RaftBatches_27_20);
+    const last = endOfPuts(
+      iface,
+      ops,
+      xsm,
+      done,
+      lesser(
+        iface,
+        len(ops, $RaftBatches_28_53),
+        add(
+          done,
+          divide(
+            subtract(maxAnswer(iface), weight, $RaftBatches_28_71),
+            pairWeight(iface),
+            $RaftBatches_28_70
+          ),
+          $RaftBatches_28_63
+        )
+      )
+    );
+    if (greaterThan(last, done, $RaftBatches_29_14)) {
+      const after = storedAll(
+        iface,
+        xsm,
+        subSeq(ops, add(done, 1, $RaftBatches_30_56), last, $RaftBatches_30_44),
+        add(fieldOf(xsm, 'revision', $RaftBatches_30_73), 1, $RaftBatches_30_73b),
+        lastSize
+      );
+      const new_ = makeFunction(
+        interval(
+          1,
+          subtract(
+            fieldOf(after, 'revision', $RaftBatches_31_40),
+            fieldOf(xsm, 'revision', $RaftBatches_31_57),
+            $RaftBatches_31_40b
+          ),
+          $RaftBatches_31_36
+        ),
+        (n) => doneAt(iface, add(fieldOf(xsm, 'revision', $RaftBatches_31_82), n, $RaftBatches_31_82b)),
+        $RaftBatches_31_29
+      );
+      next_xsm = after;
+      next_results = concat(results, new_, $RaftBatches_32_44);
+      next_weight = add(
+        weight,
+        multiply(pairWeight(iface), len(new_, $RaftBatches_32_82), $RaftBatches_32_69),
+        $RaftBatches_32_60
+      );
+      continue;
+    }
     const next = executed(
       iface,
-      applyFunction(ops, add(len(results, $RaftBatches_19_33), 1, $RaftBatches_19_33b), $RaftBatches_19_29),
+      applyFunction(ops, add(done, 1, $RaftBatches_33_41), $RaftBatches_33_37),
       xsm
     );
-    next_xsm = applyFunction(next, 1, $RaftBatches_20_29);
-    next_results = append(results, applyFunction(next, 2, $RaftBatches_20_54), $RaftBatches_20_38);
-    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_20_73), $RaftBatches_20_64);
+    next_xsm = applyFunction(next, 1, $RaftBatches_34_37);
+    next_results = append(results, applyFunction(next, 2, $RaftBatches_34_62), $RaftBatches_34_46);
+    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_34_81), $RaftBatches_34_72);
     continue;
   }
 }
 
-/** ExecutedAll, RaftBatches.tla:22 */
+/** ExecutedAll, RaftBatches.tla:36 */
 export function executedAll(iface: ArchetypeInterface, ops: Value, xsm: Value): Value {
   return executedFrom$lazy(
     iface,
@@ -7888,15 +8313,15 @@ export function executedAll(iface: ArchetypeInterface, ops: Value, xsm: Value): 
     0,
     lazy(
       () => add(
-        fieldOf(fieldOf(xsm, 'history', $RaftBatches_22_58), 'size', $RaftBatches_22_58b),
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_36_58), 'size', $RaftBatches_36_58b),
         maxAnswer(iface),
-        $RaftBatches_22_58c
+        $RaftBatches_36_58c
       )
     )
   );
 }
 
-/** WithResults, RaftBatches.tla:24 */
+/** WithResults, RaftBatches.tla:38 */
 export function withResults(
   iface: ArchetypeInterface,
   xsm: Value,
@@ -7904,74 +8329,74 @@ export function withResults(
   results: Value,
   weight: Value
 ): Value {
-  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_25_17));
+  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_39_17));
   const others = lazy(
     () => subtract(
-      fieldOf(had(), 'size', $RaftBatches_26_17),
-      inDomain(client, fieldOf(had(), 'recent', $RaftBatches_26_49), $RaftBatches_26_42, $RaftBatches_26_31)
+      fieldOf(had(), 'size', $RaftBatches_40_17),
+      inDomain(client, fieldOf(had(), 'recent', $RaftBatches_40_49), $RaftBatches_40_42, $RaftBatches_40_31)
         ? fieldOf(
-          applyFunction(fieldOf(had(), 'recent', $RaftBatches_26_65), client, $RaftBatches_26_65b),
+          applyFunction(fieldOf(had(), 'recent', $RaftBatches_40_65), client, $RaftBatches_40_65b),
           'size',
-          $RaftBatches_26_65c
+          $RaftBatches_40_65c
         )
         : 0,
-      $RaftBatches_26_17b
+      $RaftBatches_40_17b
     )
   );
-  const own = lazy(() => singletonFunction(client, record$40(/* size: */ weight, /* results: */ results)));
+  const own = lazy(() => singletonFunction(client, record$44(/* size: */ weight, /* results: */ results)));
   return except(
     xsm,
     'results',
-    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_28_33)
+    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_42_33)
       ? except(
-        except(had(), 'size', () => add(others(), weight, $RaftBatches_29_56), $RaftBatches_29_35),
+        except(had(), 'size', () => add(others(), weight, $RaftBatches_43_56), $RaftBatches_43_35),
         'recent',
-        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
-        $RaftBatches_29_35
+        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_43_84),
+        $RaftBatches_43_35
       )
-      : record$39(
+      : record$43(
         /* size: */ weight,
         /* recent: */ own(),
-        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
+        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_44_81)
       ),
-    $RaftBatches_28_6
+    $RaftBatches_42_6
   );
 }
 
 /**
- * ResultsFor, RaftBatches.tla:33
+ * ResultsFor, RaftBatches.tla:47
  * The results of a client's last batch, or <<>> if they are gone.
  */
 export function resultsFor(_iface: ArchetypeInterface, client: Value, xsm: Value): Value {
   return inDomain(
     client,
-    fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_24), 'recent', $RaftBatches_34_24b),
-    $RaftBatches_34_17,
-    $RaftBatches_34_6
+    fieldOf(fieldOf(xsm, 'results', $RaftBatches_48_24), 'recent', $RaftBatches_48_24b),
+    $RaftBatches_48_17,
+    $RaftBatches_48_6
   )
     ? fieldOf(
       applyFunction(
-        fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_48), 'recent', $RaftBatches_34_48b),
+        fieldOf(fieldOf(xsm, 'results', $RaftBatches_48_48), 'recent', $RaftBatches_48_48b),
         client,
-        $RaftBatches_34_48c
+        $RaftBatches_48_48c
       ),
       'results',
-      $RaftBatches_34_48d
+      $RaftBatches_48_48d
     )
     : inDomain(
       client,
-      fieldOf(fieldOf(xsm, 'results', $RaftBatches_35_29), 'earlier', $RaftBatches_35_29b),
-      $RaftBatches_35_22,
-      $RaftBatches_35_11
+      fieldOf(fieldOf(xsm, 'results', $RaftBatches_49_29), 'earlier', $RaftBatches_49_29b),
+      $RaftBatches_49_22,
+      $RaftBatches_49_11
     )
       ? fieldOf(
         applyFunction(
-          fieldOf(fieldOf(xsm, 'results', $RaftBatches_35_54), 'earlier', $RaftBatches_35_54b),
+          fieldOf(fieldOf(xsm, 'results', $RaftBatches_49_54), 'earlier', $RaftBatches_49_54b),
           client,
-          $RaftBatches_35_54c
+          $RaftBatches_49_54c
         ),
         'results',
-        $RaftBatches_35_54d
+        $RaftBatches_49_54d
       )
       : emptyTuple;
 }
@@ -7981,7 +8406,7 @@ export function resultsFor(_iface: ArchetypeInterface, client: Value, xsm: Value
  * `opened` counts the sessions that the cluster has opened.
  */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
-  return literal$7;
+  return literal$8;
 }
 
 /**
@@ -8053,7 +8478,7 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
         : 1
   );
   const session = lazy(
-    () => record$41(
+    () => record$45(
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
@@ -8113,7 +8538,7 @@ export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
-    record$42(
+    record$46(
       /* unused: */ makeFunction(
         unused,
         (c) => fieldOf(
@@ -8184,7 +8609,7 @@ export function inSession(iface: ArchetypeInterface, xentry: Value, xsm: Value, 
       : nil(iface)
   );
   const session = lazy(
-    () => record$41(
+    () => record$45(
       /* session: */ fieldOf(cmd(), 'session', $RaftStateMachine_47_31),
       /* idx: */ fieldOf(cmd(), 'idx', $RaftStateMachine_47_52),
       /* ok: */ ok,
@@ -8254,14 +8679,13 @@ export function afterBatch(iface: ArchetypeInterface, xentry: Value, xsm: Value)
 /** WithValue, RaftStateMachine.tla:66 */
 export function withValue(iface: ArchetypeInterface, xsm: Value, key: Value, value: Value): Value {
   return hasRevisions(iface, xsm)
-    ? stored$lazy(
+    ? stored(
       iface,
       xsm,
-      pairAt(iface, xsm, key),
-      () => key,
-      () => value,
-      lazy(() => noLease(iface)),
-      lazy(() => add(fieldOf(xsm, 'revision', $RaftStateMachine_67_80), 1, $RaftStateMachine_67_80b))
+      key,
+      value,
+      noLease(iface),
+      add(fieldOf(xsm, 'revision', $RaftStateMachine_67_62), 1, $RaftStateMachine_67_62b)
     )
     : except(
       xsm,
@@ -8493,10 +8917,10 @@ export function newSnapshot(
   members_2: Value,
   xsm: Value
 ): Value {
-  return record$43(
+  return record$47(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* start: */ record$44(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
+    /* start: */ record$48(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
     /* members: */ members_2,
     /* sm: */ xsm
   );
@@ -8504,10 +8928,10 @@ export function newSnapshot(
 
 /** EmptySnapshot, RaftSnapshots.tla:11 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[24] ??= record$43(
+  return (iface.memo[24] ??= record$47(
     /* index: */ 0,
     /* term: */ 0,
-    /* start: */ literal$8,
+    /* start: */ literal$9,
     /* members: */ initialMembers(iface),
     /* sm: */ emptyStateMachine(iface)
   ));
@@ -8566,7 +8990,7 @@ export function restoredSnapshot(iface: ArchetypeInterface, name: Value, saved: 
  * A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
-  return record$45(
+  return record$49(
     /* snapshot: */ snapshot,
     /* part: */ 0,
     /* from: */ emptyTuple,
@@ -8624,7 +9048,7 @@ export function afterSending(_iface: ArchetypeInterface, transfer: Value, conten
  * A follower collects the parts, up to number `part`, of the snapshot at `index` from the leader of `term`.
  */
 export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): Value {
-  return record$46(
+  return record$50(
     /* index: */ index,
     /* term: */ term,
     /* part: */ 0,
@@ -8662,7 +9086,7 @@ export function partsSoFar(iface: ArchetypeInterface, incoming: Value, request: 
  */
 export function storeOf(_iface: ArchetypeInterface, xsm: Value): Value {
   return makeRestriction(
-    literal$9,
+    literal$10,
     () => xsm,
     (field) => applyFunction(xsm, field, $RaftSnapshots_50_99),
     $RaftSnapshots_50_17
@@ -8752,7 +9176,7 @@ export function withRowsOf(_iface: ArchetypeInterface, old: Value, store: Value)
  */
 export function withPart(iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
   const xsm = mergeFunctions(
-    record$47(
+    record$51(
       /* data: */ mergeFunctions(
         fieldOf(had, 'data', $RaftSnapshots_61_24),
         fieldOf(content, 'data', $RaftSnapshots_61_36),
@@ -8779,7 +9203,7 @@ export function withPart(iface: ArchetypeInterface, had: Value, content: Value, 
     ? xsm
     : mergeFunctions(
       xsm,
-      record$25(
+      record$29(
         /* receipts: */ except(
           except(
             fieldOf(content, 'receipts', $RaftSnapshots_65_33),
@@ -9081,7 +9505,7 @@ export function watchResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): 
     $RaftWatches_19_9b
   )
     ? foundHistory(iface, xsm)
-    : record$48(
+    : record$52(
       /* kind: */ 'changes',
       /* revision: */ last(),
       /* changes: */ changesIn$lazy(
@@ -9140,18 +9564,14 @@ export function dueWatchers(iface: ArchetypeInterface, watchers: Value, watched:
   const changed = lazy(
     () => setMap(
       interval(
-        positionOf$lazy(iface, history(), lazy(() => add(watched, 1, $RaftWatches_33_78))),
-        subtract(fieldOf(history(), 'next', $RaftWatches_33_93), 1, $RaftWatches_33_93b),
-        $RaftWatches_33_58
+        positionOf$lazy(iface, history(), lazy(() => add(watched, 1, $RaftWatches_33_73))),
+        subtract(fieldOf(history(), 'next', $RaftWatches_33_88), 1, $RaftWatches_33_88b),
+        $RaftWatches_33_53
       ),
       (n) => fieldOf(
-        fieldOf(
-          applyFunction(fieldOf(history(), 'changes', $RaftWatches_33_22), n, $RaftWatches_33_22b),
-          'pair',
-          $RaftWatches_33_22c
-        ),
+        applyFunction(fieldOf(history(), 'changes', $RaftWatches_33_22), n, $RaftWatches_33_22b),
         'key',
-        $RaftWatches_33_22d
+        $RaftWatches_33_22c
       ),
       $RaftWatches_33_21
     )
@@ -9245,8 +9665,8 @@ export function clientRequest(
     ? common
     : mergeFunctions(common, without(iface, req, 'nonce'), $RaftClients_21_60);
   return equals(cluster, unknown_(iface), $RaftClients_22_9)
-    ? record$49(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
-    : record$50(
+    ? record$53(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
+    : record$54(
       /* mtype: */ tag,
       /* mcmd: */ cmd,
       /* mcluster: */ cluster,
@@ -9276,10 +9696,10 @@ export function clientResponse(
   source: Value,
   dest: Value
 ): Value {
-  return record$51(
+  return record$55(
     /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $RaftClients_30_26)),
     /* msuccess: */ success,
-    /* mresponse: */ record$52(
+    /* mresponse: */ record$56(
       /* session: */ fieldOf(cmd, 'session', $RaftClients_31_31),
       /* idx: */ fieldOf(cmd, 'idx', $RaftClients_31_52),
       /* key: */ fieldOf(cmd, 'key', $RaftClients_31_69),
@@ -9314,7 +9734,7 @@ export function resultsResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$53(/* results: */ results), $RaftClients_37_88),
+    (old) => mergeFunctions(old, record$57(/* results: */ results), $RaftClients_37_88),
     $RaftClients_37_3
   );
 }
@@ -9380,7 +9800,7 @@ export function readResponse(
           'mresponse',
           (old) => mergeFunctions(
             old,
-            record$54(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_45_95), xsmDomain)),
+            record$58(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_45_95), xsmDomain)),
             $RaftClients_45_66
           ),
           $RaftClients_45_35
@@ -9402,7 +9822,7 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$55(/* opened: */ session), $RaftClients_50_88),
+    (old) => mergeFunctions(old, record$59(/* opened: */ session), $RaftClients_50_88),
     $RaftClients_50_3
   );
 }
@@ -9512,7 +9932,7 @@ export function withServers(iface: ArchetypeInterface, response: Value, members_
     ? response
     : mergeFunctions(
       response,
-      record$56(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_77_85)),
+      record$60(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_77_85)),
       $RaftClients_77_59
     );
 }
@@ -9550,7 +9970,7 @@ export function redirection(iface: ArchetypeInterface, request: Value, hint: Val
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
   const result = fieldOf(response, 'mresponse', $RaftClients_88_17);
-  const common = record$57(
+  const common = record$61(
     /* client: */ client,
     /* session: */ fieldOf(result, 'session', $RaftClients_89_49),
     /* idx: */ fieldOf(result, 'idx', $RaftClients_89_73),
@@ -9564,13 +9984,13 @@ export function answer(iface: ArchetypeInterface, client: Value, req: Value, res
   return equals(fieldOf(req, 'type', $RaftClients_92_9), list(iface), $RaftClients_92_9b)
     ? mergeFunctions(
       common,
-      record$54(/* found: */ fieldOf(result, 'found', $RaftClients_92_51)),
+      record$58(/* found: */ fieldOf(result, 'found', $RaftClients_92_51)),
       $RaftClients_92_30
     )
     : inDomain('results', result, $RaftClients_93_28, $RaftClients_93_14)
       ? mergeFunctions(
         common,
-        record$53(/* results: */ fieldOf(result, 'results', $RaftClients_93_70)),
+        record$57(/* results: */ fieldOf(result, 'results', $RaftClients_93_70)),
         $RaftClients_93_47
       )
       : common;
@@ -9581,7 +10001,7 @@ export function answer(iface: ArchetypeInterface, client: Value, req: Value, res
  * The answer after a failure. Unless the client is in doubt, the request never takes effect.
  */
 export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
-  return record$58(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
+  return record$62(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
 }
 
 /** IsFailure, RaftClients.tla:98 */
@@ -9666,12 +10086,12 @@ export function leaseId(iface: ArchetypeInterface): Value {
 
 /** Relation, RaftTypes.tla:23 */
 export function relation(_iface: ArchetypeInterface): Value {
-  return literal$10;
+  return literal$11;
 }
 
 /** Counter, RaftTypes.tla:24 */
 export function counter(_iface: ArchetypeInterface): Value {
-  return literal$11;
+  return literal$12;
 }
 
 /** Comparison, RaftTypes.tla:26 */
@@ -9684,7 +10104,7 @@ export function comparison(iface: ArchetypeInterface): Value {
     ),
     makeRecordSet(
       ['key', 'end', 'field', 'relation', 'operand'],
-      [Str, rangeEnd(iface), literal$12, relation(iface), Str],
+      [Str, rangeEnd(iface), literal$13, relation(iface), Str],
       $RaftTypes_28_8
     ),
     $RaftTypes_27_3b
@@ -9694,17 +10114,17 @@ export function comparison(iface: ArchetypeInterface): Value {
 /** KeyRead, RaftTypes.tla:30 */
 export function keyRead(iface: ArchetypeInterface): Value {
   return (iface.memo[32] ??= union(
-    makeRecordSet(['op', 'key'], [literal$13, Str], $RaftTypes_31_3),
+    makeRecordSet(['op', 'key'], [literal$14, Str], $RaftTypes_31_3),
     makeRecordSet(
       ['op', 'key', 'end', 'revision', 'limit', 'shows', 'order', 'isDescending', 'filters'],
       [
-        literal$14,
+        literal$15,
         Str,
         rangeEnd(iface),
         Nat,
         Nat,
-        literal$15,
-        union(counter(iface), literal$16, $RaftTypes_33_59),
+        literal$16,
+        union(counter(iface), literal$17, $RaftTypes_33_59),
         Bool,
         seqSet(
           makeRecordSet(
@@ -9729,12 +10149,12 @@ export function keyWrite(iface: ArchetypeInterface): Value {
   return (iface.memo[33] ??= union(
     makeRecordSet(
       ['op', 'key', 'value', 'lease', 'keepsValue', 'keepsLease', 'withPairs'],
-      [literal$17, Str, Str, Str, Bool, Bool, Bool],
+      [literal$18, Str, Str, Str, Bool, Bool, Bool],
       $RaftTypes_38_3
     ),
     makeRecordSet(
       ['op', 'key', 'end', 'withPairs'],
-      [literal$18, Str, rangeEnd(iface), Bool],
+      [literal$19, Str, rangeEnd(iface), Bool],
       $RaftTypes_39_8
     ),
     $RaftTypes_38_3b
@@ -9744,8 +10164,8 @@ export function keyWrite(iface: ArchetypeInterface): Value {
 /** LeaseRead, RaftTypes.tla:41 */
 export function leaseRead(iface: ArchetypeInterface): Value {
   return (iface.memo[34] ??= union(
-    makeRecordSet(['op', 'id', 'withKeys'], [literal$19, Str, Bool], $RaftTypes_41_14),
-    makeRecordSet(['op'], [literal$20], $RaftTypes_41_66),
+    makeRecordSet(['op', 'id', 'withKeys'], [literal$20, Str, Bool], $RaftTypes_41_14),
+    makeRecordSet(['op'], [literal$21], $RaftTypes_41_66),
     $RaftTypes_41_14b
   ));
 }
@@ -9754,11 +10174,11 @@ export function leaseRead(iface: ArchetypeInterface): Value {
 export function leaseWrite(iface: ArchetypeInterface): Value {
   return (iface.memo[35] ??= union(
     union(
-      makeRecordSet(['op', 'id', 'ttl', 'at'], [literal$21, leaseId(iface), Nat, Nat], $RaftTypes_44_3),
-      makeRecordSet(['op', 'id', 'at'], [literal$22, Str, Nat], $RaftTypes_44_56),
+      makeRecordSet(['op', 'id', 'ttl', 'at'], [literal$22, leaseId(iface), Nat, Nat], $RaftTypes_44_3),
+      makeRecordSet(['op', 'id', 'at'], [literal$23, Str, Nat], $RaftTypes_44_56),
       $RaftTypes_44_3b
     ),
-    makeRecordSet(['op', 'id'], [literal$23, Str], $RaftTypes_45_8),
+    makeRecordSet(['op', 'id'], [literal$24, Str], $RaftTypes_45_8),
     $RaftTypes_44_3c
   ));
 }
@@ -9768,7 +10188,7 @@ export function transactionOf(iface: ArchetypeInterface, Ops: Value): Value {
   return makeRecordSet(
     ['op', 'compare', 'success', 'failure'],
     [
-      literal$24,
+      literal$25,
       seqSet(comparison(iface), $RaftTypes_47_46),
       seqSet(Ops, $RaftTypes_47_72),
       seqSet(Ops, $RaftTypes_47_91)
@@ -9856,7 +10276,7 @@ export function readOperation(iface: ArchetypeInterface): Value {
       leaseRead(iface),
       $RaftTypes_59_18b
     ),
-    makeRecordSet(['op'], [literal$25], $RaftTypes_59_74),
+    makeRecordSet(['op'], [literal$26], $RaftTypes_59_74),
     $RaftTypes_59_18c
   ));
 }
@@ -9874,10 +10294,10 @@ export function anyOperation(iface: ArchetypeInterface): Value {
         leaseWrite(iface),
         $RaftTypes_62_3c
       ),
-      makeRecordSet(['op'], [literal$25], $RaftTypes_62_80),
+      makeRecordSet(['op'], [literal$26], $RaftTypes_62_80),
       $RaftTypes_62_3d
     ),
-    makeRecordSet(['op', 'revision'], [literal$26, Int], $RaftTypes_63_8),
+    makeRecordSet(['op', 'revision'], [literal$27, Int], $RaftTypes_63_8),
     $RaftTypes_62_3e
   ));
 }
@@ -9903,10 +10323,10 @@ export function change(iface: ArchetypeInterface): Value {
 /** KeyResult, RaftTypes.tla:70 */
 export function keyResult(iface: ArchetypeInterface): Value {
   return (iface.memo[48] ??= union(
-    makeRecordSet(['kind', 'revision'], [literal$27, Nat], $RaftTypes_71_3),
+    makeRecordSet(['kind', 'revision'], [literal$28, Nat], $RaftTypes_71_3),
     makeRecordSet(
       ['kind', 'revision', 'count', 'pairs', 'more'],
-      [literal$28, Nat, Nat, seqSet(storedPair(iface), $RaftTypes_72_60), Bool],
+      [literal$29, Nat, Nat, seqSet(storedPair(iface), $RaftTypes_72_60), Bool],
       $RaftTypes_72_8
     ),
     $RaftTypes_71_3b
@@ -9917,7 +10337,7 @@ export function keyResult(iface: ArchetypeInterface): Value {
 export function transactionResultOf(_iface: ArchetypeInterface, Results: Value): Value {
   return makeRecordSet(
     ['kind', 'revision', 'ok', 'results'],
-    [literal$24, Nat, Bool, seqSet(Results, $RaftTypes_74_86)],
+    [literal$25, Nat, Bool, seqSet(Results, $RaftTypes_74_86)],
     $RaftTypes_74_33
   );
 }
@@ -9994,33 +10414,33 @@ export function otherResult(iface: ArchetypeInterface): Value {
           union(
             makeRecordSet(
               ['kind', 'revision', 'ttl', 'at', 'keys'],
-              [literal$19, Nat, Nat, Nat, seqSet(Str, $RaftTypes_85_61)],
+              [literal$20, Nat, Nat, Nat, seqSet(Str, $RaftTypes_85_61)],
               $RaftTypes_85_3
             ),
             makeRecordSet(
               ['kind', 'revision', 'ids'],
-              [literal$20, Nat, seqSet(Str, $RaftTypes_86_47)],
+              [literal$21, Nat, seqSet(Str, $RaftTypes_86_47)],
               $RaftTypes_86_8
             ),
             $RaftTypes_85_3b
           ),
-          makeRecordSet(['kind', 'revision', 'first'], [literal$25, Nat, Nat], $RaftTypes_87_8),
+          makeRecordSet(['kind', 'revision', 'first'], [literal$26, Nat, Nat], $RaftTypes_87_8),
           $RaftTypes_85_3c
         ),
         makeRecordSet(
           ['kind', 'revision', 'changes'],
-          [literal$29, Nat, seqSet(change(iface), $RaftTypes_88_52)],
+          [literal$30, Nat, seqSet(change(iface), $RaftTypes_88_52)],
           $RaftTypes_88_8
         ),
         $RaftTypes_85_3d
       ),
-      makeRecordSet(['kind', 'revision', 'ok'], [literal$30, Nat, Bool], $RaftTypes_89_8),
+      makeRecordSet(['kind', 'revision', 'ok'], [literal$31, Nat, Bool], $RaftTypes_89_8),
       $RaftTypes_85_3e
     ),
     makeRecordSet(
       ['kind', 'revision', 'error'],
       [
-        literal$31,
+        literal$32,
         Nat,
         makeSet(
           [
@@ -10329,9 +10749,30 @@ export function receiptsPart(iface: ArchetypeInterface): Value {
   ));
 }
 
-/** StorePart, RaftTypes.tla:144 */
-export function storePart(iface: ArchetypeInterface): Value {
+/** HistoryRow, RaftTypes.tla:144 */
+export function historyRow(iface: ArchetypeInterface): Value {
   return (iface.memo[70] ??= makeRecordSet(
+    [
+      'offset',
+      'revision',
+      'key',
+      'value',
+      'lease',
+      'version',
+      'created',
+      'oldValue',
+      'oldLease',
+      'oldRevision',
+      'oldVersion'
+    ],
+    [Nat, Nat, Str, Str, Str, Nat, Nat, Str, Str, Nat, Nat],
+    $RaftTypes_145_3
+  ));
+}
+
+/** StorePart, RaftTypes.tla:148 */
+export function storePart(iface: ArchetypeInterface): Value {
+  return (iface.memo[71] ??= makeRecordSet(
     ['revision', 'created', 'updated', 'history', 'leases', 'results'],
     [
       Nat,
@@ -10343,14 +10784,14 @@ export function storePart(iface: ArchetypeInterface): Value {
           () => makeRecordSet(
             ['created', 'modified', 'version', 'lease'],
             [Nat, Nat, Nat, Str],
-            $RaftTypes_146_31
+            $RaftTypes_150_31
           )
         )
       ),
       makeRecordSet(
         ['changes', 'first', 'next', 'size', 'room', 'oldest', 'compacted'],
-        [finiteMap$lazy(iface, Nat, lazy(() => change(iface))), Nat, Nat, Nat, Nat, Nat, Int],
-        $RaftTypes_147_13
+        [finiteMap$lazy(iface, Nat, lazy(() => historyRow(iface))), Nat, Nat, Nat, Nat, Nat, Int],
+        $RaftTypes_151_13
       ),
       makeRecordSet(
         ['stamp', 'granted', 'renewals', 'attached'],
@@ -10359,78 +10800,78 @@ export function storePart(iface: ArchetypeInterface): Value {
           finiteMap$lazy(
             iface,
             leaseId(iface),
-            lazy(() => makeRecordSet(['ttl', 'at', 'stamp'], [Nat, Nat, Nat], $RaftTypes_148_53))
+            lazy(() => makeRecordSet(['ttl', 'at', 'stamp'], [Nat, Nat, Nat], $RaftTypes_153_53))
           ),
           finiteMap$lazy(iface, Nat, lazy(() => leaseId(iface))),
-          finiteMap(iface, cartesianProduct([leaseId(iface), Str], $RaftTypes_149_68), literal$32)
+          finiteMap(iface, cartesianProduct([leaseId(iface), Str], $RaftTypes_154_68), literal$33)
         ],
-        $RaftTypes_148_12
+        $RaftTypes_153_12
       ),
       makeRecordSet(
         ['size', 'recent', 'earlier'],
         [Nat, resultTable(iface), resultTable(iface)],
-        $RaftTypes_150_13
+        $RaftTypes_155_13
       )
     ],
-    $RaftTypes_145_3
+    $RaftTypes_149_3
   ));
 }
 
-/** SnapshotContent, RaftTypes.tla:152 */
+/** SnapshotContent, RaftTypes.tla:157 */
 export function snapshotContent(iface: ArchetypeInterface): Value {
-  return (iface.memo[71] ??= union(
+  return (iface.memo[72] ??= union(
     union(
       union(
         makeRecordSet(
           ['data', 'sessions', 'last', 'isLast'],
-          [finiteMap(iface, Str, Str), sessionTable(iface), seqSet(Any, $RaftTypes_153_67), Bool],
-          $RaftTypes_153_3
+          [finiteMap(iface, Str, Str), sessionTable(iface), seqSet(Any, $RaftTypes_158_67), Bool],
+          $RaftTypes_158_3
         ),
         makeRecordSet(
           ['data', 'sessions', 'last', 'isLast', 'receipts'],
           [
             finiteMap(iface, Str, Str),
             sessionTable(iface),
-            seqSet(Any, $RaftTypes_154_72),
+            seqSet(Any, $RaftTypes_159_72),
             Bool,
             receiptsPart(iface)
           ],
-          $RaftTypes_154_8
+          $RaftTypes_159_8
         ),
-        $RaftTypes_153_3b
+        $RaftTypes_158_3b
       ),
       makeRecordSet(
         ['data', 'sessions', 'last', 'isLast', 'store'],
         [
           finiteMap(iface, Str, Str),
           sessionTable(iface),
-          seqSet(Any, $RaftTypes_156_72),
+          seqSet(Any, $RaftTypes_161_72),
           Bool,
           storePart(iface)
         ],
-        $RaftTypes_156_8
+        $RaftTypes_161_8
       ),
-      $RaftTypes_153_3c
+      $RaftTypes_158_3c
     ),
     makeRecordSet(
       ['data', 'sessions', 'last', 'isLast', 'store', 'receipts'],
       [
         finiteMap(iface, Str, Str),
         sessionTable(iface),
-        seqSet(Any, $RaftTypes_157_72),
+        seqSet(Any, $RaftTypes_162_72),
         Bool,
         storePart(iface),
         receiptsPart(iface)
       ],
-      $RaftTypes_157_8
+      $RaftTypes_162_8
     ),
-    $RaftTypes_153_3d
+    $RaftTypes_158_3d
   ));
 }
 
-/** ElectionMessage, RaftTypes.tla:162 */
+/** ElectionMessage, RaftTypes.tla:167 */
 export function electionMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[72] ??= union(
+  return (iface.memo[73] ??= union(
     union(
       union(
         union(
@@ -10440,14 +10881,14 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                 makeRecordSet(
                   ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
                   [
-                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_163_11),
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_168_11),
                     Nat,
                     serverId(iface),
                     serverId(iface),
                     Nat,
                     Nat
                   ],
-                  $RaftTypes_163_3
+                  $RaftTypes_168_3
                 ),
                 makeRecordSet(
                   [
@@ -10461,7 +10902,7 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                     'mlearner'
                   ],
                   [
-                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_165_16),
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_170_16),
                     Nat,
                     serverId(iface),
                     serverId(iface),
@@ -10470,27 +10911,27 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                     Str,
                     Str
                   ],
-                  $RaftTypes_165_8
+                  $RaftTypes_170_8
                 ),
-                $RaftTypes_163_3b
+                $RaftTypes_168_3b
               ),
               makeRecordSet(
                 ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
                 [
-                  makeSet([requestVoteResponse(iface)], $RaftTypes_167_16),
+                  makeSet([requestVoteResponse(iface)], $RaftTypes_172_16),
                   Nat,
                   serverId(iface),
                   serverId(iface),
                   Bool
                 ],
-                $RaftTypes_167_8
+                $RaftTypes_172_8
               ),
-              $RaftTypes_163_3c
+              $RaftTypes_168_3c
             ),
             makeRecordSet(
               ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
               [
-                makeSet([requestVoteResponse(iface)], $RaftTypes_168_16),
+                makeSet([requestVoteResponse(iface)], $RaftTypes_173_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
@@ -10498,28 +10939,28 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                 Str,
                 Str
               ],
-              $RaftTypes_168_8
+              $RaftTypes_173_8
             ),
-            $RaftTypes_163_3d
+            $RaftTypes_168_3d
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
             [
-              makeSet([preVoteResponse(iface)], $RaftTypes_170_16),
+              makeSet([preVoteResponse(iface)], $RaftTypes_175_16),
               Nat,
               serverId(iface),
               serverId(iface),
               Nat,
               Bool
             ],
-            $RaftTypes_170_8
+            $RaftTypes_175_8
           ),
-          $RaftTypes_163_3e
+          $RaftTypes_168_3e
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
           [
-            makeSet([preVoteResponse(iface)], $RaftTypes_171_16),
+            makeSet([preVoteResponse(iface)], $RaftTypes_176_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10528,36 +10969,36 @@ export function electionMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_171_8
+          $RaftTypes_176_8
         ),
-        $RaftTypes_163_3f
+        $RaftTypes_168_3f
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest'],
-        [makeSet([timeoutNowRequest(iface)], $RaftTypes_173_16), Nat, serverId(iface), serverId(iface)],
-        $RaftTypes_173_8
+        [makeSet([timeoutNowRequest(iface)], $RaftTypes_178_16), Nat, serverId(iface), serverId(iface)],
+        $RaftTypes_178_8
       ),
-      $RaftTypes_163_3g
+      $RaftTypes_168_3g
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
       [
-        makeSet([timeoutNowRequest(iface)], $RaftTypes_174_16),
+        makeSet([timeoutNowRequest(iface)], $RaftTypes_179_16),
         Nat,
         serverId(iface),
         serverId(iface),
         Str,
         Str
       ],
-      $RaftTypes_174_8
+      $RaftTypes_179_8
     ),
-    $RaftTypes_163_3h
+    $RaftTypes_168_3h
   ));
 }
 
-/** ReplicationMessage, RaftTypes.tla:176 */
+/** ReplicationMessage, RaftTypes.tla:181 */
 export function replicationMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[73] ??= union(
+  return (iface.memo[74] ??= union(
     union(
       union(
         union(
@@ -10574,16 +11015,16 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mcommitIndex'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_177_11),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_182_11),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_178_53),
+                seqSet(logEntry(iface), $RaftTypes_183_53),
                 Nat
               ],
-              $RaftTypes_177_3
+              $RaftTypes_182_3
             ),
             makeRecordSet(
               [
@@ -10599,25 +11040,25 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mlearner'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_179_16),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_184_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_180_58),
+                seqSet(logEntry(iface), $RaftTypes_185_58),
                 Nat,
                 Str,
                 Str
               ],
-              $RaftTypes_179_8
+              $RaftTypes_184_8
             ),
-            $RaftTypes_177_3b
+            $RaftTypes_182_3b
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'msuccess', 'mmatchIndex', 'mprevLogIndex'],
             [
-              makeSet([appendEntriesResponse(iface)], $RaftTypes_182_16),
+              makeSet([appendEntriesResponse(iface)], $RaftTypes_187_16),
               Nat,
               serverId(iface),
               serverId(iface),
@@ -10625,9 +11066,9 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
               Nat,
               Nat
             ],
-            $RaftTypes_182_8
+            $RaftTypes_187_8
           ),
-          $RaftTypes_177_3c
+          $RaftTypes_182_3c
         ),
         makeRecordSet(
           [
@@ -10642,7 +11083,7 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([appendEntriesResponse(iface)], $RaftTypes_184_16),
+            makeSet([appendEntriesResponse(iface)], $RaftTypes_189_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10652,27 +11093,27 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_184_8
+          $RaftTypes_189_8
         ),
-        $RaftTypes_177_3d
+        $RaftTypes_182_3d
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mround'],
         [
-          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_186_16),
+          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_191_16),
           Nat,
           serverId(iface),
           serverId(iface),
           Nat
         ],
-        $RaftTypes_186_8
+        $RaftTypes_191_8
       ),
-      $RaftTypes_177_3e
+      $RaftTypes_182_3e
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mround', 'mcluster', 'mlearner'],
       [
-        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_187_16),
+        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_192_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10680,15 +11121,15 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_187_8
+      $RaftTypes_192_8
     ),
-    $RaftTypes_177_3f
+    $RaftTypes_182_3f
   ));
 }
 
-/** SnapshotMessage, RaftTypes.tla:190 */
+/** SnapshotMessage, RaftTypes.tla:195 */
 export function snapshotMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[74] ??= union(
+  return (iface.memo[75] ??= union(
     union(
       union(
         makeRecordSet(
@@ -10705,7 +11146,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mcontent'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_191_11),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_196_11),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10716,7 +11157,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Nat,
             atMostOne(iface, snapshotContent(iface))
           ],
-          $RaftTypes_191_3
+          $RaftTypes_196_3
         ),
         makeRecordSet(
           [
@@ -10734,7 +11175,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_193_16),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_198_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10747,14 +11188,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_193_8
+          $RaftTypes_198_8
         ),
-        $RaftTypes_191_3b
+        $RaftTypes_196_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked'],
         [
-          makeSet([installSnapshotResponse(iface)], $RaftTypes_196_16),
+          makeSet([installSnapshotResponse(iface)], $RaftTypes_201_16),
           Nat,
           serverId(iface),
           serverId(iface),
@@ -10762,14 +11203,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
           Nat,
           Nat
         ],
-        $RaftTypes_196_8
+        $RaftTypes_201_8
       ),
-      $RaftTypes_191_3c
+      $RaftTypes_196_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked', 'mcluster', 'mlearner'],
       [
-        makeSet([installSnapshotResponse(iface)], $RaftTypes_198_16),
+        makeSet([installSnapshotResponse(iface)], $RaftTypes_203_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10779,40 +11220,40 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_198_8
+      $RaftTypes_203_8
     ),
-    $RaftTypes_191_3d
+    $RaftTypes_196_3d
   ));
 }
 
-/** JoinMessage, RaftTypes.tla:201 */
+/** JoinMessage, RaftTypes.tla:206 */
 export function joinMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[75] ??= union(
+  return (iface.memo[76] ??= union(
     union(
       union(
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest'],
-          [makeSet([joinRequest(iface)], $RaftTypes_202_11), Nat, serverId(iface), serverId(iface)],
-          $RaftTypes_202_3
+          [makeSet([joinRequest(iface)], $RaftTypes_207_11), Nat, serverId(iface), serverId(iface)],
+          $RaftTypes_207_3
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
-          [makeSet([joinRequest(iface)], $RaftTypes_203_16), Nat, serverId(iface), serverId(iface), Str, Str],
-          $RaftTypes_203_8
+          [makeSet([joinRequest(iface)], $RaftTypes_208_16), Nat, serverId(iface), serverId(iface), Str, Str],
+          $RaftTypes_208_8
         ),
-        $RaftTypes_202_3b
+        $RaftTypes_207_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty'],
-        [makeSet([joinResponse(iface)], $RaftTypes_204_16), Nat, serverId(iface), serverId(iface), Str, Bool],
-        $RaftTypes_204_8
+        [makeSet([joinResponse(iface)], $RaftTypes_209_16), Nat, serverId(iface), serverId(iface), Str, Bool],
+        $RaftTypes_209_8
       ),
-      $RaftTypes_202_3c
+      $RaftTypes_207_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty', 'mcluster', 'mlearner'],
       [
-        makeSet([joinResponse(iface)], $RaftTypes_205_16),
+        makeSet([joinResponse(iface)], $RaftTypes_210_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10821,103 +11262,103 @@ export function joinMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_205_8
+      $RaftTypes_210_8
     ),
-    $RaftTypes_202_3d
+    $RaftTypes_207_3d
   ));
 }
 
-/** RequestOf, RaftTypes.tla:210 */
+/** RequestOf, RaftTypes.tla:215 */
 export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest'],
       [Types, Commands, clientId(iface), serverId(iface)],
-      $RaftTypes_211_3
+      $RaftTypes_216_3
     ),
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest', 'mcluster'],
       [Types, Commands, clientId(iface), serverId(iface), Str],
-      $RaftTypes_212_8
+      $RaftTypes_217_8
     ),
-    $RaftTypes_211_3b
+    $RaftTypes_216_3b
   );
 }
 
-/** RequestMessage, RaftTypes.tla:214 */
+/** RequestMessage, RaftTypes.tla:219 */
 export function requestMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[76] ??= union(
+  return (iface.memo[77] ??= union(
     union(
       requestOf(
         iface,
-        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_215_13),
+        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_220_13),
         version1Command(iface)
       ),
       requestOf(
         iface,
-        makeSet([clientCommandRequest(iface)], $RaftTypes_216_18),
+        makeSet([clientCommandRequest(iface)], $RaftTypes_221_18),
         union(
-          union(version2Command(iface), revisionsCommand(iface), $RaftTypes_216_42),
+          union(version2Command(iface), revisionsCommand(iface), $RaftTypes_221_42),
           changeRequest(iface),
-          $RaftTypes_216_42b
+          $RaftTypes_221_42b
         )
       ),
-      $RaftTypes_215_3
+      $RaftTypes_220_3
     ),
     requestOf(
       iface,
-      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_217_18),
+      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_222_18),
       keyedCommand(iface)
     ),
-    $RaftTypes_215_3b
+    $RaftTypes_220_3b
   ));
 }
 
-/** SimpleResult, RaftTypes.tla:219 */
+/** SimpleResult, RaftTypes.tla:224 */
 export function simpleResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[77] ??= makeRecordSet(
+  return (iface.memo[78] ??= makeRecordSet(
     ['session', 'idx', 'key', 'value', 'ok'],
     [Int, Nat, Str, Str, Bool],
-    $RaftTypes_219_17
+    $RaftTypes_224_17
   ));
 }
 
-/** CommandResult, RaftTypes.tla:221 */
+/** CommandResult, RaftTypes.tla:226 */
 export function commandResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[78] ??= union(
+  return (iface.memo[79] ??= union(
     union(
       union(
         simpleResult(iface),
         makeRecordSet(
           ['session', 'idx', 'key', 'value', 'ok', 'opened'],
           [Int, Nat, Str, Str, Bool, Int],
-          $RaftTypes_223_8
+          $RaftTypes_228_8
         ),
-        $RaftTypes_222_3
+        $RaftTypes_227_3
       ),
       makeRecordSet(
         ['session', 'idx', 'key', 'value', 'ok', 'found'],
-        [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_224_85), $RaftTypes_224_81)],
-        $RaftTypes_224_8
+        [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_229_85), $RaftTypes_229_81)],
+        $RaftTypes_229_8
       ),
-      $RaftTypes_222_3b
+      $RaftTypes_227_3b
     ),
     makeRecordSet(
       ['session', 'idx', 'key', 'value', 'ok', 'results'],
-      [Int, Nat, Str, Str, Bool, seqSet(anyResult(iface), $RaftTypes_225_83)],
-      $RaftTypes_225_8
+      [Int, Nat, Str, Str, Bool, seqSet(anyResult(iface), $RaftTypes_230_83)],
+      $RaftTypes_230_8
     ),
-    $RaftTypes_222_3c
+    $RaftTypes_227_3c
   ));
 }
 
-/** ResponseOf, RaftTypes.tla:227 */
+/** ResponseOf, RaftTypes.tla:232 */
 export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest'],
-      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_228_70), serverId(iface), Nat],
-      $RaftTypes_228_3
+      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_233_70), serverId(iface), Nat],
+      $RaftTypes_233_3
     ),
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest', 'mservers'],
@@ -10925,57 +11366,57 @@ export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Val
         Types,
         Bool,
         Results,
-        unionWith(serverId(iface), nil(iface), $RaftTypes_229_75),
+        unionWith(serverId(iface), nil(iface), $RaftTypes_234_75),
         serverId(iface),
         Nat,
-        seqSet(Str, $RaftTypes_230_31)
+        seqSet(Str, $RaftTypes_235_31)
       ],
-      $RaftTypes_229_8
+      $RaftTypes_234_8
     ),
-    $RaftTypes_228_3b
+    $RaftTypes_233_3b
   );
 }
 
 /**
- * MessageToServer, RaftTypes.tla:233
+ * MessageToServer, RaftTypes.tla:238
  * A server sends itself a message only to step down. Nobody may write to the cluster's own session.
  */
 export function messageToServer(iface: ArchetypeInterface): Value {
-  return (iface.memo[79] ??= setFilter(
+  return (iface.memo[80] ??= setFilter(
     union(
       union(
         union(
-          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_234_16),
+          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_239_16),
           snapshotMessage(iface),
-          $RaftTypes_234_16b
+          $RaftTypes_239_16b
         ),
         joinMessage(iface),
-        $RaftTypes_234_16c
+        $RaftTypes_239_16c
       ),
       requestMessage(iface),
-      $RaftTypes_234_16d
+      $RaftTypes_239_16d
     ),
     (message) => (notEquals(
-      fieldOf(message, 'msource', $RaftTypes_235_9),
-      fieldOf(message, 'mdest', $RaftTypes_235_27),
-      $RaftTypes_235_9b
+      fieldOf(message, 'msource', $RaftTypes_240_9),
+      fieldOf(message, 'mdest', $RaftTypes_240_27),
+      $RaftTypes_240_9b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_235_44), requestVoteResponse(iface), $RaftTypes_235_44b)) &&
-      notEquals(fieldOf(message, 'msource', $RaftTypes_236_9), clusterClient(iface), $RaftTypes_236_9b),
-    $RaftTypes_234_3
+      equals(fieldOf(message, 'mtype', $RaftTypes_240_44), requestVoteResponse(iface), $RaftTypes_240_44b)) &&
+      notEquals(fieldOf(message, 'msource', $RaftTypes_241_9), clusterClient(iface), $RaftTypes_241_9b),
+    $RaftTypes_239_3
   ));
 }
 
-/** MessageToClient, RaftTypes.tla:238 */
+/** MessageToClient, RaftTypes.tla:243 */
 export function messageToClient(iface: ArchetypeInterface): Value {
-  return (iface.memo[80] ??= union(
+  return (iface.memo[81] ??= union(
     responseOf(
       iface,
-      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_239_14),
+      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_244_14),
       simpleResult(iface)
     ),
-    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_240_19), commandResult(iface)),
-    $RaftTypes_239_3
+    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_245_19), commandResult(iface)),
+    $RaftTypes_244_3
   ));
 }
 
@@ -11053,7 +11494,7 @@ export function silentServers(_iface: ArchetypeInterface): Value {
  * The level of the servers that are not outdated.
  */
 export function newLevel(iface: ArchetypeInterface): Value {
-  return (iface.memo[81] ??= keysLevel(iface));
+  return (iface.memo[82] ??= keysLevel(iface));
 }
 
 /**
@@ -11071,7 +11512,7 @@ export function initialTerm(_iface: ArchetypeInterface): Value {
 
 /** InitialLogs, ModelEnvironment.tla:52 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[82] ??= perServer(iface, emptyLog(iface)));
+  return (iface.memo[83] ??= perServer(iface, emptyLog(iface)));
 }
 
 /** Always, ModelEnvironment.tla:56 */
@@ -11086,32 +11527,32 @@ export function never_(_iface: ArchetypeInterface): boolean {
 
 /** FirstServer, ModelEnvironment.tla:58 */
 export function firstServer(_iface: ArchetypeInterface): Value {
-  return literal$33;
+  return literal$34;
 }
 
 /** SecondServer, ModelEnvironment.tla:59 */
 export function secondServer(_iface: ArchetypeInterface): Value {
-  return literal$34;
+  return literal$35;
 }
 
 /** ThirdServer, ModelEnvironment.tla:60 */
 export function thirdServer(_iface: ArchetypeInterface): Value {
-  return literal$35;
+  return literal$36;
 }
 
 /** AllServers, ModelEnvironment.tla:61 */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[83] ??= serverSet(iface));
+  return (iface.memo[84] ??= serverSet(iface));
 }
 
 /** OneOperator, ModelEnvironment.tla:62 */
 export function oneOperator(_iface: ArchetypeInterface): Value {
-  return literal$2;
+  return literal$3;
 }
 
 /** TwoKeys, ModelEnvironment.tla:63 */
 export function twoKeys(_iface: ArchetypeInterface): Value {
-  return literal$36;
+  return literal$37;
 }
 
 /** OneReceipt, ModelEnvironment.tla:64 */
@@ -11121,9 +11562,9 @@ export function oneReceipt(_iface: ArchetypeInterface): Value {
 
 /** InitialPersistentLogs, ModelEnvironment.tla:68 */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[84] ??= makeFunction(
+  return (iface.memo[85] ??= makeFunction(
     serverSet(iface),
-    (i) => record$59(
+    (i) => record$63(
       /* dropped: */ fieldOf(
         applyFunction(initialLogs(iface), i, $ModelEnvironment_68_60),
         'index',
@@ -11141,7 +11582,7 @@ export function initialPersistentLogs(iface: ArchetypeInterface): Value {
 
 /** InitialConfigurations, ModelEnvironment.tla:69 */
 export function initialConfigurations(iface: ArchetypeInterface): Value {
-  return (iface.memo[85] ??= makeFunction(
+  return (iface.memo[86] ??= makeFunction(
     serverSet(iface),
     (i) => lastMembers$lazy(
       iface,
@@ -11154,7 +11595,7 @@ export function initialConfigurations(iface: ArchetypeInterface): Value {
 
 /** InitialIncarnations, ModelEnvironment.tla:70 */
 export function initialIncarnations(iface: ArchetypeInterface): Value {
-  return (iface.memo[86] ??= makeFunction(
+  return (iface.memo[87] ??= makeFunction(
     serverSet(iface),
     (i) => concat('directory', toStringOf(i), $ModelEnvironment_70_47),
     $ModelEnvironment_70_26
@@ -11163,7 +11604,7 @@ export function initialIncarnations(iface: ArchetypeInterface): Value {
 
 /** InitialLevels, ModelEnvironment.tla:71 */
 export function initialLevels(iface: ArchetypeInterface): Value {
-  return (iface.memo[87] ??= makeFunction(
+  return (iface.memo[88] ??= makeFunction(
     serverSet(iface),
     (i) => memberOf(i, outdatedServers(iface), $ModelEnvironment_71_50) ? firstLevel(iface) : newLevel(iface),
     $ModelEnvironment_71_26,
@@ -11173,17 +11614,17 @@ export function initialLevels(iface: ArchetypeInterface): Value {
 
 /** InitialVersions, ModelEnvironment.tla:72 */
 export function initialVersions(iface: ArchetypeInterface): Value {
-  return (iface.memo[88] ??= allAreNew(iface)
-    ? record$60(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
-    : record$60(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
+  return (iface.memo[89] ??= allAreNew(iface)
+    ? record$64(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
+    : record$64(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
 }
 
 /** InitialKnownServers, ModelEnvironment.tla:74 */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[89] ??= perServer$lazy(
+  return (iface.memo[90] ??= perServer$lazy(
     iface,
     lazy(
-      () => record$61(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
+      () => record$65(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
     )
   ));
 }
@@ -11200,7 +11641,7 @@ export function key2(_iface: ArchetypeInterface): Value {
 
 /** KeySet, ModelEnvironment.tla:80 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[90] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_80_11));
+  return (iface.memo[91] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_80_11));
 }
 
 /** Value1, ModelEnvironment.tla:81 */
@@ -11213,7 +11654,7 @@ export function value1(_iface: ArchetypeInterface): Value {
  * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
-  const request = record$64(
+  const request = record$68(
     /* session: */ 1,
     /* nonce: */ 1,
     /* type: */ type_,
@@ -11227,30 +11668,30 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
       : noValue(iface)
   );
   return equals(type_, compareAndSet(iface), $ModelEnvironment_87_11)
-    ? mergeFunctions(request, literal$39, $ModelEnvironment_87_35)
+    ? mergeFunctions(request, literal$40, $ModelEnvironment_87_35)
     : equals(type_, list(iface), $ModelEnvironment_88_11)
       ? mergeFunctions(
         except(request, 'key', noValue(iface), $ModelEnvironment_88_26),
-        record$63(/* from: */ noValue(iface), /* limit: */ 2),
+        record$67(/* from: */ noValue(iface), /* limit: */ 2),
         $ModelEnvironment_88_26b
       )
       : equals(type_, changeServer(iface), $ModelEnvironment_89_11)
         ? equals(n, 1, $ModelEnvironment_89_37) &&
           notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_89_46)
           ? mergeFunctions(
-            record$62(/* value: */ 'address', /* server: */ numServers(iface)),
+            record$66(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
             $ModelEnvironment_90_39
           )
           : mergeFunctions(
-            record$62(/* value: */ removed(iface), /* server: */ 1),
+            record$66(/* value: */ removed(iface), /* server: */ 1),
             request,
             $ModelEnvironment_91_39
           )
         : equals(type_, batch(iface), $ModelEnvironment_92_11)
-          ? mergeFunctions(request, literal$38, $ModelEnvironment_92_27)
+          ? mergeFunctions(request, literal$39, $ModelEnvironment_92_27)
           : equals(type_, watch(iface), $ModelEnvironment_93_11)
-            ? mergeFunctions(request, literal$37, $ModelEnvironment_93_27)
+            ? mergeFunctions(request, literal$38, $ModelEnvironment_93_27)
             : request;
 }
 
@@ -11264,9 +11705,9 @@ export function keyed(iface: ArchetypeInterface, request: Value): Value {
     : setMap(
       idempotencyKeys(iface),
       (k) => mergeFunctions(
-        record$65(
+        record$69(
           /* value: */ value1(iface),
-          /* once: */ record$66(
+          /* once: */ record$70(
             /* key: */ k,
             /* digest: */ concat(
               fieldOf(request, 'type', $ModelEnvironment_99_60),
@@ -11353,7 +11794,7 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
         $ModelEnvironment_114_35
       )
       : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_115_8), logDrop(iface), $ModelEnvironment_115_8b)
-        ? record$59(
+        ? record$63(
           /* dropped: */ add(
             fieldOf(disk, 'dropped', $ModelEnvironment_115_48),
             fieldOf(command_2, 'cnt', $ModelEnvironment_115_63),
@@ -11371,7 +11812,7 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
           logReset(iface),
           $ModelEnvironment_117_8b
         )
-          ? record$59(
+          ? record$63(
             /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_117_48),
             /* entries: */ emptyTuple
           )
@@ -11389,26 +11830,26 @@ export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value 
  */
 export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): Value {
   return equals(after, emptyTuple, $ModelEnvironment_125_6)
-    ? record$67(
+    ? record$71(
       /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_126_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$40,
+      /* last: */ literal$41,
       /* isLast: */ false
     )
     : mergeFunctions(
       mergeFunctions(
-        record$67(
+        record$71(
           /* data: */ emptyTuple,
           /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_127_37),
-          /* last: */ literal$41,
+          /* last: */ literal$42,
           /* isLast: */ true
         ),
         hasReceipts(iface, xsm)
-          ? record$25(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_128_51))
+          ? record$29(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_128_51))
           : emptyTuple,
         $ModelEnvironment_127_8
       ),
-      hasRevisions(iface, xsm) ? record$68(/* store: */ storeOf(iface, xsm)) : emptyTuple,
+      hasRevisions(iface, xsm) ? record$72(/* store: */ storeOf(iface, xsm)) : emptyTuple,
       $ModelEnvironment_127_8b
     );
 }
@@ -11488,7 +11929,7 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[91] !== undefined) return iface.memo[91];
+  if (iface.memo[92] !== undefined) return iface.memo[92];
   const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
     /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_151_36), 1, $ModelEnvironment_151_36b),
@@ -11500,7 +11941,7 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
       /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_152_88)
     )
   );
-  return (iface.memo[91] ??= makeFunction(
+  return (iface.memo[92] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -11526,15 +11967,15 @@ export function foundedTerm(_iface: ArchetypeInterface): Value {
 
 /** FoundedLogs, ModelEnvironment.tla:160 */
 export function foundedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[92] !== undefined) return iface.memo[92];
+  if (iface.memo[93] !== undefined) return iface.memo[93];
   const first = lazy(
     () => mergeFunctions(
       command(iface, members(iface)),
-      record$69(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_161_49)),
+      record$73(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_161_49)),
       $ModelEnvironment_161_16
     )
   );
-  return (iface.memo[92] ??= perServer$lazy(
+  return (iface.memo[93] ??= perServer$lazy(
     iface,
     lazy(() => appendToLog$lazy(iface, emptyLog(iface), lazy(() => internalEntry(iface, 1, first()))))
   ));
@@ -11545,7 +11986,7 @@ export function foundedLogs(iface: ArchetypeInterface): Value {
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[93] ??= makeFunction(
+  return (iface.memo[94] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -11557,7 +11998,7 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$69(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_168_68)),
+              record$73(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_168_68)),
               $ModelEnvironment_168_35
             )
           ),
@@ -11568,13 +12009,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
               1,
               $ModelEnvironment_169_42b
             ),
-            /* cmd: */ record$70(
+            /* cmd: */ record$74(
               /* session: */ 0,
               /* idx: */ 1,
               /* type: */ put(iface),
               /* key: */ key1(iface),
               /* value: */ 'acknowledged',
-              /* once: */ record$66(/* key: */ 'a', /* digest: */ put(iface))
+              /* once: */ record$70(/* key: */ 'a', /* digest: */ put(iface))
             )
           )
         ),
@@ -11594,7 +12035,7 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[94] !== undefined) return iface.memo[94];
+  if (iface.memo[95] !== undefined) return iface.memo[95];
   const grown = lazy(
     () => record$17(
       /* index: */ 1,
@@ -11605,7 +12046,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[94] ??= makeFunction(
+  return (iface.memo[95] ??= makeFunction(
     serverSet(iface),
     (i) => equals(i, 1, $ModelEnvironment_179_12)
       ? emptyLog(iface)
@@ -11618,7 +12059,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$69(/* members: */ grown()),
+              record$73(/* members: */ grown()),
               $ModelEnvironment_179_76
             )
           )
@@ -11641,20 +12082,16 @@ export function revisionsOf(_iface: ArchetypeInterface, key: Value, xsm: Value):
       ),
       (m) => equals(
         fieldOf(
-          fieldOf(
-            applyFunction(
-              fieldOf(fieldOf(xsm, 'history', $ModelProperties_123_80), 'changes', $ModelProperties_123_80b),
-              m,
-              $ModelProperties_123_80c
-            ),
-            'pair',
-            $ModelProperties_123_80d
+          applyFunction(
+            fieldOf(fieldOf(xsm, 'history', $ModelProperties_123_80), 'changes', $ModelProperties_123_80b),
+            m,
+            $ModelProperties_123_80c
           ),
           'key',
-          $ModelProperties_123_80e
+          $ModelProperties_123_80d
         ),
         key,
-        $ModelProperties_123_80f
+        $ModelProperties_123_80e
       ),
       $ModelProperties_123_44
     ),
@@ -11692,13 +12129,13 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $RaftReplication_45_6)) {
+    if (lessOrEqual(index, low, $RaftReplication_47_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $RaftReplication_46_11)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $RaftReplication_48_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $RaftReplication_47_30);
+    next_index = subtract(index, 1, $RaftReplication_49_30);
     continue;
   }
 }
@@ -11746,50 +12183,48 @@ function search$lazy(
   for (;;) {
     const low = next_low;
     const high = next_high;
-    if (equals(low, high, $RaftRevisions_73_6)) {
+    if (equals(low, high, $RaftRevisions_71_6)) {
       return low;
     }
-    const middle = divide(add(low, high, $RaftRevisions_74_23), 2, $RaftRevisions_74_22);
+    const middle = divide(add(low, high, $RaftRevisions_72_23), 2, $RaftRevisions_72_22);
     if (greaterOrEqual(
-      applyFunction(applyFunction(changes(), middle, $RaftRevisions_75_14), field(), $RaftRevisions_75_14b),
+      applyFunction(applyFunction(changes(), middle, $RaftRevisions_73_14), field(), $RaftRevisions_73_14b),
       bound(),
-      $RaftRevisions_75_14c
+      $RaftRevisions_73_14c
     )) {
       next_low = low;
       next_high = middle;
       continue;
     }
-    next_low = add(middle, 1, $RaftRevisions_76_46);
+    next_low = add(middle, 1, $RaftRevisions_74_46);
     next_high = high;
     continue;
   }
 }
 
-/** WithChange, with arguments that are evaluated only when needed. */
-function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () => Value, pair_2: () => Value): Value {
-  const change_2 = lazy(
-    () => record$21(
-      /* offset: */ fieldOf(history, 'size', $RaftRevisions_66_29),
-      /* revision: */ fieldOf(pair_2(), 'modified', $RaftRevisions_66_56),
-      /* before: */ before(),
-      /* pair: */ pair_2()
-    )
-  );
-  const weight = lazy(
-    () => add(
-      add(
-        add(
-          changeWeight(iface),
-          len(fieldOf(pair_2(), 'key', $RaftRevisions_67_36), $RaftRevisions_67_32),
-          $RaftRevisions_67_17
-        ),
-        len(fieldOf(pair_2(), 'value', $RaftRevisions_67_52), $RaftRevisions_67_48),
-        $RaftRevisions_67_17b
-      ),
-      len(fieldOf(before(), 'value', $RaftRevisions_67_70), $RaftRevisions_67_66),
-      $RaftRevisions_67_17c
-    )
-  );
+/** Reattached, with arguments that are evaluated only when needed. */
+function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Value, from_: Value, to: Value): Value {
+  const detached = equals(from_, noLease(iface), $RaftRevisions_102_22)
+    ? leases
+    : except(
+      leases,
+      'attached',
+      (old) => withoutKey(iface, old, makeTuple(from_, key())),
+      $RaftRevisions_102_54
+    );
+  return equals(to, noLease(iface), $RaftRevisions_103_9)
+    ? detached
+    : except(
+      detached,
+      'attached',
+      (old) => mergeWithPair(makeTuple(to, key()), true, old, $RaftRevisions_103_71),
+      $RaftRevisions_103_41
+    );
+}
+
+/** WithRows, with arguments that are evaluated only when needed. */
+function withRows$lazy(iface: ArchetypeInterface, history: Value, rows: () => Value): Value {
+  const last = lazy(() => subtract(fieldOf(history, 'next', $RaftRevisions_94_15), 1, $RaftRevisions_94_15b));
   return trimmed(
     iface,
     except(
@@ -11797,70 +12232,53 @@ function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () =
         except(
           history,
           'changes',
-          (old) => mergeWithPair(
-            fieldOf(history, 'next', $RaftRevisions_68_43),
-            change_2(),
+          (old) => mergeFunctions(
             old,
-            $RaftRevisions_68_42
+            makeFunction(
+              interval(
+                add(last(), 1, $RaftRevisions_95_55),
+                add(last(), len(rows(), $RaftRevisions_95_74), $RaftRevisions_95_67),
+                $RaftRevisions_95_54
+              ),
+              (n) => applyFunction(rows(), subtract(n, last(), $RaftRevisions_95_94), $RaftRevisions_95_89),
+              $RaftRevisions_95_47
+            ),
+            $RaftRevisions_95_42
           ),
-          $RaftRevisions_68_14
+          $RaftRevisions_95_14
         ),
         'next',
-        (old) => add(old, 1, $RaftRevisions_68_82),
-        $RaftRevisions_68_14
+        (old) => add(old, len(rows(), $RaftRevisions_96_43), $RaftRevisions_96_39),
+        $RaftRevisions_95_14
       ),
       'size',
-      (old) => add(old, weight(), $RaftRevisions_68_98),
-      $RaftRevisions_68_14
+      () => offsetAfter(iface, applyFunction(rows(), len(rows(), $RaftRevisions_96_80), $RaftRevisions_96_75)),
+      $RaftRevisions_95_14
     )
   );
-}
-
-/** Reattached, with arguments that are evaluated only when needed. */
-function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Value, from_: Value, to: Value): Value {
-  const detached = lazy(
-    () => equals(from_, noLease(iface), $RaftRevisions_85_22)
-      ? leases
-      : except(
-        leases,
-        'attached',
-        (old) => withoutKey(iface, old, makeTuple(from_, key())),
-        $RaftRevisions_85_54
-      )
-  );
-  return equals(from_, to, $RaftRevisions_86_9)
-    ? leases
-    : equals(to, noLease(iface), $RaftRevisions_87_14)
-      ? detached()
-      : except(
-        detached(),
-        'attached',
-        (old) => mergeWithPair(makeTuple(to, key()), true, old, $RaftRevisions_87_76),
-        $RaftRevisions_87_46
-      );
 }
 
 /** PositionOf, with arguments that are evaluated only when needed. */
 function positionOf$lazy(iface: ArchetypeInterface, history: Value, revision: () => Value): Value {
   return search$lazy(
     iface,
-    lazy(() => fieldOf(history, 'changes', $RaftRevisions_79_41)),
+    lazy(() => fieldOf(history, 'changes', $RaftRevisions_77_41)),
     () => 'revision',
     revision,
-    fieldOf(history, 'first', $RaftRevisions_79_80),
-    fieldOf(history, 'next', $RaftRevisions_79_95)
+    fieldOf(history, 'first', $RaftRevisions_77_80),
+    fieldOf(history, 'next', $RaftRevisions_77_95)
   );
 }
 
 /** IsLess, with arguments that are evaluated only when needed. */
 function isLess$lazy(iface: ArchetypeInterface, field: Value, a: Value, b: () => Value): boolean {
-  return equals(field, 'lease', $RaftRanges_39_6) &&
-    notEquals(isNegative(iface, a), isNegative(iface, b()), $RaftRanges_39_25)
+  return equals(field, 'lease', $RaftRanges_40_6) &&
+    notEquals(isNegative(iface, a), isNegative(iface, b()), $RaftRanges_40_25)
     ? isNegative(iface, a)
-    : equals(field, 'key', $RaftRanges_40_11) || equals(field, 'value', $RaftRanges_40_28) ||
-      equals(field, 'lease', $RaftRanges_40_47)
+    : equals(field, 'key', $RaftRanges_41_11) || equals(field, 'value', $RaftRanges_41_28) ||
+      equals(field, 'lease', $RaftRanges_41_47)
       ? precedes(iface, a, b())
-      : lessThan(a, b(), $RaftRanges_40_88);
+      : lessThan(a, b(), $RaftRanges_41_88);
 }
 
 /** Undone, with arguments that are evaluated only when needed. */
@@ -11870,22 +12288,22 @@ function undone$lazy(_iface: ArchetypeInterface, view: Value, changes: () => Val
   for (;;) {
     const view = next_view;
     const n = next_n;
-    if (equals(n, 0, $RaftRanges_53_6)) {
+    if (equals(n, 0, $RaftRanges_54_6)) {
       return view;
     }
     const key = fieldOf(
-      fieldOf(applyFunction(changes(), n, $RaftRanges_54_22), 'pair', $RaftRanges_54_22b),
+      fieldOf(applyFunction(changes(), n, $RaftRanges_55_22), 'pair', $RaftRanges_55_22b),
       'key',
-      $RaftRanges_54_22c
+      $RaftRanges_55_22c
     );
-    const before = fieldOf(applyFunction(changes(), n, $RaftRanges_55_22), 'before', $RaftRanges_55_22b);
-    next_view = record$29(
-      /* keys: */ equals(fieldOf(before, 'version', $RaftRanges_56_31), 0, $RaftRanges_56_31b)
-        ? differenceWith(fieldOf(view, 'keys', $RaftRanges_56_55), key, $RaftRanges_56_55b)
-        : unionWith(fieldOf(view, 'keys', $RaftRanges_56_78), key, $RaftRanges_56_78b),
-      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $RaftRanges_57_48), $RaftRanges_57_29)
+    const before = fieldOf(applyFunction(changes(), n, $RaftRanges_56_22), 'before', $RaftRanges_56_22b);
+    next_view = record$33(
+      /* keys: */ equals(fieldOf(before, 'version', $RaftRanges_57_31), 0, $RaftRanges_57_31b)
+        ? differenceWith(fieldOf(view, 'keys', $RaftRanges_57_55), key, $RaftRanges_57_55b)
+        : unionWith(fieldOf(view, 'keys', $RaftRanges_57_78), key, $RaftRanges_57_78b),
+      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $RaftRanges_58_48), $RaftRanges_58_29)
     );
-    next_n = subtract(n, 1, $RaftRanges_57_70);
+    next_n = subtract(n, 1, $RaftRanges_58_70);
     continue;
   }
 }
@@ -11920,49 +12338,50 @@ function changesIn$lazy(
     ),
     $RaftRanges_30_18
   );
-  return selectSeq(
+  const rows = selectSeq(
     all,
-    (change_2) => isInRange(
-      iface,
-      fieldOf(fieldOf(change_2, 'pair', $RaftRanges_31_47), 'key', $RaftRanges_31_47b),
-      range()
-    ),
-    $RaftRanges_31_6
+    (row) => isInRange(iface, fieldOf(row, 'key', $RaftRanges_31_56), range()),
+    $RaftRanges_31_18
+  );
+  return makeFunction(
+    interval(1, len(rows, $RaftRanges_32_16), $RaftRanges_32_13),
+    (n) => changeOf(iface, applyFunction(rows, n, $RaftRanges_32_39)),
+    $RaftRanges_32_6
   );
 }
 
 /** PageEnd, with arguments that are evaluated only when needed. */
 function pageEnd$lazy(iface: ArchetypeInterface, pairs: Value, n: Value, length: () => Value): Value {
-  return equals(n, len(pairs, $RaftRanges_90_10), $RaftRanges_90_6) ||
-    greaterOrEqual(length(), maxPage(iface), $RaftRanges_90_24)
+  return equals(n, len(pairs, $RaftRanges_91_10), $RaftRanges_91_6) ||
+    greaterOrEqual(length(), maxPage(iface), $RaftRanges_91_24)
     ? n
     : pageEnd$lazy(
       iface,
       pairs,
-      add(n, 1, $RaftRanges_91_23),
+      add(n, 1, $RaftRanges_92_23),
       lazy(
         () => add(
           add(
             length(),
             len(
               fieldOf(
-                applyFunction(pairs, add(n, 1, $RaftRanges_91_49), $RaftRanges_91_43),
+                applyFunction(pairs, add(n, 1, $RaftRanges_92_49), $RaftRanges_92_43),
                 'key',
-                $RaftRanges_91_43b
+                $RaftRanges_92_43b
               ),
-              $RaftRanges_91_39
+              $RaftRanges_92_39
             ),
-            $RaftRanges_91_30
+            $RaftRanges_92_30
           ),
           len(
             fieldOf(
-              applyFunction(pairs, add(n, 1, $RaftRanges_91_73), $RaftRanges_91_67),
+              applyFunction(pairs, add(n, 1, $RaftRanges_92_73), $RaftRanges_92_67),
               'value',
-              $RaftRanges_91_67b
+              $RaftRanges_92_67b
             ),
-            $RaftRanges_91_63
+            $RaftRanges_92_63
           ),
-          $RaftRanges_91_30b
+          $RaftRanges_92_30b
         )
       )
     );
@@ -12009,21 +12428,21 @@ function stamped$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, le
 function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: () => Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_112_38), $RaftRevisions_112_35),
-      (n) => applyFunction(keys, n, $RaftRevisions_112_19),
-      $RaftRevisions_112_18
+      interval(1, len(keys, $RaftRevisions_150_38), $RaftRevisions_150_35),
+      (n) => applyFunction(keys, n, $RaftRevisions_150_19),
+      $RaftRevisions_150_18
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_113_27), gone(), $RaftRevisions_113_27b),
+    difference(domain(f, $RaftRevisions_151_27), gone(), $RaftRevisions_151_27b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_113_47),
-    $RaftRevisions_113_18
+    (key) => applyFunction(f, key, $RaftRevisions_151_47),
+    $RaftRevisions_151_18
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_114_9), changeWeight(iface), $RaftRevisions_114_9b),
-    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_114_37), 'room', $RaftRevisions_114_37b),
-    $RaftRevisions_114_9c
+    multiply(len(keys, $RaftRevisions_152_9), changeWeight(iface), $RaftRevisions_152_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_152_37), 'room', $RaftRevisions_152_37b),
+    $RaftRevisions_152_9c
   )
     ? deletedFrom$lazy(iface, xsm, keys, 1, revision)
     : except(
@@ -12031,142 +12450,76 @@ function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revisi
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $RaftRevisions_115_11),
+              except(xsm, 'revision', () => revision(), $RaftRevisions_153_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_115_11
+              $RaftRevisions_153_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_115_11
+            $RaftRevisions_153_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_115_11
+          $RaftRevisions_153_11
         ),
         ['leases', 'attached'],
         (old) => makeFunction(
           setFilter(
-            domain(old, $RaftRevisions_116_59),
-            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_116_70), gone(), $RaftRevisions_116_70b),
-            $RaftRevisions_116_52
+            domain(old, $RaftRevisions_154_59),
+            (r) => notMemberOf(applyFunction(r, 2, $RaftRevisions_154_70), gone(), $RaftRevisions_154_70b),
+            $RaftRevisions_154_52
           ),
           () => true,
-          $RaftRevisions_116_43
+          $RaftRevisions_154_43
         ),
-        $RaftRevisions_115_11
+        $RaftRevisions_153_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_117_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_155_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_117_73), 'next', $RaftRevisions_117_73b),
-          $RaftRevisions_117_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_155_73), 'next', $RaftRevisions_155_73b),
+          $RaftRevisions_155_35
         ),
         'oldest',
-        () => add(revision(), 1, $RaftRevisions_117_102),
-        $RaftRevisions_117_35
+        () => add(revision(), 1, $RaftRevisions_155_102),
+        $RaftRevisions_155_35
       ),
-      $RaftRevisions_115_11
+      $RaftRevisions_153_11
     );
 }
 
 /** Passes, with arguments that are evaluated only when needed. */
 function passes$lazy(iface: ArchetypeInterface, pair_2: () => Value, test: Value): boolean {
-  return equals(fieldOf(test, 'relation', $RaftRanges_43_8), '=', $RaftRanges_43_8b)
+  return equals(fieldOf(test, 'relation', $RaftRanges_44_8), '=', $RaftRanges_44_8b)
     ? equals(
-      applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_43_37), $RaftRanges_43_32),
-      fieldOf(test, 'operand', $RaftRanges_43_51),
-      $RaftRanges_43_32b
+      applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_44_37), $RaftRanges_44_32),
+      fieldOf(test, 'operand', $RaftRanges_44_51),
+      $RaftRanges_44_32b
     )
-    : equals(fieldOf(test, 'relation', $RaftRanges_44_8), '!=', $RaftRanges_44_8b)
+    : equals(fieldOf(test, 'relation', $RaftRanges_45_8), '!=', $RaftRanges_45_8b)
       ? notEquals(
-        applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_44_37), $RaftRanges_44_32),
-        fieldOf(test, 'operand', $RaftRanges_44_51),
-        $RaftRanges_44_32b
+        applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_45_37), $RaftRanges_45_32),
+        fieldOf(test, 'operand', $RaftRanges_45_51),
+        $RaftRanges_45_32b
       )
-      : equals(fieldOf(test, 'relation', $RaftRanges_45_8), '<', $RaftRanges_45_8b)
+      : equals(fieldOf(test, 'relation', $RaftRanges_46_8), '<', $RaftRanges_46_8b)
         ? isLess$lazy(
           iface,
-          fieldOf(test, 'field', $RaftRanges_45_39),
-          applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_45_56), $RaftRanges_45_51),
-          lazy(() => fieldOf(test, 'operand', $RaftRanges_45_69))
+          fieldOf(test, 'field', $RaftRanges_46_39),
+          applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_46_56), $RaftRanges_46_51),
+          lazy(() => fieldOf(test, 'operand', $RaftRanges_46_69))
         )
-        : equals(fieldOf(test, 'relation', $RaftRanges_46_8), '>', $RaftRanges_46_8b)
+        : equals(fieldOf(test, 'relation', $RaftRanges_47_8), '>', $RaftRanges_47_8b)
           ? isLess$lazy(
             iface,
-            fieldOf(test, 'field', $RaftRanges_46_39),
-            fieldOf(test, 'operand', $RaftRanges_46_51),
-            lazy(() => applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_46_70), $RaftRanges_46_65))
+            fieldOf(test, 'field', $RaftRanges_47_39),
+            fieldOf(test, 'operand', $RaftRanges_47_51),
+            lazy(() => applyFunction(pair_2(), fieldOf(test, 'field', $RaftRanges_47_70), $RaftRanges_47_65))
           )
-          : fail('case-without-match', 'no arm of this CASE applies', [], $RaftRanges_43_3);
-}
-
-/** Stored, with arguments that are evaluated only when needed. */
-function stored$lazy(
-  iface: ArchetypeInterface,
-  xsm: Value,
-  before: Value,
-  key: () => Value,
-  value: () => Value,
-  lease: () => Value,
-  revision: () => Value
-): Value {
-  const created = lazy(
-    () => equals(fieldOf(before, 'version', $RaftRevisions_91_21), 0, $RaftRevisions_91_21b)
-      ? revision()
-      : fieldOf(before, 'created', $RaftRevisions_91_59)
-  );
-  const pair_2 = lazy(
-    () => pair(
-      iface,
-      key(),
-      value(),
-      created(),
-      revision(),
-      add(fieldOf(before, 'version', $RaftRevisions_92_54), 1, $RaftRevisions_92_54b),
-      lease()
-    )
-  );
-  const after = except(
-    except(
-      except(xsm, 'revision', () => revision(), $RaftRevisions_93_18),
-      'data',
-      (old) => mergeWithPair(key(), value(), old, $RaftRevisions_93_62),
-      $RaftRevisions_93_18
-    ),
-    'history',
-    (old) => withChange$lazy(iface, old, () => before, pair_2),
-    $RaftRevisions_93_18
-  );
-  const last = lazy(
-    () => record$22(
-      /* created: */ created(),
-      /* modified: */ revision(),
-      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_95_75),
-      /* lease: */ lease()
-    )
-  );
-  return equals(fieldOf(before, 'version', $RaftRevisions_96_9), 0, $RaftRevisions_96_9b) &&
-    equals(lease(), noLease(iface), $RaftRevisions_96_31)
-    ? except(
-      after,
-      'created',
-      (old) => mergeWithPair(key(), revision(), old, $RaftRevisions_96_78),
-      $RaftRevisions_96_52
-    )
-    : except(
-      except(
-        after,
-        'updated',
-        (old) => mergeWithPair(key(), last(), old, $RaftRevisions_97_37),
-        $RaftRevisions_97_11
-      ),
-      'leases',
-      (old) => reattached$lazy(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_97_87), lease()),
-      $RaftRevisions_97_11
-    );
+          : fail('case-without-match', 'no arm of this CASE applies', [], $RaftRanges_44_3);
 }
 
 /** Granted, with arguments that are evaluated only when needed. */
@@ -12177,7 +12530,7 @@ function granted$lazy(
   ttl: () => Value,
   at: () => Value
 ): Value {
-  return stamped$lazy(iface, xsm, id, lazy(() => record$31(/* ttl: */ ttl(), /* at: */ at(), /* stamp: */ 0)));
+  return stamped$lazy(iface, xsm, id, lazy(() => record$35(/* ttl: */ ttl(), /* at: */ at(), /* stamp: */ 0)));
 }
 
 /** Renewed, with arguments that are evaluated only when needed. */
@@ -12217,23 +12570,73 @@ function executedFrom$lazy(
     const xsm = next_xsm;
     const results = next_results;
     const weight = next_weight;
-    if (equals(len(results, $RaftBatches_18_6), len(ops, $RaftBatches_18_21), $RaftBatches_18_6b) ||
-      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_18_33) ||
+    if (equals(len(results, $RaftBatches_26_6), len(ops, $RaftBatches_26_21), $RaftBatches_26_6b) ||
+      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_26_33) ||
       greaterOrEqual(
-        fieldOf(fieldOf(xsm, 'history', $RaftBatches_18_56), 'size', $RaftBatches_18_56b),
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_26_56), 'size', $RaftBatches_26_56b),
         lastSize(),
-        $RaftBatches_18_56c
+        $RaftBatches_26_56c
       )) {
       return makeTuple(xsm, results, weight);
     }
+    const done = len(results, $RaftBatches_27_20);
+    const last = endOfPuts(
+      iface,
+      ops,
+      xsm,
+      done,
+      lesser(
+        iface,
+        len(ops, $RaftBatches_28_53),
+        add(
+          done,
+          divide(
+            subtract(maxAnswer(iface), weight, $RaftBatches_28_71),
+            pairWeight(iface),
+            $RaftBatches_28_70
+          ),
+          $RaftBatches_28_63
+        )
+      )
+    );
+    if (greaterThan(last, done, $RaftBatches_29_14)) {
+      const after = storedAll(
+        iface,
+        xsm,
+        subSeq(ops, add(done, 1, $RaftBatches_30_56), last, $RaftBatches_30_44),
+        add(fieldOf(xsm, 'revision', $RaftBatches_30_73), 1, $RaftBatches_30_73b),
+        lastSize()
+      );
+      const new_ = makeFunction(
+        interval(
+          1,
+          subtract(
+            fieldOf(after, 'revision', $RaftBatches_31_40),
+            fieldOf(xsm, 'revision', $RaftBatches_31_57),
+            $RaftBatches_31_40b
+          ),
+          $RaftBatches_31_36
+        ),
+        (n) => doneAt(iface, add(fieldOf(xsm, 'revision', $RaftBatches_31_82), n, $RaftBatches_31_82b)),
+        $RaftBatches_31_29
+      );
+      next_xsm = after;
+      next_results = concat(results, new_, $RaftBatches_32_44);
+      next_weight = add(
+        weight,
+        multiply(pairWeight(iface), len(new_, $RaftBatches_32_82), $RaftBatches_32_69),
+        $RaftBatches_32_60
+      );
+      continue;
+    }
     const next = executed(
       iface,
-      applyFunction(ops, add(len(results, $RaftBatches_19_33), 1, $RaftBatches_19_33b), $RaftBatches_19_29),
+      applyFunction(ops, add(done, 1, $RaftBatches_33_41), $RaftBatches_33_37),
       xsm
     );
-    next_xsm = applyFunction(next, 1, $RaftBatches_20_29);
-    next_results = append(results, applyFunction(next, 2, $RaftBatches_20_54), $RaftBatches_20_38);
-    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_20_73), $RaftBatches_20_64);
+    next_xsm = applyFunction(next, 1, $RaftBatches_34_37);
+    next_results = append(results, applyFunction(next, 2, $RaftBatches_34_62), $RaftBatches_34_46);
+    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_34_81), $RaftBatches_34_72);
     continue;
   }
 }
@@ -12243,25 +12646,25 @@ function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () =>
   const had = receiptsOf(iface, xsm);
   const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_41_21), maxReceipts(iface), $RaftReceipts_41_21b)
     ? had
-    : record$28(
+    : record$32(
       /* count: */ 0,
       /* recent: */ emptyTuple,
       /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_41_102)
     );
   const receipt = lazy(
     () => mergeFunctions(
-      record$26(
+      record$30(
         /* digest: */ fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_42_30), 'digest', $RaftReceipts_42_30b),
         /* ok: */ ok()
       ),
       hasRevisions(iface, xsm)
-        ? record$27(/* revision: */ fieldOf(xsm, 'revision', $RaftReceipts_43_61))
+        ? record$31(/* revision: */ fieldOf(xsm, 'revision', $RaftReceipts_43_61))
         : emptyTuple,
       $RaftReceipts_42_18
     )
   );
   return mergeFunctions(
-    record$25(
+    record$29(
       /* receipts: */ except(
         except(kept, 'count', (old) => add(old, 1, $RaftReceipts_44_43), $RaftReceipts_44_20),
         'recent',
@@ -12296,73 +12699,73 @@ function withResults$lazy(
   results: () => Value,
   weight: () => Value
 ): Value {
-  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_25_17));
+  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_39_17));
   const others = lazy(
     () => subtract(
-      fieldOf(had(), 'size', $RaftBatches_26_17),
-      inDomain(client(), fieldOf(had(), 'recent', $RaftBatches_26_49), $RaftBatches_26_42, $RaftBatches_26_31)
+      fieldOf(had(), 'size', $RaftBatches_40_17),
+      inDomain(client(), fieldOf(had(), 'recent', $RaftBatches_40_49), $RaftBatches_40_42, $RaftBatches_40_31)
         ? fieldOf(
-          applyFunction(fieldOf(had(), 'recent', $RaftBatches_26_65), client(), $RaftBatches_26_65b),
+          applyFunction(fieldOf(had(), 'recent', $RaftBatches_40_65), client(), $RaftBatches_40_65b),
           'size',
-          $RaftBatches_26_65c
+          $RaftBatches_40_65c
         )
         : 0,
-      $RaftBatches_26_17b
+      $RaftBatches_40_17b
     )
   );
   const own = lazy(
-    () => singletonFunction(client(), record$40(/* size: */ weight(), /* results: */ results()))
+    () => singletonFunction(client(), record$44(/* size: */ weight(), /* results: */ results()))
   );
   return except(
     xsm,
     'results',
-    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_28_33)
+    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_42_33)
       ? except(
-        except(had(), 'size', () => add(others(), weight(), $RaftBatches_29_56), $RaftBatches_29_35),
+        except(had(), 'size', () => add(others(), weight(), $RaftBatches_43_56), $RaftBatches_43_35),
         'recent',
-        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
-        $RaftBatches_29_35
+        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_43_84),
+        $RaftBatches_43_35
       )
-      : record$39(
+      : record$43(
         /* size: */ weight(),
         /* recent: */ own(),
-        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
+        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_44_81)
       ),
-    $RaftBatches_28_6
+    $RaftBatches_42_6
   );
 }
 
 /** MayGrow, with arguments that are evaluated only when needed. */
 function mayGrow$lazy(iface: ArchetypeInterface, op: Value, data: () => Value): boolean {
-  if (equals(fieldOf(op, 'op', $RaftOperations_158_8), 'put', $RaftOperations_158_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'put', $RaftOperations_159_8b)) {
     return !inDomain(
-      fieldOf(op, 'key', $RaftOperations_158_25),
+      fieldOf(op, 'key', $RaftOperations_159_25),
       data(),
-      $RaftOperations_158_36,
-      $RaftOperations_158_25b
+      $RaftOperations_159_36,
+      $RaftOperations_159_25b
     ) ||
       greaterThan(
-        len(fieldOf(op, 'value', $RaftOperations_158_55), $RaftOperations_158_51),
+        len(fieldOf(op, 'value', $RaftOperations_159_55), $RaftOperations_159_51),
         len(
-          applyFunction(data(), fieldOf(op, 'key', $RaftOperations_158_76), $RaftOperations_158_71),
-          $RaftOperations_158_67
+          applyFunction(data(), fieldOf(op, 'key', $RaftOperations_159_76), $RaftOperations_159_71),
+          $RaftOperations_159_67
         ),
-        $RaftOperations_158_51b
+        $RaftOperations_159_51b
       );
   }
-  if (equals(fieldOf(op, 'op', $RaftOperations_159_8), 'txn', $RaftOperations_159_8b)) {
+  if (equals(fieldOf(op, 'op', $RaftOperations_160_8), 'txn', $RaftOperations_160_8b)) {
     const ops = concat(
-      fieldOf(op, 'success', $RaftOperations_159_36),
-      fieldOf(op, 'failure', $RaftOperations_159_50),
-      $RaftOperations_159_36b
+      fieldOf(op, 'success', $RaftOperations_160_36),
+      fieldOf(op, 'failure', $RaftOperations_160_50),
+      $RaftOperations_160_36b
     );
     return exists(
-      interval(1, len(ops, $RaftOperations_159_76), $RaftOperations_159_73),
-      (n) => mayGrow$lazy(iface, applyFunction(ops, n, $RaftOperations_159_95), data),
-      $RaftOperations_159_64
+      interval(1, len(ops, $RaftOperations_160_76), $RaftOperations_160_73),
+      (n) => mayGrow$lazy(iface, applyFunction(ops, n, $RaftOperations_160_95), data),
+      $RaftOperations_160_64
     );
   }
-  return equals(fieldOf(op, 'op', $RaftOperations_160_17), 'grant', $RaftOperations_160_17b);
+  return equals(fieldOf(op, 'op', $RaftOperations_161_17), 'grant', $RaftOperations_161_17b);
 }
 
 /** WithRoom, with arguments that are evaluated only when needed. */
@@ -12370,8 +12773,8 @@ function withRoom$lazy(iface: ArchetypeInterface, xsm: Value, room: () => Value)
   return except(
     xsm,
     'history',
-    (old) => trimmed(iface, except(old, 'room', () => room(), $RaftRevisions_63_56)),
-    $RaftRevisions_63_24
+    (old) => trimmed(iface, except(old, 'room', () => room(), $RaftRevisions_90_56)),
+    $RaftRevisions_90_24
   );
 }
 
@@ -12409,14 +12812,13 @@ function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, x
 /** WithValue, with arguments that are evaluated only when needed. */
 function withValue$lazy(iface: ArchetypeInterface, xsm: Value, key: () => Value, value: () => Value): Value {
   return hasRevisions(iface, xsm)
-    ? stored$lazy(
+    ? stored(
       iface,
       xsm,
-      pairAt(iface, xsm, key()),
-      key,
-      value,
-      lazy(() => noLease(iface)),
-      lazy(() => add(fieldOf(xsm, 'revision', $RaftStateMachine_67_80), 1, $RaftStateMachine_67_80b))
+      key(),
+      value(),
+      noLease(iface),
+      add(fieldOf(xsm, 'revision', $RaftStateMachine_67_62), 1, $RaftStateMachine_67_62b)
     )
     : except(
       xsm,
@@ -12549,7 +12951,7 @@ function resultsResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$53(/* results: */ results()), $RaftClients_37_88),
+    (old) => mergeFunctions(old, record$57(/* results: */ results()), $RaftClients_37_88),
     $RaftClients_37_3
   );
 }
@@ -12565,7 +12967,7 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$55(/* opened: */ session()), $RaftClients_50_88),
+    (old) => mergeFunctions(old, record$59(/* opened: */ session()), $RaftClients_50_88),
     $RaftClients_50_3
   );
 }
@@ -12629,27 +13031,27 @@ function winsElection$lazy(
 function spare$lazy(iface: ArchetypeInterface, before: () => Value, matched: Value, agreed: () => Value): Value {
   const isNeeded = lazy(
     () => makeFunction(
-      domain(matched, $RaftReplication_60_26),
+      domain(matched, $RaftReplication_62_26),
       (k) => greaterOrEqual(
-        applyFunction(matched, k, $RaftReplication_60_45),
+        applyFunction(matched, k, $RaftReplication_62_45),
         agreed(),
-        $RaftReplication_60_45b
+        $RaftReplication_62_45b
       ) &&
-        notMemberOf(k, before(), $RaftReplication_60_69),
-      $RaftReplication_60_19
+        notMemberOf(k, before(), $RaftReplication_62_69),
+      $RaftReplication_62_19
     )
   );
-  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_60_26, $RaftReplication_60_19)
-    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_60_45), agreed(), $RaftReplication_60_45b) &&
-      notMemberOf(k, before(), $RaftReplication_60_69)
-    : applyFunction(isNeeded(), k, $RaftReplication_60_19);
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_62_26, $RaftReplication_62_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_62_45), agreed(), $RaftReplication_62_45b) &&
+      notMemberOf(k, before(), $RaftReplication_62_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_62_19);
   const stay = lazy(() => isQuorum(iface, isNeeded()));
   return setFilter(
-    domain(matched, $RaftReplication_62_13),
+    domain(matched, $RaftReplication_64_13),
     (k) => stay()
-      ? !asBoolean(isNeeded_2(k), $RaftReplication_62_44)
-      : lessThan(applyFunction(matched, k, $RaftReplication_62_61), agreed(), $RaftReplication_62_61b),
-    $RaftReplication_62_6
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_64_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_64_61), agreed(), $RaftReplication_64_61b),
+    $RaftReplication_64_6
   );
 }
 
@@ -12998,50 +13400,57 @@ function deletedFrom$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, n:
   for (;;) {
     const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $RaftRevisions_102_10), $RaftRevisions_102_6)) {
+    if (greaterThan(n, len(keys, $RaftRevisions_139_10), $RaftRevisions_139_6)) {
       return xsm;
     }
-    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_103_22));
+    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_140_22));
     const before = lazy(() => pairAt(iface, xsm, key()));
+    const row = lazy(
+      () => rowOf(
+        iface,
+        fieldOf(fieldOf(xsm, 'history', $RaftRevisions_142_28), 'size', $RaftRevisions_142_28b),
+        before(),
+        key(),
+        noValue(iface),
+        noLease(iface),
+        revision(),
+        0
+      )
+    );
     const after = except(
       except(
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $RaftRevisions_105_22),
+              except(xsm, 'revision', () => revision(), $RaftRevisions_143_22),
               'data',
               (old) => withoutKey(iface, old, key()),
-              $RaftRevisions_105_22
+              $RaftRevisions_143_22
             ),
             'created',
             (old) => withoutKey(iface, old, key()),
-            $RaftRevisions_105_22
+            $RaftRevisions_143_22
           ),
           'updated',
           (old) => withoutKey(iface, old, key()),
-          $RaftRevisions_105_22
+          $RaftRevisions_143_22
         ),
         'leases',
         (old) => reattached$lazy(
           iface,
           old,
           key,
-          fieldOf(before(), 'lease', $RaftRevisions_106_96),
+          fieldOf(before(), 'lease', $RaftRevisions_144_96),
           noLease(iface)
         ),
-        $RaftRevisions_105_22
+        $RaftRevisions_143_22
       ),
       'history',
-      (old) => withChange$lazy(
-        iface,
-        old,
-        before,
-        lazy(() => pair(iface, key(), noValue(iface), 0, revision(), 0, noLease(iface)))
-      ),
-      $RaftRevisions_105_22
+      (old) => withRows$lazy(iface, old, lazy(() => makeTuple(row()))),
+      $RaftRevisions_143_22
     );
     next_xsm = after;
-    next_n = add(n, 1, $RaftRevisions_108_36);
+    next_n = add(n, 1, $RaftRevisions_146_36);
     continue;
   }
 }
@@ -13065,7 +13474,7 @@ function inSession$lazy(iface: ArchetypeInterface, xentry: () => Value, xsm: Val
       : nil(iface)
   );
   const session = lazy(
-    () => record$41(
+    () => record$45(
       /* session: */ fieldOf(cmd(), 'session', $RaftStateMachine_47_31),
       /* idx: */ fieldOf(cmd(), 'idx', $RaftStateMachine_47_52),
       /* ok: */ ok(),
@@ -13150,7 +13559,7 @@ function readResponse$lazy(
           'mresponse',
           (old) => mergeFunctions(
             old,
-            record$54(
+            record$58(
               /* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $RaftClients_45_95), xsmDomain())
             ),
             $RaftClients_45_66
@@ -14948,7 +15357,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
                 () => internalEntry(
                   iface,
                   currentTerm,
-                  mergeFunctions(command(iface, expire(iface)), record$71(/* stamps: */ stamps), $774_49)
+                  mergeFunctions(command(iface, expire(iface)), record$75(/* stamps: */ stamps), $774_49)
                 )
               )
             )
@@ -15004,7 +15413,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
               () => internalEntry(
                 iface,
                 currentTerm,
-                mergeFunctions(command(iface, resize(iface)), record$72(/* room: */ room()), $780_24)
+                mergeFunctions(command(iface, resize(iface)), record$76(/* room: */ room()), $780_24)
               )
             )
           )
@@ -15092,7 +15501,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$73(
+      record$77(
         /* cmd: */ logDrop(iface),
         /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $806_58), $806_50)
       )
@@ -15255,7 +15664,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               () => record$2(
                 /* term: */ currentTerm,
                 /* client: */ clusterClient(iface),
-                /* cmd: */ mergeFunctions(command_2(), record$69(/* members: */ indexed), $876_46)
+                /* cmd: */ mergeFunctions(command_2(), record$73(/* members: */ indexed), $876_46)
               )
             )
           )
@@ -15372,8 +15781,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* term: */ currentTerm_2,
                     /* client: */ fieldOf(request, 'msource', $936_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$74(/* refusal: */ refusal_2()), $936_44),
-                      record$69(/* members: */ indexed),
+                      mergeFunctions(cmd(), record$78(/* refusal: */ refusal_2()), $936_44),
+                      record$73(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15483,7 +15892,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$69(/* members: */ indexed),
+                      record$73(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15594,7 +16003,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$69(/* members: */ indexed),
+                      record$73(/* members: */ indexed),
                       $876_46
                     )
                   )
@@ -15694,7 +16103,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     () => record$2(
                       /* term: */ currentTerm_3,
                       /* client: */ clusterClient(iface),
-                      /* cmd: */ mergeFunctions(command_2(), record$69(/* members: */ indexed), $876_46)
+                      /* cmd: */ mergeFunctions(command_2(), record$73(/* members: */ indexed), $876_46)
                     )
                   )
                 )
@@ -15773,7 +16182,7 @@ function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): numb
   // raftkvs.tla:1041
   if (!iface.write(frame.cluster, name)) return BLOCKED;
   // raftkvs.tla:1042
-  if (!iface.write(frame.plog, record$75(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  if (!iface.write(frame.plog, record$79(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
   // raftkvs.tla:1043
   if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, saved))) return BLOCKED;
   return DONE;
@@ -15932,7 +16341,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
-                () => record$44(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
+                () => record$48(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
               );
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
               if (commitIndex === undefined) return BLOCKED;
@@ -15969,11 +16378,11 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
+                record$79(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
               ))
                 return BLOCKED;
               // raftkvs.tla:821
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$42, $821_17)))
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$43, $821_17)))
                 return BLOCKED;
               // raftkvs.tla:822
               if (!iface.writeAt(
@@ -15981,7 +16390,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 srvId,
                 mergeFunctions(
                   last(),
-                  record$76(
+                  record$80(
                     /* start: */ last(),
                     /* members: */ alone(),
                     /* sm: */ applyFunction(applied(), 1, $1031_26)
@@ -16991,7 +17400,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeWithPair(
                             fieldOf(m, 'msource', $1118_22),
-                            record$77(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
+                            record$81(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
                             $979_27
                           )
@@ -17390,7 +17799,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$73(
+                        record$77(
                           /* cmd: */ logPop(iface),
                           /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $458_81)
                         )
@@ -17540,7 +17949,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   const content = applyFunction(fieldOf(m, 'mcontent', $834_28), 1, $834_28b);
                   const new_ = withPart(iface, had(), content, fieldOf(m, 'mopened', $834_72));
                   const last = lazy(
-                    () => record$44(
+                    () => record$48(
                       /* index: */ fieldOf(m, 'mindex', $835_36),
                       /* term: */ fieldOf(m, 'mindexTerm', $835_55)
                     )
@@ -17568,11 +17977,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
+                      record$79(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
                     ))
                       return BLOCKED;
                     // raftkvs.tla:821
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$42, $821_17)))
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$43, $821_17)))
                       return BLOCKED;
                     // raftkvs.tla:822
                     if (!iface.writeAt(
@@ -17580,7 +17989,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       srvId,
                       mergeFunctions(
                         last(),
-                        record$76(
+                        record$80(
                           /* start: */ last(),
                           /* members: */ fieldOf(m, 'mmembers', $840_23),
                           /* sm: */ new_
@@ -19194,12 +19603,15 @@ const $RaftClients_19_22 = site('RaftClients.tla', 19, 22, 'req.type');
 const $RaftStateMachine_16_14 = site('RaftStateMachine.tla', 16, 14, 'cmd.session');
 const $RaftClients_19_22b = site('RaftClients.tla', 19, 22, 'req.type = Get');
 const $RaftStateMachine_16_14b = site('RaftStateMachine.tla', 16, 14, 'cmd.session = last.session');
+const $RaftBatches_17_3 = site('RaftBatches.tla', 17, 3, 'op.op');
+const $RaftBatches_17_3b = site('RaftBatches.tla', 17, 3, 'op.op = "put"');
 const $RaftWatches_15_38 = site('RaftWatches.tla', 15, 38, 'cmd.start');
 const $RaftStateMachine_16_28 = site('RaftStateMachine.tla', 16, 28, 'last.session');
 const $RaftTypes_17_6 = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations)');
 const $RaftTypes_17_6b = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations) = Len(c.servers)');
 const $RaftSnapshots_16_28 = site('RaftSnapshots.tla', 16, 28, '[EmptyStateMachine EXCEPT !.data = saved.data]');
 const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
+const $RaftBatches_17_21 = site('RaftBatches.tla', 17, 21, 'op.keepsValue');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
@@ -19207,36 +19619,34 @@ const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx >
 const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
 const $RaftWatches_16_21 = site('RaftWatches.tla', 16, 21, 'first = history.next');
+const $RaftBatches_17_39 = site('RaftBatches.tla', 17, 39, 'op.keepsLease');
 const $RaftTypes_17_32 = site('RaftTypes.tla', 17, 32, 'c.servers');
-const $RaftBatches_18_6 = site('RaftBatches.tla', 18, 6, 'Len(results)');
 const $RaftWatches_16_29 = site('RaftWatches.tla', 16, 29, 'history.next');
-const $RaftBatches_18_6b = site('RaftBatches.tla', 18, 6, 'Len(results) = Len(ops)');
 const $RaftRanges_22_6 = site('RaftRanges.tla', 22, 6, 'range.end');
 const $RaftRanges_22_6b = site('RaftRanges.tla', 22, 6, 'range.end = <<>>');
 const $RaftSnapshots_16_63 = site('RaftSnapshots.tla', 16, 63, 'saved.data');
 const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
 const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
 const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
+const $RaftBatches_17_57 = site('RaftBatches.tla', 17, 57, 'op.withPairs');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
 const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
-const $RaftBatches_18_21 = site('RaftBatches.tla', 18, 21, 'Len(ops)');
 const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
 const $RaftSnapshots_17_6 = site('RaftSnapshots.tla', 17, 6, 'saved @@ [xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ...');
-const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'weight >= MaxAnswer');
 const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
 const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
+const $RaftBatches_17_74 = site('RaftBatches.tla', 17, 74, 'op.lease');
+const $RaftBatches_17_74b = site('RaftBatches.tla', 17, 74, 'op.lease = NoLease');
 const $RaftRanges_22_32 = site('RaftRanges.tla', 22, 32, 'range.key');
 const $RaftRanges_22_32b = site('RaftRanges.tla', 22, 32, 'range.key \\in keys');
 const $RaftSnapshots_17_15 = site('RaftSnapshots.tla', 17, 15, '[xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE save...');
 const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
-const $RaftBatches_18_56 = site('RaftBatches.tla', 18, 56, 'xsm.history');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
-const $RaftBatches_18_56b = site('RaftBatches.tla', 18, 56, 'xsm.history.size');
-const $RaftBatches_18_56c = site('RaftBatches.tla', 18, 56, 'xsm.history.size >= lastSize');
 const $RaftWatches_17_30 = site('RaftWatches.tla', 17, 30, 'history.changes');
 const $RaftRanges_22_58 = site('RaftRanges.tla', 22, 58, 'range.key');
+const $RaftBatches_17_110 = site('RaftBatches.tla', 17, 110, 'op.lease');
 const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
 const $RaftStateMachine_18_8b = site('RaftStateMachine.tla', 18, 8, 'cmd.session >= 0');
 const $RaftSnapshots_17_49 = site('RaftSnapshots.tla', 17, 49, 'saved.revision');
@@ -19250,7 +19660,6 @@ const $RaftMessages_31_22 = site('RaftMessages.tla', 31, 22, '{ClientPutRequest,
 const $RaftClients_21_60 = site('RaftClients.tla', 21, 60, 'common @@ Without(req, "nonce")');
 const $RaftSnapshots_17_80 = site('RaftSnapshots.tla', 17, 80, 'saved.revision');
 const $RaftSnapshots_17_80b = site('RaftSnapshots.tla', 17, 80, 'saved.revision + 1');
-const $RaftOperations_24_54 = site('RaftOperations.tla', 24, 54, 'xsm.revision');
 const $RaftStateMachine_20_28 = site('RaftStateMachine.tla', 20, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
 const $RaftRanges_23_34 = site('RaftRanges.tla', 23, 34, 'range.key');
 const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
@@ -19263,13 +19672,11 @@ const $RaftRanges_23_48 = site('RaftRanges.tla', 23, 48, '[n \\in 1..CountIn(key
 const $RaftWatches_17_107 = site('RaftWatches.tla', 17, 107, 'history.next');
 const $RaftRanges_23_55 = site('RaftRanges.tla', 23, 55, '1..CountIn(keys, range)');
 const $RaftClients_22_9 = site('RaftClients.tla', 22, 9, 'cluster = Unknown');
-const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'ops[Len(results) + 1]');
 const $RaftLeases_16_44 = site('RaftLeases.tla', 16, 44, 'xsm.leases');
-const $RaftBatches_19_33 = site('RaftBatches.tla', 19, 33, 'Len(results)');
-const $RaftBatches_19_33b = site('RaftBatches.tla', 19, 33, 'Len(results) + 1');
 const $RaftReceipts_21_9 = site('RaftReceipts.tla', 21, 9, 'key \\in DOMAIN receipts.recent');
 const $RaftReceipts_21_17 = site('RaftReceipts.tla', 21, 17, 'DOMAIN receipts.recent');
 const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $RaftOperations_25_30 = site('RaftOperations.tla', 25, 30, 'xsm.revision');
 const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
 const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
 const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
@@ -19287,36 +19694,32 @@ const $RaftRanges_23_95 = site('RaftRanges.tla', 23, 95, 'skipped + n');
 const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
 const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
 const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[key]');
-const $RaftOperations_25_55 = site('RaftOperations.tla', 25, 55, 'xsm.revision');
 const $RaftLeases_18_22 = site('RaftLeases.tla', 18, 22, 'id \\in DOMAIN xsm.leases.granted');
 const $RaftWatches_18_48 = site('RaftWatches.tla', 18, 48, 'xsm.revision');
-const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
 const $RaftLeases_18_29 = site('RaftLeases.tla', 18, 29, 'DOMAIN xsm.leases.granted');
 const $RaftLeases_18_36 = site('RaftLeases.tla', 18, 36, 'xsm.leases');
 const $RaftLeases_18_36b = site('RaftLeases.tla', 18, 36, 'xsm.leases.granted');
-const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
-const $RaftReplication_21_29 = site('RaftReplication.tla', 21, 29, 'Len(write.value)');
-const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftWatches_18_66 = site('RaftWatches.tla', 18, 66, 'history.changes');
 const $RaftWatches_18_66b = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1]');
 const $RaftWatches_18_66c = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1].revision');
+const $RaftReplication_21_29 = site('RaftReplication.tla', 21, 29, 'Len(write.value)');
+const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
-const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
 const $RaftRanges_25_23 = site('RaftRanges.tla', 25, 23, '[n \\in 1..Len(keys) |-> PairAt(xsm, keys[n])]');
+const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
 const $RaftReceipts_22_14 = site('RaftReceipts.tla', 22, 14, 'key \\in DOMAIN receipts.earlier');
-const $RaftBatches_20_54 = site('RaftBatches.tla', 20, 54, 'next[2]');
 const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
 const $RaftRanges_25_30 = site('RaftRanges.tla', 25, 30, '1..Len(keys)');
+const $RaftOperations_26_55 = site('RaftOperations.tla', 26, 55, 'xsm.revision');
+const $RaftBatches_21_36 = site('RaftBatches.tla', 21, 36, 'n < last');
 const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
 const $RaftRanges_25_33 = site('RaftRanges.tla', 25, 33, 'Len(keys)');
 const $RaftReceipts_22_22 = site('RaftReceipts.tla', 22, 22, 'DOMAIN receipts.earlier');
 const $RaftWatches_18_82 = site('RaftWatches.tla', 18, 82, 'beyond - 1');
-const $RaftBatches_20_64 = site('RaftBatches.tla', 20, 64, 'weight + next[3]');
 const $RaftReceipts_22_29 = site('RaftReceipts.tla', 22, 29, 'receipts.earlier');
-const $RaftBatches_20_73 = site('RaftBatches.tla', 20, 73, 'next[3]');
-const $RaftReplication_22_9 = site('RaftReplication.tla', 22, 9, 'cmd.type');
-const $RaftReplication_22_9b = site('RaftReplication.tla', 22, 9, 'cmd.type # Batch');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
+const $RaftBatches_21_59 = site('RaftBatches.tla', 21, 59, 'ops[n + 1]');
+const $RaftBatches_21_63 = site('RaftBatches.tla', 21, 63, 'n + 1');
 const $RaftRanges_25_59 = site('RaftRanges.tla', 25, 59, 'keys[n]');
 const $RaftLevels_21_20 = site('RaftLevels.tla', 21, 20, 'ClusterClient \\in DOMAIN xsm.sessions');
 const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
@@ -19325,6 +19728,8 @@ const $RaftWatches_19_9 = site('RaftWatches.tla', 19, 9, 'cmd.start');
 const $RaftReceipts_22_53 = site('RaftReceipts.tla', 22, 53, 'receipts.earlier');
 const $RaftReceipts_22_53b = site('RaftReceipts.tla', 22, 53, 'receipts.earlier[key]');
 const $RaftWatches_19_9b = site('RaftWatches.tla', 19, 9, 'cmd.start < history.oldest');
+const $RaftReplication_22_28 = site('RaftReplication.tla', 22, 28, 'op.op');
+const $RaftReplication_22_28b = site('RaftReplication.tla', 22, 28, 'op.op = "put"');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
 const $RaftWatches_19_21 = site('RaftWatches.tla', 19, 21, 'history.oldest');
 const $RaftLevels_21_38 = site('RaftLevels.tla', 21, 38, 'DOMAIN xsm.sessions');
@@ -19332,36 +19737,27 @@ const $RaftMessages_33_22 = site('RaftMessages.tla', 33, 22, '{AppendEntriesResp
 const $RaftLevels_21_45 = site('RaftLevels.tla', 21, 45, 'xsm.sessions');
 const $RaftSnapshots_21_15 = site('RaftSnapshots.tla', 21, 15, '[EmptyLog EXCEPT !.index = 1, !.term = 1]');
 const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
-const $RaftOperations_28_35 = site('RaftOperations.tla', 28, 35, 'xsm.revision');
 const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
+const $RaftBatches_21_101 = site('RaftBatches.tla', 21, 101, 'n + 1');
 const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
 const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
-const $RaftReplication_23_11 = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops)');
-const $RaftReplication_23_11b = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops) > 1');
 const $RaftLevels_21_63 = site('RaftLevels.tla', 21, 63, 'xsm.sessions');
 const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient]');
 const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
-const $RaftReplication_23_15 = site('RaftReplication.tla', 23, 15, 'cmd.ops');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
 const $RaftLeases_22_6 = site('RaftLeases.tla', 22, 6, 'n = Cardinality(DOMAIN leases.granted)');
-const $RaftReplication_23_31 = site('RaftReplication.tla', 23, 31, 'cmd.ops');
-const $RaftReplication_23_31b = site('RaftReplication.tla', 23, 31, 'cmd.ops[1]');
-const $RaftReplication_23_31c = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op');
-const $RaftReplication_23_31d = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op = "txn"');
 const $RaftLeases_22_10 = site('RaftLeases.tla', 22, 10, 'Cardinality(DOMAIN leases.granted)');
-const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
-const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
-const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
+const $RaftOperations_29_35 = site('RaftOperations.tla', 29, 35, 'xsm.revision');
+const $RaftReplication_23_28 = site('RaftReplication.tla', 23, 28, 'op.op');
+const $RaftReplication_23_28b = site('RaftReplication.tla', 23, 28, 'op.op = "delete"');
 const $RaftLeases_22_22 = site('RaftLeases.tla', 22, 22, 'DOMAIN leases.granted');
 const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
 const $RaftLeases_22_29 = site('RaftLeases.tla', 22, 29, 'leases.granted');
 const $RaftRevisions_24_58 = site('RaftRevisions.tla', 24, 58, 'quota \\div 3');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
-const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
-const $RaftReplication_23_57b = site('RaftReplication.tla', 23, 57, 'cmd.ops[1]');
-const $RaftReplication_23_57c = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op');
-const $RaftReplication_23_57d = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op = "put"');
 const $RaftSnapshots_22_15 = site('RaftSnapshots.tla', 22, 15, '[InitialMembers EXCEPT !.index = 1, !.cluster = name]');
+const $RaftReplication_23_48 = site('RaftReplication.tla', 23, 48, 'op.end');
+const $RaftReplication_23_48b = site('RaftReplication.tla', 23, 48, 'op.end # <<>>');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftLeases_22_50 = site('RaftLeases.tla', 22, 50, 'Cardinality(DOMAIN leases.attached)');
 const $RaftClients_26_8 = site('RaftClients.tla', 26, 8, 'type = Put');
@@ -19370,10 +19766,6 @@ const $RaftLeases_22_62 = site('RaftLeases.tla', 22, 62, 'DOMAIN leases.attached
 const $RaftLeases_22_69 = site('RaftLeases.tla', 22, 69, 'leases.attached');
 const $RaftRevisions_26_22 = site('RaftRevisions.tla', 26, 22, '"revision" \\in DOMAIN xsm');
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
-const $RaftOperations_30_28 = site('RaftOperations.tla', 30, 28, 'pair.version');
-const $RaftOperations_30_28b = site('RaftOperations.tla', 30, 28, 'pair.version = 0');
-const $RaftReplication_23_94 = site('RaftReplication.tla', 23, 94, 'cmd.ops');
-const $RaftReplication_23_94b = site('RaftReplication.tla', 23, 94, 'cmd.ops[1]');
 const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[key: STRING, end: RangeEnd, field: {"value", "lease"}, relation: Rel...');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
 const $RaftRevisions_26_37 = site('RaftRevisions.tla', 26, 37, 'DOMAIN xsm');
@@ -19381,20 +19773,23 @@ const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value'
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
 const $RaftClients_26_43 = site('RaftClients.tla', 26, 43, 'type = Get');
 const $RaftWatches_20_87 = site('RaftWatches.tla', 20, 87, 'cmd.start');
+const $RaftReplication_24_37 = site('RaftReplication.tla', 24, 37, 'op.op');
+const $RaftReplication_24_37b = site('RaftReplication.tla', 24, 37, 'op.op \\notin {"get", "grant", "renew"}');
 const $RaftRanges_29_18 = site('RaftRanges.tla', 29, 18, 'PositionOf(history, first) - 1');
 const $RaftLeases_23_13 = site('RaftLeases.tla', 23, 13, 'DOMAIN leases.attached');
-const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'xsm.results');
 const $RaftLeases_23_20 = site('RaftLeases.tla', 23, 20, 'leases.attached');
+const $RaftOperations_31_28 = site('RaftOperations.tla', 31, 28, 'pair.version');
+const $RaftOperations_31_28b = site('RaftOperations.tla', 31, 28, 'pair.version = 0');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
 const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'DOMAIN leases.granted');
-const $RaftBatches_26_17 = site('RaftBatches.tla', 26, 17, 'had.size');
-const $RaftBatches_26_17b = site('RaftBatches.tla', 26, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftWatches_22_30 = site('RaftWatches.tla', 22, 30, 'result.kind');
 const $RaftLeases_23_52 = site('RaftLeases.tla', 23, 52, 'leases.granted');
 const $RaftWatches_22_30b = site('RaftWatches.tla', 22, 30, 'result.kind = "changes"');
+const $RaftReplication_25_9 = site('RaftReplication.tla', 25, 9, 'cmd.type');
+const $RaftReplication_25_9b = site('RaftReplication.tla', 25, 9, 'cmd.type = Batch');
 const $RaftReceipts_27_47 = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftReceipts_27_47b = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest');
 const $RaftReceipts_27_47c = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
@@ -19403,17 +19798,17 @@ const $RaftRanges_30_18 = site('RaftRanges.tla', 30, 18, '[n \\in 1..(PositionOf
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
-const $RaftBatches_26_31 = site('RaftBatches.tla', 26, 31, 'client \\in DOMAIN had.recent');
 const $RaftRanges_30_25 = site('RaftRanges.tla', 30, 25, '1..(PositionOf(history, last + 1) - 1 - skipped)');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftLeases_23_68 = site('RaftLeases.tla', 23, 68, 'n + 1');
 const $RaftRanges_30_29 = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1');
 const $RaftRanges_30_29b = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1 - skipped');
-const $RaftBatches_26_42 = site('RaftBatches.tla', 26, 42, 'DOMAIN had.recent');
+const $RaftReplication_25_31 = site('RaftReplication.tla', 25, 31, 'Len(cmd.ops)');
+const $RaftReplication_25_31b = site('RaftReplication.tla', 25, 31, 'Len(cmd.ops) > 1');
 const $RaftLevels_24_44 = site('RaftLevels.tla', 24, 44, 'DOMAIN xsm.sessions');
 const $RaftWatches_22_57 = site('RaftWatches.tla', 22, 57, 'result.changes');
 const $RaftWatches_22_57b = site('RaftWatches.tla', 22, 57, 'result.changes = <<>>');
-const $RaftBatches_26_49 = site('RaftBatches.tla', 26, 49, 'had.recent');
+const $RaftReplication_25_35 = site('RaftReplication.tla', 25, 35, 'cmd.ops');
 const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
 const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
 const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
@@ -19424,46 +19819,50 @@ const $RaftReceipts_27_80 = site('RaftReceipts.tla', 27, 80, 'cmd.once');
 const $RaftReceipts_27_80b = site('RaftReceipts.tla', 27, 80, 'cmd.once.digest');
 const $RaftTypes_31_3 = site('RaftTypes.tla', 31, 3, '[op: {"get"}, key: STRING]');
 const $RaftTypes_31_3b = site('RaftTypes.tla', 31, 3, '[op: {"get"}, key: STRING] \\cup [op: {"range"}, key: STRING, end: Ran...');
-const $RaftBatches_26_65 = site('RaftBatches.tla', 26, 65, 'had.recent');
 const $RaftMessages_37_6 = site('RaftMessages.tla', 37, 6, 'cluster = Unknown');
-const $RaftBatches_26_65b = site('RaftBatches.tla', 26, 65, 'had.recent[client]');
-const $RaftBatches_26_65c = site('RaftBatches.tla', 26, 65, 'had.recent[client].size');
 const $RaftLevels_24_67 = site('RaftLevels.tla', 24, 67, 'xsm.sessions');
 const $RaftLevels_24_67b = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient]');
 const $RaftLevels_24_67c = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient].session');
 const $RaftLevels_24_67d = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient].session = 1');
 const $RaftWatches_22_82 = site('RaftWatches.tla', 22, 82, 'result.revision');
 const $RaftWatches_22_82b = site('RaftWatches.tla', 22, 82, 'result.revision = xsm.revision');
+const $RaftReplication_25_60 = site('RaftReplication.tla', 25, 60, 'cmd.ops');
+const $RaftReplication_25_60b = site('RaftReplication.tla', 25, 60, 'cmd.ops[1]');
 const $RaftMessages_37_27 = site('RaftMessages.tla', 37, 27, 'learner = Unknown');
 const $RaftRanges_30_78 = site('RaftRanges.tla', 30, 78, 'history.changes');
 const $RaftRanges_30_78b = site('RaftRanges.tla', 30, 78, 'history.changes[skipped + n]');
-const $RaftOperations_33_16 = site('RaftOperations.tla', 33, 16, 'xsm.leases');
-const $RaftOperations_33_16b = site('RaftOperations.tla', 33, 16, 'xsm.leases.granted');
-const $RaftOperations_33_16c = site('RaftOperations.tla', 33, 16, 'xsm.leases.granted[id]');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
+const $RaftReplication_25_77 = site('RaftReplication.tla', 25, 77, 'cmd.type');
 const $RaftWatches_22_100 = site('RaftWatches.tla', 22, 100, 'xsm.revision');
+const $RaftReplication_25_77b = site('RaftReplication.tla', 25, 77, 'cmd.type = Expire');
 const $RaftLeases_26_17 = site('RaftLeases.tla', 26, 17, 'DOMAIN leases.granted');
 const $RaftTypes_32_8 = site('RaftTypes.tla', 32, 8, '[op: {"range"}, key: STRING, end: RangeEnd, revision: Nat, limit: Nat...');
+const $RaftBatches_26_6 = site('RaftBatches.tla', 26, 6, 'Len(results)');
+const $RaftBatches_26_6b = site('RaftBatches.tla', 26, 6, 'Len(results) = Len(ops)');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftRanges_30_94 = site('RaftRanges.tla', 30, 94, 'skipped + n');
 const $RaftLeases_26_24 = site('RaftLeases.tla', 26, 24, 'leases.granted');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
+const $RaftBatches_26_21 = site('RaftBatches.tla', 26, 21, 'Len(ops)');
 const $RaftMessages_37_63 = site('RaftMessages.tla', 37, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
-const $RaftRanges_31_6 = site('RaftRanges.tla', 31, 6, 'SelectSeq(all, LAMBDA change : IsInRange(change.pair.key, range))');
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
+const $RaftBatches_26_33 = site('RaftBatches.tla', 26, 33, 'weight >= MaxAnswer');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
 const $RaftLeases_26_47 = site('RaftLeases.tla', 26, 47, 'AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)');
+const $RaftOperations_34_16 = site('RaftOperations.tla', 34, 16, 'xsm.leases');
+const $RaftOperations_34_16b = site('RaftOperations.tla', 34, 16, 'xsm.leases.granted');
+const $RaftOperations_34_16c = site('RaftOperations.tla', 34, 16, 'xsm.leases.granted[id]');
+const $RaftRanges_31_18 = site('RaftRanges.tla', 31, 18, 'SelectSeq(all, LAMBDA row : IsInRange(row.key, range))');
 const $RaftLog_28_17 = site('RaftLog.tla', 28, 17, '"once" \\in DOMAIN cmd');
-const $RaftOperations_34_38 = site('RaftOperations.tla', 34, 38, 'xsm.revision');
+const $RaftBatches_26_56 = site('RaftBatches.tla', 26, 56, 'xsm.history');
+const $RaftBatches_26_56b = site('RaftBatches.tla', 26, 56, 'xsm.history.size');
+const $RaftBatches_26_56c = site('RaftBatches.tla', 26, 56, 'xsm.history.size >= lastSize');
 const $RaftLeases_26_71 = site('RaftLeases.tla', 26, 71, 'n + 1');
 const $RaftLog_28_28 = site('RaftLog.tla', 28, 28, 'DOMAIN cmd');
 const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
-const $RaftRanges_31_47 = site('RaftRanges.tla', 31, 47, 'change.pair');
-const $RaftRanges_31_47b = site('RaftRanges.tla', 31, 47, 'change.pair.key');
-const $RaftBatches_28_6 = site('RaftBatches.tla', 28, 6, '[xsm EXCEPT !.results = IF others < KeptResults(xsm) THEN [had EXCEPT...');
-const $RaftOperations_34_60 = site('RaftOperations.tla', 34, 60, 'lease.ttl');
-const $RaftOperations_34_78 = site('RaftOperations.tla', 34, 78, 'lease.at');
+const $RaftRanges_31_56 = site('RaftRanges.tla', 31, 56, 'row.key');
+const $RaftOperations_35_38 = site('RaftOperations.tla', 35, 38, 'xsm.revision');
 const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
 const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
 const $RaftStateMachine_28_20c = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce');
@@ -19471,22 +19870,25 @@ const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessi
 const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
 const $RaftLog_30_27 = site('RaftLog.tla', 30, 27, 'cmd.type');
 const $RaftLog_30_27b = site('RaftLog.tla', 30, 27, 'cmd.type = Get');
-const $RaftBatches_28_33 = site('RaftBatches.tla', 28, 33, 'others < KeptResults(xsm)');
+const $RaftRanges_32_6 = site('RaftRanges.tla', 32, 6, '[n \\in 1..Len(rows) |-> ChangeOf(rows[n])]');
+const $RaftRanges_32_13 = site('RaftRanges.tla', 32, 13, '1..Len(rows)');
 const $RaftWatches_25_23 = site('RaftWatches.tla', 25, 23, 'cmd.value');
 const $RaftWatches_25_23b = site('RaftWatches.tla', 25, 23, 'cmd.value = "urgent"');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
-const $RaftReplication_29_6 = site('RaftReplication.tla', 29, 6, 'from + 1');
-const $RaftReplication_29_6b = site('RaftReplication.tla', 29, 6, 'from + 1 >= last');
+const $RaftRanges_32_16 = site('RaftRanges.tla', 32, 16, 'Len(rows)');
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
 const $RaftLog_30_45 = site('RaftLog.tla', 30, 45, 'cmd.type');
+const $RaftOperations_35_60 = site('RaftOperations.tla', 35, 60, 'lease.ttl');
 const $RaftLog_30_45b = site('RaftLog.tla', 30, 45, 'cmd.type = List');
 const $RaftRevisions_33_8 = site('RaftRevisions.tla', 33, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
-const $RaftOperations_35_19 = site('RaftOperations.tla', 35, 19, 'withKeys');
 const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
 const $RaftWatches_25_47 = site('RaftWatches.tla', 25, 47, 'cmd.start');
 const $RaftWatches_25_47b = site('RaftWatches.tla', 25, 47, 'cmd.start <= xsm.revision');
 const $RaftTypes_33_59 = site('RaftTypes.tla', 33, 59, 'Counter \\cup {"key", "value"}');
+const $RaftRanges_32_39 = site('RaftRanges.tla', 32, 39, 'rows[n]');
 const $RaftClients_30_26 = site('RaftClients.tla', 30, 26, 'cmd.type');
+const $RaftOperations_35_78 = site('RaftOperations.tla', 35, 78, 'lease.at');
+const $RaftBatches_27_20 = site('RaftBatches.tla', 27, 20, 'Len(results)');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
@@ -19494,37 +19896,35 @@ const $RaftLog_30_64 = site('RaftLog.tla', 30, 64, 'cmd.type');
 const $RaftLog_30_64b = site('RaftLog.tla', 30, 64, 'cmd.type = Query');
 const $RaftWatches_25_60 = site('RaftWatches.tla', 25, 60, 'xsm.revision');
 const $RaftReceipts_33_18 = site('RaftReceipts.tla', 33, 18, 'ReceiptFor(cmd, xsm)[1]');
-const $RaftOperations_35_44 = site('RaftOperations.tla', 35, 44, 'xsm.leases');
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
 const $RaftLog_30_84 = site('RaftLog.tla', 30, 84, 'cmd.type');
 const $RaftLog_30_84b = site('RaftLog.tla', 30, 84, 'cmd.type = Watch');
 const $RaftLevels_27_26 = site('RaftLevels.tla', 27, 26, '"levels" \\in DOMAIN versions');
-const $RaftReplication_30_18 = site('RaftReplication.tla', 30, 18, 'EntryAt(xlog, from + 1).cmd');
-const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
+const $RaftOperations_36_19 = site('RaftOperations.tla', 36, 19, 'withKeys');
 const $RaftLevels_27_39 = site('RaftLevels.tla', 27, 39, 'DOMAIN versions');
-const $RaftReplication_30_32 = site('RaftReplication.tla', 30, 32, 'from + 1');
 const $RaftLeases_30_23 = site('RaftLeases.tla', 30, 23, 'DOMAIN leases.attached');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
-const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
 const $RaftLeases_30_30 = site('RaftLeases.tla', 30, 30, 'leases.attached');
+const $RaftOperations_36_44 = site('RaftOperations.tla', 36, 44, 'xsm.leases');
 const $RaftLevels_27_60 = site('RaftLevels.tla', 27, 60, 'versions.levels');
-const $RaftReplication_30_52 = site('RaftReplication.tla', 30, 52, 'from + 1');
 const $RaftClients_31_31 = site('RaftClients.tla', 31, 31, 'cmd.session');
 const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
 const $RaftLog_31_27 = site('RaftLog.tla', 31, 27, 'cmd.type');
 const $RaftLog_31_27b = site('RaftLog.tla', 31, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire, Resize}');
+const $RaftBatches_28_53 = site('RaftBatches.tla', 28, 53, 'Len(ops)');
 const $RaftTypes_34_18 = site('RaftTypes.tla', 34, 18, 'Seq([field: Counter, relation: Relation, operand: Int])');
 const $RaftTypes_34_22 = site('RaftTypes.tla', 34, 22, '[field: Counter, relation: Relation, operand: Int]');
-const $RaftBatches_29_84 = site('RaftBatches.tla', 29, 84, 'own @@ @');
+const $RaftBatches_28_63 = site('RaftBatches.tla', 28, 63, 'done + (MaxAnswer - weight) \\div PairWeight');
 const $RaftLog_31_40 = site('RaftLog.tla', 31, 40, '{Batch, Query, Watch, Revisions, Expire, Resize}');
 const $RaftLevels_27_81 = site('RaftLevels.tla', 27, 81, '[j \\in versions.current |-> KeysLevel]');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
+const $RaftBatches_28_70 = site('RaftBatches.tla', 28, 70, '(MaxAnswer - weight) \\div PairWeight');
 const $RaftClients_31_52 = site('RaftClients.tla', 31, 52, 'cmd.idx');
+const $RaftBatches_28_71 = site('RaftBatches.tla', 28, 71, 'MaxAnswer - weight');
 const $RaftLevels_27_88 = site('RaftLevels.tla', 27, 88, 'versions.current');
 const $RaftLeases_31_6 = site('RaftLeases.tla', 31, 6, '[n \\in 1..KeyCount(leases, id) |-> KeyAt(DOMAIN leases.attached, skip...');
-const $RaftReplication_30_83 = site('RaftReplication.tla', 30, 83, 'from + 1');
 const $RaftLeases_31_13 = site('RaftLeases.tla', 31, 13, '1..KeyCount(leases, id)');
 const $RaftClients_31_69 = site('RaftClients.tla', 31, 69, 'cmd.key');
 const $RaftReceipts_34_65 = site('RaftReceipts.tla', 34, 65, 'xsm.revision');
@@ -19536,17 +19936,17 @@ const $RaftLeases_31_41 = site('RaftLeases.tla', 31, 41, 'KeyAt(DOMAIN leases.at
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
 const $RaftWatches_28_33 = site('RaftWatches.tla', 28, 33, '[request EXCEPT !.mcmd.start = Greater(@, revision + 1)]');
 const $RaftLeases_31_47 = site('RaftLeases.tla', 31, 47, 'DOMAIN leases.attached');
+const $RaftBatches_29_14 = site('RaftBatches.tla', 29, 14, 'last > done');
 const $RaftLeases_31_54 = site('RaftLeases.tla', 31, 54, 'leases.attached');
 const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
+const $RaftReplication_31_6 = site('RaftReplication.tla', 31, 6, 'from + 1');
+const $RaftReplication_31_6b = site('RaftReplication.tla', 31, 6, 'from + 1 >= last');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
-const $RaftOperations_39_37 = site('RaftOperations.tla', 39, 37, 'xsm.revision');
 const $RaftLog_32_27 = site('RaftLog.tla', 32, 27, 'cmd.type');
 const $RaftLog_32_27b = site('RaftLog.tla', 32, 27, 'cmd.type = Get');
 const $RaftLeases_31_71 = site('RaftLeases.tla', 31, 71, 'skipped + n');
 const $RaftMessages_42_41 = site('RaftMessages.tla', 42, 41, 'DOMAIN message');
-const $RaftRanges_39_6 = site('RaftRanges.tla', 39, 6, 'field = "lease"');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
-const $RaftBatches_30_81 = site('RaftBatches.tla', 30, 81, 'had.recent');
 const $RaftLevels_30_6 = site('RaftLevels.tla', 30, 6, 'server \\in DOMAIN LevelsIn(versions)');
 const $RaftWatches_28_75 = site('RaftWatches.tla', 28, 75, 'revision + 1');
 const $RaftLog_32_46 = site('RaftLog.tla', 32, 46, 'cmd.type');
@@ -19554,243 +19954,246 @@ const $RaftLog_32_46b = site('RaftLog.tla', 32, 46, 'cmd.type = Put');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftReceipts_35_40 = site('RaftReceipts.tla', 35, 40, 'receipt.ok');
-const $RaftOperations_39_69 = site('RaftOperations.tla', 39, 69, 'xsm.history');
-const $RaftOperations_39_69b = site('RaftOperations.tla', 39, 69, 'xsm.history.oldest');
-const $RaftRanges_39_25 = site('RaftRanges.tla', 39, 25, 'IsNegative(a) # IsNegative(b)');
 const $RaftLevels_30_17 = site('RaftLevels.tla', 30, 17, 'DOMAIN LevelsIn(versions)');
-const $RaftOperations_39_89 = site('RaftOperations.tla', 39, 89, 'xsm.history');
-const $RaftOperations_39_89b = site('RaftOperations.tla', 39, 89, 'xsm.history.compacted');
+const $RaftOperations_40_37 = site('RaftOperations.tla', 40, 37, 'xsm.revision');
+const $RaftReplication_32_18 = site('RaftReplication.tla', 32, 18, 'EntryAt(xlog, from + 1).cmd');
+const $RaftBatches_30_44 = site('RaftBatches.tla', 30, 44, 'SubSeq(ops, done + 1, last)');
+const $RaftReplication_32_32 = site('RaftReplication.tla', 32, 32, 'from + 1');
 const $RaftTypes_38_3 = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
 const $RaftTypes_38_3b = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
+const $RaftBatches_30_56 = site('RaftBatches.tla', 30, 56, 'done + 1');
 const $RaftRevisions_35_54 = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data');
+const $RaftRanges_40_6 = site('RaftRanges.tla', 40, 6, 'field = "lease"');
 const $RaftRevisions_35_54b = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data = {}');
 const $RaftLevels_30_48 = site('RaftLevels.tla', 30, 48, 'LevelsIn(versions)[server]');
 const $RaftReceipts_36_28 = site('RaftReceipts.tla', 36, 28, '"revision" \\in DOMAIN receipt');
 const $RaftRevisions_35_61 = site('RaftRevisions.tla', 35, 61, 'xsm.data');
+const $RaftOperations_40_69 = site('RaftOperations.tla', 40, 69, 'xsm.history');
+const $RaftOperations_40_69b = site('RaftOperations.tla', 40, 69, 'xsm.history.oldest');
+const $RaftReplication_32_52 = site('RaftReplication.tla', 32, 52, 'from + 1');
+const $RaftBatches_30_73 = site('RaftBatches.tla', 30, 73, 'xsm.revision');
+const $RaftBatches_30_73b = site('RaftBatches.tla', 30, 73, 'xsm.revision + 1');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $RaftRanges_40_25 = site('RaftRanges.tla', 40, 25, 'IsNegative(a) # IsNegative(b)');
 const $RaftReceipts_36_43 = site('RaftReceipts.tla', 36, 43, 'DOMAIN receipt');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
 const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
 const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
-const $RaftRanges_40_11 = site('RaftRanges.tla', 40, 11, 'field = "key"');
+const $RaftOperations_40_89 = site('RaftOperations.tla', 40, 89, 'xsm.history');
+const $RaftOperations_40_89b = site('RaftOperations.tla', 40, 89, 'xsm.history.compacted');
 const $RaftReceipts_36_63 = site('RaftReceipts.tla', 36, 63, 'receipt.revision');
-const $RaftRanges_40_28 = site('RaftRanges.tla', 40, 28, 'field = "value"');
+const $RaftReplication_32_83 = site('RaftReplication.tla', 32, 83, 'from + 1');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
 const $RaftSnapshots_32_6 = site('RaftSnapshots.tla', 32, 6, 'part >= transfer.part');
-const $RaftRanges_40_47 = site('RaftRanges.tla', 40, 47, 'field = "lease"');
-const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
+const $RaftBatches_31_29 = site('RaftBatches.tla', 31, 29, '[n \\in 1..(after.revision - xsm.revision) |-> DoneAt(xsm.revision + n)]');
 const $RaftSnapshots_32_14 = site('RaftSnapshots.tla', 32, 14, 'transfer.part');
-const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
 const $RaftMessages_46_3 = site('RaftMessages.tla', 46, 3, '"mcluster" \\in DOMAIN message');
-const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
-const $RaftBatches_34_17 = site('RaftBatches.tla', 34, 17, 'DOMAIN xsm.results.recent');
-const $RaftBatches_34_24 = site('RaftBatches.tla', 34, 24, 'xsm.results');
+const $RaftBatches_31_36 = site('RaftBatches.tla', 31, 36, '1..(after.revision - xsm.revision)');
+const $RaftBatches_31_40 = site('RaftBatches.tla', 31, 40, 'after.revision');
+const $RaftBatches_31_40b = site('RaftBatches.tla', 31, 40, 'after.revision - xsm.revision');
+const $RaftRanges_41_11 = site('RaftRanges.tla', 41, 11, 'field = "key"');
 const $RaftMessages_46_18 = site('RaftMessages.tla', 46, 18, 'DOMAIN message');
-const $RaftBatches_34_24b = site('RaftBatches.tla', 34, 24, 'xsm.results.recent');
 const $RaftStateMachine_34_20 = site('RaftStateMachine.tla', 34, 20, 'now.sessions');
 const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c]');
 const $RaftSnapshots_32_32 = site('RaftSnapshots.tla', 32, 32, 'transfer.isLast');
 const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session');
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
+const $RaftBatches_31_57 = site('RaftBatches.tla', 31, 57, 'xsm.revision');
+const $RaftRanges_41_28 = site('RaftRanges.tla', 41, 28, 'field = "value"');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
 const $RaftMessages_46_36 = site('RaftMessages.tla', 46, 36, 'message.mcluster');
 const $RaftMessages_46_36b = site('RaftMessages.tla', 46, 36, 'message.mcluster # cluster');
-const $RaftRanges_40_88 = site('RaftRanges.tla', 40, 88, 'a < b');
 const $RaftLeases_35_15 = site('RaftLeases.tla', 35, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
 const $RaftLeases_35_18 = site('RaftLeases.tla', 35, 18, 'granted[id]');
 const $RaftLeases_35_18b = site('RaftLeases.tla', 35, 18, 'granted[id].at');
 const $RaftLeases_35_18c = site('RaftLeases.tla', 35, 18, 'granted[id].at \\div 1000');
 const $RaftLeases_35_18d = site('RaftLeases.tla', 35, 18, 'granted[id].at \\div 1000 + granted[id].ttl');
-const $RaftBatches_34_48 = site('RaftBatches.tla', 34, 48, 'xsm.results');
-const $RaftBatches_34_48b = site('RaftBatches.tla', 34, 48, 'xsm.results.recent');
-const $RaftBatches_34_48c = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client]');
-const $RaftBatches_34_48d = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client].results');
+const $RaftOperations_43_32 = site('RaftOperations.tla', 43, 32, 'n > Len(numbers)');
+const $RaftRanges_41_47 = site('RaftRanges.tla', 41, 47, 'field = "lease"');
+const $RaftOperations_43_36 = site('RaftOperations.tla', 43, 36, 'Len(numbers)');
 const $RaftTypes_39_8 = site('RaftTypes.tla', 39, 8, '[op: {"delete"}, key: STRING, end: RangeEnd, withPairs: BOOLEAN]');
-const $RaftOperations_42_80 = site('RaftOperations.tla', 42, 80, 'n + 1');
+const $RaftBatches_31_82 = site('RaftBatches.tla', 31, 82, 'xsm.revision');
+const $RaftBatches_31_82b = site('RaftBatches.tla', 31, 82, 'xsm.revision + n');
 const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
 const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c]');
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
 const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftOperations_42_87 = site('RaftOperations.tla', 42, 87, 'sum + numbers[n]');
 const $RaftSnapshots_33_11 = site('RaftSnapshots.tla', 33, 11, 'part = transfer.part - 1');
-const $RaftOperations_42_93 = site('RaftOperations.tla', 42, 93, 'numbers[n]');
 const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftSnapshots_33_18 = site('RaftSnapshots.tla', 33, 18, 'transfer.part');
 const $RaftSnapshots_33_18b = site('RaftSnapshots.tla', 33, 18, 'transfer.part - 1');
 const $RaftLeases_35_45 = site('RaftLeases.tla', 35, 45, 'granted[id]');
 const $RaftLeases_35_45b = site('RaftLeases.tla', 35, 45, 'granted[id].ttl');
-const $RaftRanges_43_3 = site('RaftRanges.tla', 43, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
-const $RaftRanges_43_8 = site('RaftRanges.tla', 43, 8, 'test.relation');
-const $RaftRanges_43_8b = site('RaftRanges.tla', 43, 8, 'test.relation = "="');
 const $RaftClients_37_3 = site('RaftClients.tla', 37, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
 const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
 const $RaftLeases_35_62 = site('RaftLeases.tla', 35, 62, 'granted[id]');
 const $RaftLeases_35_62b = site('RaftLeases.tla', 35, 62, 'granted[id].at');
 const $RaftLeases_35_62c = site('RaftLeases.tla', 35, 62, 'granted[id].at % 1000');
+const $RaftRanges_41_88 = site('RaftRanges.tla', 41, 88, 'a < b');
 const $RaftWatches_32_21 = site('RaftWatches.tla', 32, 21, 'xsm.history');
-const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftSnapshots_33_39 = site('RaftSnapshots.tla', 33, 39, 'part > 0');
+const $RaftOperations_43_80 = site('RaftOperations.tla', 43, 80, 'n + 1');
 const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $RaftRanges_43_32 = site('RaftRanges.tla', 43, 32, 'pair[test.field]');
-const $RaftRanges_43_32b = site('RaftRanges.tla', 43, 32, 'pair[test.field] = test.operand');
-const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
-const $RaftRanges_43_37 = site('RaftRanges.tla', 43, 37, 'test.field');
+const $RaftOperations_43_87 = site('RaftOperations.tla', 43, 87, 'sum + numbers[n]');
 const $RaftSnapshots_33_53 = site('RaftSnapshots.tla', 33, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
+const $RaftOperations_43_93 = site('RaftOperations.tla', 43, 93, 'numbers[n]');
 const $RaftLevels_34_7 = site('RaftLevels.tla', 34, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
-const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
-const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
 const $RaftLeases_35_85 = site('RaftLeases.tla', 35, 85, 'granted[id]');
 const $RaftLeases_35_85b = site('RaftLeases.tla', 35, 85, 'granted[id].stamp');
-const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
-const $RaftReplication_36_6 = site('RaftReplication.tla', 36, 6, 'known = Len(entries)');
-const $RaftRanges_43_51 = site('RaftRanges.tla', 43, 51, 'test.operand');
-const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
-const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].pair.key : n \\in PositionOf(history, watched + 1)...');
-const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
+const $RaftBatches_32_44 = site('RaftBatches.tla', 32, 44, 'results \\o new');
+const $RaftRanges_44_3 = site('RaftRanges.tla', 44, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
+const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].key : n \\in PositionOf(history, watched + 1)..(hi...');
 const $RaftWatches_33_22 = site('RaftWatches.tla', 33, 22, 'history.changes');
 const $RaftWatches_33_22b = site('RaftWatches.tla', 33, 22, 'history.changes[n]');
-const $RaftWatches_33_22c = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair');
-const $RaftWatches_33_22d = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair.key');
-const $RaftReplication_36_14 = site('RaftReplication.tla', 36, 14, 'Len(entries)');
+const $RaftWatches_33_22c = site('RaftWatches.tla', 33, 22, 'history.changes[n].key');
+const $RaftRanges_44_8 = site('RaftRanges.tla', 44, 8, 'test.relation');
+const $RaftRanges_44_8b = site('RaftRanges.tla', 44, 8, 'test.relation = "="');
+const $RaftBatches_32_60 = site('RaftBatches.tla', 32, 60, 'weight + PairWeight * Len(new)');
 const $RaftTypes_41_14 = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN]');
 const $RaftTypes_41_14b = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN] \\cup [op: {"leases"}]');
-const $RaftBatches_35_54 = site('RaftBatches.tla', 35, 54, 'xsm.results');
-const $RaftBatches_35_54b = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier');
-const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client]');
-const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
-const $RaftRanges_44_8 = site('RaftRanges.tla', 44, 8, 'test.relation');
-const $RaftRanges_44_8b = site('RaftRanges.tla', 44, 8, 'test.relation = "!="');
-const $RaftOperations_44_62 = site('RaftOperations.tla', 44, 62, 'items[n]');
-const $RaftReplication_36_32 = site('RaftReplication.tla', 36, 32, 'prev + known');
+const $RaftBatches_32_69 = site('RaftBatches.tla', 32, 69, 'PairWeight * Len(new)');
 const $RaftSnapshots_33_92 = site('RaftSnapshots.tla', 33, 92, 'transfer.from');
+const $RaftRanges_44_32 = site('RaftRanges.tla', 44, 32, 'pair[test.field]');
+const $RaftRanges_44_32b = site('RaftRanges.tla', 44, 32, 'pair[test.field] = test.operand');
 const $RaftStateMachine_35_60 = site('RaftStateMachine.tla', 35, 60, 'now.sessions');
 const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c]');
 const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
+const $RaftOperations_45_34 = site('RaftOperations.tla', 45, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
+const $RaftBatches_32_82 = site('RaftBatches.tla', 32, 82, 'Len(new)');
 const $RaftLevels_34_53 = site('RaftLevels.tla', 34, 53, '{k \\in DOMAIN members.servers : IsMember(members, k)}');
-const $RaftWatches_33_58 = site('RaftWatches.tla', 33, 58, 'PositionOf(history, watched + 1)..(history.next - 1)');
+const $RaftRanges_44_37 = site('RaftRanges.tla', 44, 37, 'test.field');
+const $RaftWatches_33_53 = site('RaftWatches.tla', 33, 53, 'PositionOf(history, watched + 1)..(history.next - 1)');
+const $RaftOperations_45_41 = site('RaftOperations.tla', 45, 41, '1..Len(items)');
 const $RaftLevels_34_60 = site('RaftLevels.tla', 34, 60, 'DOMAIN members.servers');
 const $RaftLeases_36_25 = site('RaftLeases.tla', 36, 25, 'DOMAIN granted');
-const $RaftRanges_44_32 = site('RaftRanges.tla', 44, 32, 'pair[test.field]');
-const $RaftRanges_44_32b = site('RaftRanges.tla', 44, 32, 'pair[test.field] # test.operand');
-const $RaftReplication_37_11 = site('RaftReplication.tla', 37, 11, 'prev + known');
-const $RaftReplication_37_11b = site('RaftReplication.tla', 37, 11, 'prev + known = LastIndex(xlog)');
+const $RaftOperations_45_44 = site('RaftOperations.tla', 45, 44, 'Len(items)');
 const $RaftClients_37_88 = site('RaftClients.tla', 37, 88, '@ @@ [results |-> results]');
 const $RaftLevels_34_67 = site('RaftLevels.tla', 34, 67, 'members.servers');
-const $RaftRanges_44_37 = site('RaftRanges.tla', 44, 37, 'test.field');
+const $RaftRanges_44_51 = site('RaftRanges.tla', 44, 51, 'test.operand');
 const $RaftReceipts_41_21 = site('RaftReceipts.tla', 41, 21, 'had.count');
 const $RaftReceipts_41_21b = site('RaftReceipts.tla', 41, 21, 'had.count < MaxReceipts');
-const $RaftWatches_33_78 = site('RaftWatches.tla', 33, 78, 'watched + 1');
-const $RaftRanges_44_51 = site('RaftRanges.tla', 44, 51, 'test.operand');
+const $RaftWatches_33_73 = site('RaftWatches.tla', 33, 73, 'watched + 1');
+const $RaftOperations_45_62 = site('RaftOperations.tla', 45, 62, 'items[n]');
 const $RaftLeases_37_6 = site('RaftLeases.tla', 37, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
 const $RaftTypes_41_66 = site('RaftTypes.tla', 41, 66, '[op: {"leases"}]');
+const $RaftRanges_45_8 = site('RaftRanges.tla', 45, 8, 'test.relation');
+const $RaftRanges_45_8b = site('RaftRanges.tla', 45, 8, 'test.relation = "!="');
+const $RaftWatches_33_88 = site('RaftWatches.tla', 33, 88, 'history.next');
+const $RaftWatches_33_88b = site('RaftWatches.tla', 33, 88, 'history.next - 1');
 const $RaftLeases_37_13 = site('RaftLeases.tla', 37, 13, '1..Cardinality(ends)');
 const $RaftLeases_37_16 = site('RaftLeases.tla', 37, 16, 'Cardinality(ends)');
-const $RaftWatches_33_93 = site('RaftWatches.tla', 33, 93, 'history.next');
-const $RaftWatches_33_93b = site('RaftWatches.tla', 33, 93, 'history.next - 1');
-const $RaftReplication_37_47 = site('RaftReplication.tla', 37, 47, 'prev + known');
-const $RaftRanges_45_8 = site('RaftRanges.tla', 45, 8, 'test.relation');
-const $RaftRanges_45_8b = site('RaftRanges.tla', 45, 8, 'test.relation = "<"');
-const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
+const $RaftBatches_33_37 = site('RaftBatches.tla', 33, 37, 'ops[done + 1]');
 const $RaftSnapshots_37_3 = site('RaftSnapshots.tla', 37, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
+const $RaftRanges_45_32 = site('RaftRanges.tla', 45, 32, 'pair[test.field]');
+const $RaftRanges_45_32b = site('RaftRanges.tla', 45, 32, 'pair[test.field] # test.operand');
+const $RaftBatches_33_41 = site('RaftBatches.tla', 33, 41, 'done + 1');
 const $RaftLeases_37_38 = site('RaftLeases.tla', 37, 38, 'KeyAt(ends, n)[4]');
+const $RaftRanges_45_37 = site('RaftRanges.tla', 45, 37, 'test.field');
 const $RaftTypes_44_3 = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat]');
 const $RaftTypes_44_3b = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
 const $RaftTypes_44_3c = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
-const $RaftOperations_48_21 = site('RaftOperations.tla', 48, 21, 'result.kind');
-const $RaftOperations_48_21b = site('RaftOperations.tla', 48, 21, 'result.kind = "done"');
-const $RaftReplication_38_11 = site('RaftReplication.tla', 38, 11, 'prev + known');
-const $RaftReplication_38_11b = site('RaftReplication.tla', 38, 11, 'prev + known >= xlog.index');
-const $RaftRanges_45_39 = site('RaftRanges.tla', 45, 39, 'test.field');
-const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
 const $RaftWatches_34_24 = site('RaftWatches.tla', 34, 24, 'cmd.start');
+const $RaftRanges_45_51 = site('RaftRanges.tla', 45, 51, 'test.operand');
 const $RaftWatches_34_24b = site('RaftWatches.tla', 34, 24, 'cmd.start <= xsm.revision');
-const $RaftReplication_38_27 = site('RaftReplication.tla', 38, 27, 'xlog.index');
-const $RaftRanges_45_51 = site('RaftRanges.tla', 45, 51, 'pair[test.field]');
+const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
+const $RaftOperations_49_3 = site('RaftOperations.tla', 49, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
 const $RaftWatches_34_37 = site('RaftWatches.tla', 34, 37, 'xsm.revision');
-const $RaftRanges_45_56 = site('RaftRanges.tla', 45, 56, 'test.field');
+const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
+const $RaftRanges_46_8b = site('RaftRanges.tla', 46, 8, 'test.relation = "<"');
 const $RaftSnapshots_37_45 = site('RaftSnapshots.tla', 37, 45, 'transfer.to');
 const $RaftReceipts_41_102 = site('RaftReceipts.tla', 41, 102, 'had.recent');
-const $RaftReplication_38_41 = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term');
-const $RaftReplication_38_41b = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $RaftRanges_45_69 = site('RaftRanges.tla', 45, 69, 'test.operand');
-const $RaftReplication_38_55 = site('RaftReplication.tla', 38, 55, 'prev + known');
-const $RaftReplication_38_55b = site('RaftReplication.tla', 38, 55, 'prev + known + 1');
 const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
-const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "pairs"');
+const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "done"');
+const $RaftBatches_34_37 = site('RaftBatches.tla', 34, 37, 'next[1]');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
+const $RaftBatches_34_46 = site('RaftBatches.tla', 34, 46, 'Append(results, next[2])');
+const $RaftReplication_38_6 = site('RaftReplication.tla', 38, 6, 'known = Len(entries)');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
+const $RaftRanges_46_39 = site('RaftRanges.tla', 46, 39, 'test.field');
 const $RaftReceipts_42_18 = site('RaftReceipts.tla', 42, 18, '[digest |-> cmd.once.digest, ok |-> ok] @@ IF HasRevisions(xsm) THEN ...');
-const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
-const $RaftRanges_46_8b = site('RaftRanges.tla', 46, 8, 'test.relation = ">"');
 const $RaftWatches_35_27 = site('RaftWatches.tla', 35, 27, 'watched + 1');
 const $RaftWatches_35_27b = site('RaftWatches.tla', 35, 27, 'watched + 1 < history.oldest');
-const $RaftReplication_38_80 = site('RaftReplication.tla', 38, 80, 'entries[known + 1]');
-const $RaftReplication_38_80b = site('RaftReplication.tla', 38, 80, 'entries[known + 1].term');
+const $RaftReplication_38_14 = site('RaftReplication.tla', 38, 14, 'Len(entries)');
+const $RaftBatches_34_62 = site('RaftBatches.tla', 34, 62, 'next[2]');
 const $RaftReceipts_42_30 = site('RaftReceipts.tla', 42, 30, 'cmd.once');
 const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest');
+const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'pair[test.field]');
 const $RaftSnapshots_37_90 = site('RaftSnapshots.tla', 37, 90, 'content.isLast');
-const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
-const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
-const $RaftReplication_38_88 = site('RaftReplication.tla', 38, 88, 'known + 1');
 const $RaftWatches_35_41 = site('RaftWatches.tla', 35, 41, 'history.oldest');
+const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
+const $RaftRanges_46_56 = site('RaftRanges.tla', 46, 56, 'test.field');
+const $RaftBatches_34_72 = site('RaftBatches.tla', 34, 72, 'weight + next[3]');
+const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
+const $RaftReplication_38_32 = site('RaftReplication.tla', 38, 32, 'prev + known');
 const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
-const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
+const $RaftBatches_34_81 = site('RaftBatches.tla', 34, 81, 'next[3]');
+const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
+const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "pairs"');
 const $RaftClients_41_19 = site('RaftClients.tla', 41, 19, 'cmd.type');
 const $RaftClients_41_19b = site('RaftClients.tla', 41, 19, 'cmd.type = Get');
+const $RaftRanges_46_69 = site('RaftRanges.tla', 46, 69, 'test.operand');
 const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[op: {"revoke"}, id: STRING]');
-const $RaftRanges_46_39 = site('RaftRanges.tla', 46, 39, 'test.field');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
-const $RaftReplication_39_8 = site('RaftReplication.tla', 39, 8, 'prev + known');
-const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'test.operand');
+const $RaftReplication_39_11 = site('RaftReplication.tla', 39, 11, 'prev + known');
+const $RaftReplication_39_11b = site('RaftReplication.tla', 39, 11, 'prev + known = LastIndex(xlog)');
 const $RaftClients_41_37 = site('RaftClients.tla', 41, 37, 'cmd.key');
 const $RaftClients_41_37b = site('RaftClients.tla', 41, 37, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftOperations_49_80 = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key)');
-const $RaftOperations_49_80b = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key) + Len(p.value)');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
 const $ModelEnvironment_68_60 = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i]');
 const $ModelEnvironment_68_60b = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i].index');
+const $RaftRanges_47_8 = site('RaftRanges.tla', 47, 8, 'test.relation');
+const $RaftRanges_47_8b = site('RaftRanges.tla', 47, 8, 'test.relation = ">"');
 const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
-const $RaftClients_41_49 = site('RaftClients.tla', 41, 49, 'DOMAIN xsm.data');
-const $RaftRanges_46_65 = site('RaftRanges.tla', 46, 65, 'pair[test.field]');
-const $RaftOperations_49_93 = site('RaftOperations.tla', 49, 93, 'Len(p.key)');
-const $RaftLeases_41_16 = site('RaftLeases.tla', 41, 16, 'xsm.leases');
 const $RaftWatches_36_27 = site('RaftWatches.tla', 36, 27, 'xsm.revision');
-const $RaftLeases_41_16b = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp');
-const $RaftLeases_41_16c = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp + 1');
 const $RaftWatches_36_27b = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start');
 const $RaftWatches_36_27c = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
-const $RaftOperations_49_97 = site('RaftOperations.tla', 49, 97, 'p.key');
-const $RaftRanges_46_70 = site('RaftRanges.tla', 46, 70, 'test.field');
+const $RaftClients_41_49 = site('RaftClients.tla', 41, 49, 'DOMAIN xsm.data');
+const $RaftLeases_41_16 = site('RaftLeases.tla', 41, 16, 'xsm.leases');
+const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.pairs');
+const $RaftLeases_41_16b = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp');
+const $RaftLeases_41_16c = site('RaftLeases.tla', 41, 16, 'xsm.leases.stamp + 1');
 const $RaftClients_41_56 = site('RaftClients.tla', 41, 56, 'xsm.data');
+const $RaftWatches_36_42 = site('RaftWatches.tla', 36, 42, 'cmd.start');
 const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
-const $RaftOperations_49_106 = site('RaftOperations.tla', 49, 106, 'Len(p.value)');
-const $RaftWatches_36_42 = site('RaftWatches.tla', 36, 42, 'cmd.start');
-const $RaftOperations_49_110 = site('RaftOperations.tla', 49, 110, 'p.value');
+const $RaftReplication_39_47 = site('RaftReplication.tla', 39, 47, 'prev + known');
+const $RaftRanges_47_39 = site('RaftRanges.tla', 47, 39, 'test.field');
 const $ModelEnvironment_68_94 = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i]');
 const $ModelEnvironment_68_94b = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i].entries');
 const $RaftTypes_47_23 = site('RaftTypes.tla', 47, 23, '[op: {"txn"}, compare: Seq(Comparison), success: Seq(Ops), failure: S...');
+const $RaftOperations_50_80 = site('RaftOperations.tla', 50, 80, 'PairWeight + Len(p.key)');
+const $RaftOperations_50_80b = site('RaftOperations.tla', 50, 80, 'PairWeight + Len(p.key) + Len(p.value)');
 const $RaftLeases_42_6 = site('RaftLeases.tla', 42, 6, '[xsm EXCEPT !.leases = [@ EXCEPT !.stamp = stamp, !.granted = (id :> ...');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
+const $RaftRanges_47_51 = site('RaftRanges.tla', 47, 51, 'test.operand');
+const $RaftOperations_50_93 = site('RaftOperations.tla', 50, 93, 'Len(p.key)');
 const $RaftReceipts_43_61 = site('RaftReceipts.tla', 43, 61, 'xsm.revision');
-const $RaftReplication_40_47 = site('RaftReplication.tla', 40, 47, 'known + 1');
-const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
+const $RaftReplication_40_11 = site('RaftReplication.tla', 40, 11, 'prev + known');
+const $RaftReplication_40_11b = site('RaftReplication.tla', 40, 11, 'prev + known >= xlog.index');
+const $RaftOperations_50_97 = site('RaftOperations.tla', 50, 97, 'p.key');
+const $RaftBatches_36_58 = site('RaftBatches.tla', 36, 58, 'xsm.history');
+const $RaftBatches_36_58b = site('RaftBatches.tla', 36, 58, 'xsm.history.size');
+const $RaftBatches_36_58c = site('RaftBatches.tla', 36, 58, 'xsm.history.size + MaxAnswer');
 const $RaftTypes_47_46 = site('RaftTypes.tla', 47, 46, 'Seq(Comparison)');
-const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "txn"');
+const $RaftRanges_47_65 = site('RaftRanges.tla', 47, 65, 'pair[test.field]');
 const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
 const $RaftLeases_42_29 = site('RaftLeases.tla', 42, 29, '[@ EXCEPT !.stamp = stamp, !.granted = (id :> [lease EXCEPT !.stamp =...');
+const $RaftOperations_50_106 = site('RaftOperations.tla', 50, 106, 'Len(p.value)');
+const $RaftRanges_47_70 = site('RaftRanges.tla', 47, 70, 'test.field');
+const $RaftOperations_50_110 = site('RaftOperations.tla', 50, 110, 'p.value');
 const $RaftLog_44_20 = site('RaftLog.tla', 44, 20, 'xlog.index');
 const $RaftLog_44_20b = site('RaftLog.tla', 44, 20, 'xlog.index + Len(xlog.entries)');
+const $RaftReplication_40_27 = site('RaftReplication.tla', 40, 27, 'xlog.index');
 const $RaftRevisions_46_6 = site('RaftRevisions.tla', 46, 6, 'key \\notin DOMAIN xsm.data');
 const $RaftWatches_37_27 = site('RaftWatches.tla', 37, 27, 'CountIn(changed, cmd) > 0');
 const $RaftReceipts_44_6 = site('RaftReceipts.tla', 44, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
@@ -19798,122 +20201,139 @@ const $RaftLog_44_33 = site('RaftLog.tla', 44, 33, 'Len(xlog.entries)');
 const $RaftRevisions_46_17 = site('RaftRevisions.tla', 46, 17, 'DOMAIN xsm.data');
 const $RaftClients_42_59 = site('RaftClients.tla', 42, 59, 'xsm.data');
 const $RaftClients_42_59b = site('RaftClients.tla', 42, 59, 'xsm.data[cmd.key]');
+const $RaftReplication_40_41 = site('RaftReplication.tla', 40, 41, 'EntryAt(xlog, prev + known + 1).term');
+const $RaftReplication_40_41b = site('RaftReplication.tla', 40, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftTypes_47_72 = site('RaftTypes.tla', 47, 72, 'Seq(Ops)');
 const $RaftLog_44_37 = site('RaftLog.tla', 44, 37, 'xlog.entries');
 const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
 const $RaftRevisions_46_24 = site('RaftRevisions.tla', 46, 24, 'xsm.data');
 const $RaftClients_42_68 = site('RaftClients.tla', 42, 68, 'cmd.key');
-const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
 const $RaftReceipts_44_20 = site('RaftReceipts.tla', 44, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
+const $RaftOperations_51_21 = site('RaftOperations.tla', 51, 21, 'result.kind');
+const $RaftReplication_40_55 = site('RaftReplication.tla', 40, 55, 'prev + known');
+const $RaftReplication_40_55b = site('RaftReplication.tla', 40, 55, 'prev + known + 1');
+const $RaftOperations_51_21b = site('RaftOperations.tla', 51, 21, 'result.kind = "txn"');
 const $RaftLeases_42_68 = site('RaftLeases.tla', 42, 68, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
 const $RaftTypes_47_91 = site('RaftTypes.tla', 47, 91, 'Seq(Ops)');
-const $RaftLeases_42_75 = site('RaftLeases.tla', 42, 75, '[lease EXCEPT !.stamp = stamp]');
 const $RaftWatches_38_6 = site('RaftWatches.tla', 38, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
+const $RaftLeases_42_75 = site('RaftLeases.tla', 42, 75, '[lease EXCEPT !.stamp = stamp]');
+const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
 const $RaftReceipts_44_43 = site('RaftReceipts.tla', 44, 43, '@ + 1');
 const $ModelEnvironment_69_59 = site('ModelEnvironment.tla', 69, 59, 'InitialLogs[i]');
 const $RaftRevisions_47_11 = site('RaftRevisions.tla', 47, 11, 'key \\in DOMAIN xsm.updated');
-const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
+const $RaftReplication_40_80 = site('RaftReplication.tla', 40, 80, 'entries[known + 1]');
+const $RaftReplication_40_80b = site('RaftReplication.tla', 40, 80, 'entries[known + 1].term');
 const $RaftLog_46_25 = site('RaftLog.tla', 46, 25, 'xlog.entries');
 const $RaftLog_46_25b = site('RaftLog.tla', 46, 25, 'xlog.entries[index - xlog.index]');
 const $RaftRevisions_47_19 = site('RaftRevisions.tla', 47, 19, 'DOMAIN xsm.updated');
+const $RaftReplication_40_88 = site('RaftReplication.tla', 40, 88, 'known + 1');
+const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.results');
 const $RaftRevisions_47_26 = site('RaftRevisions.tla', 47, 26, 'xsm.updated');
 const $RaftReceipts_44_61 = site('RaftReceipts.tla', 44, 61, '(cmd.once.key :> receipt) @@ @');
 const $RaftReceipts_44_62 = site('RaftReceipts.tla', 44, 62, 'cmd.once');
 const $RaftReceipts_44_62b = site('RaftReceipts.tla', 44, 62, 'cmd.once.key');
 const $RaftLog_46_38 = site('RaftLog.tla', 46, 38, 'index - xlog.index');
-const $RaftLog_46_46 = site('RaftLog.tla', 46, 46, 'xlog.index');
 const $RaftWatches_38_42 = site('RaftWatches.tla', 38, 42, 'watchers[client]');
 const $RaftWatches_38_42b = site('RaftWatches.tla', 38, 42, 'watchers[client].mcmd');
+const $RaftLog_46_46 = site('RaftLog.tla', 46, 46, 'xlog.index');
+const $RaftBatches_39_17 = site('RaftBatches.tla', 39, 17, 'xsm.results');
 const $RaftClients_43_9 = site('RaftClients.tla', 43, 9, 'cmd.type');
 const $RaftClients_43_9b = site('RaftClients.tla', 43, 9, 'cmd.type = Query');
-const $RaftOperations_51_21 = site('RaftOperations.tla', 51, 21, 'result.kind');
-const $RaftOperations_51_21b = site('RaftOperations.tla', 51, 21, 'result.kind = "lease"');
+const $RaftReplication_41_8 = site('RaftReplication.tla', 41, 8, 'prev + known');
 const $RaftRevisions_48_20 = site('RaftRevisions.tla', 48, 20, 'xsm.updated');
 const $RaftRevisions_48_20b = site('RaftRevisions.tla', 48, 20, 'xsm.updated[key]');
 const $RaftTypes_50_17 = site('RaftTypes.tla', 50, 17, 'KeyRead \\cup KeyWrite');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '1..NumServers');
+const $RaftBatches_40_17 = site('RaftBatches.tla', 40, 17, 'had.size');
+const $RaftBatches_40_17b = site('RaftBatches.tla', 40, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $ModelEnvironment_70_26 = site('ModelEnvironment.tla', 70, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftLog_48_27 = site('RaftLog.tla', 48, 27, 'index = xlog.index');
+const $RaftBatches_40_31 = site('RaftBatches.tla', 40, 31, 'client \\in DOMAIN had.recent');
 const $RaftLog_48_35 = site('RaftLog.tla', 48, 35, 'xlog.index');
-const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
 const $RaftClients_43_52 = site('RaftClients.tla', 43, 52, 'ExecutedAll(cmd.ops, xsm)[2]');
 const $RaftRevisions_48_50 = site('RaftRevisions.tla', 48, 50, 'xsm.data');
 const $RaftRevisions_48_50b = site('RaftRevisions.tla', 48, 50, 'xsm.data[key]');
 const $RaftLeases_43_52 = site('RaftLeases.tla', 43, 52, '(stamp :> id) @@ WithoutKey(@, lease.stamp)');
 const $ModelEnvironment_70_47 = site('ModelEnvironment.tla', 70, 47, '"directory" \\o ToString(i)');
+const $RaftOperations_52_21 = site('RaftOperations.tla', 52, 21, 'result.kind');
+const $RaftOperations_52_21b = site('RaftOperations.tla', 52, 21, 'result.kind = "lease"');
+const $RaftBatches_40_42 = site('RaftBatches.tla', 40, 42, 'DOMAIN had.recent');
 const $RaftTypes_51_12 = site('RaftTypes.tla', 51, 12, 'KeyOperation \\cup TransactionOf(KeyOperation)');
 const $RaftClients_43_64 = site('RaftClients.tla', 43, 64, 'cmd.ops');
+const $RaftBatches_40_49 = site('RaftBatches.tla', 40, 49, 'had.recent');
 const $RaftLog_48_51 = site('RaftLog.tla', 48, 51, 'xlog.term');
 const $RaftRevisions_48_65 = site('RaftRevisions.tla', 48, 65, 'last.created');
+const $RaftReplication_42_47 = site('RaftReplication.tla', 42, 47, 'known + 1');
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(1 * NumServers + 1)..(2 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '1 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '1 * NumServers + 1');
-const $RaftOperations_51_81 = site('RaftOperations.tla', 51, 81, 'PairWeight + Len(key)');
+const $RaftBatches_40_65 = site('RaftBatches.tla', 40, 65, 'had.recent');
 const $RaftLog_48_66 = site('RaftLog.tla', 48, 66, 'xlog.entries');
+const $RaftBatches_40_65b = site('RaftBatches.tla', 40, 65, 'had.recent[client]');
+const $RaftBatches_40_65c = site('RaftBatches.tla', 40, 65, 'had.recent[client].size');
 const $RaftLog_48_66b = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index]');
 const $RaftLog_48_66c = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index].term');
 const $RaftRevisions_48_79 = site('RaftRevisions.tla', 48, 79, 'last.modified');
 const $RaftLeases_43_83 = site('RaftLeases.tla', 43, 83, 'lease.stamp');
-const $RaftRanges_53_6 = site('RaftRanges.tla', 53, 6, 'n = 0');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
-const $RaftOperations_51_94 = site('RaftOperations.tla', 51, 94, 'Len(key)');
+const $RaftOperations_52_55 = site('RaftOperations.tla', 52, 55, 'result.keys');
 const $RaftLog_48_79 = site('RaftLog.tla', 48, 79, 'index - xlog.index');
 const $RaftRevisions_48_94 = site('RaftRevisions.tla', 48, 94, 'last.version');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '2 * NumServers');
 const $RaftLog_48_87 = site('RaftLog.tla', 48, 87, 'xlog.index');
-const $RaftReplication_45_6 = site('RaftReplication.tla', 45, 6, 'index <= low');
 const $ModelEnvironment_71_26 = site('ModelEnvironment.tla', 71, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ne...');
 const $RaftClients_44_14 = site('RaftClients.tla', 44, 14, 'cmd.type');
 const $RaftClients_44_14b = site('RaftClients.tla', 44, 14, 'cmd.type = Watch');
 const $RaftRevisions_48_108 = site('RaftRevisions.tla', 48, 108, 'last.lease');
+const $RaftOperations_52_81 = site('RaftOperations.tla', 52, 81, 'PairWeight + Len(key)');
 const $RaftTypes_52_12 = site('RaftTypes.tla', 52, 12, 'KeyOperation \\cup TransactionOf(Nested1)');
 const $RaftStateMachine_45_18 = site('RaftStateMachine.tla', 45, 18, 'xentry.cmd');
-const $RaftOperations_52_21 = site('RaftOperations.tla', 52, 21, 'result.kind');
-const $RaftOperations_52_21b = site('RaftOperations.tla', 52, 21, 'result.kind = "leases"');
 const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
-const $RaftRanges_54_22 = site('RaftRanges.tla', 54, 22, 'changes[n]');
-const $RaftRanges_54_22b = site('RaftRanges.tla', 54, 22, 'changes[n].pair');
-const $RaftRanges_54_22c = site('RaftRanges.tla', 54, 22, 'changes[n].pair.key');
+const $RaftOperations_52_94 = site('RaftOperations.tla', 52, 94, 'Len(key)');
 const $ModelEnvironment_71_50 = site('ModelEnvironment.tla', 71, 50, 'i \\in OutdatedServers');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
-const $RaftReplication_46_11 = site('RaftReplication.tla', 46, 11, 'TermAt(xlog, index) # term');
+const $RaftRanges_54_6 = site('RaftRanges.tla', 54, 6, 'n = 0');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(2 * NumServers + 1)..(3 * NumServers)');
 const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '2 * NumServers');
 const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '2 * NumServers + 1');
-const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
 const $RaftRevisions_49_26 = site('RaftRevisions.tla', 49, 26, 'key \\in DOMAIN xsm.created');
 const $RaftStateMachine_46_21 = site('RaftStateMachine.tla', 46, 21, 'client \\in DOMAIN xsm.sessions');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
 const $RaftRevisions_49_34 = site('RaftRevisions.tla', 49, 34, 'DOMAIN xsm.created');
-const $RaftOperations_52_60 = site('RaftOperations.tla', 52, 60, 'Len(result.ids)');
+const $RaftOperations_53_21 = site('RaftOperations.tla', 53, 21, 'result.kind');
+const $RaftOperations_53_21b = site('RaftOperations.tla', 53, 21, 'result.kind = "leases"');
 const $RaftStateMachine_46_32 = site('RaftStateMachine.tla', 46, 32, 'DOMAIN xsm.sessions');
-const $RaftOperations_52_64 = site('RaftOperations.tla', 52, 64, 'result.ids');
 const $RaftRevisions_49_41 = site('RaftRevisions.tla', 49, 41, 'xsm.created');
-const $RaftRanges_55_22 = site('RaftRanges.tla', 55, 22, 'changes[n]');
-const $RaftRanges_55_22b = site('RaftRanges.tla', 55, 22, 'changes[n].before');
 const $RaftStateMachine_46_39 = site('RaftStateMachine.tla', 46, 39, 'xsm.sessions');
 const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '3 * NumServers');
 const $RaftTypes_53_12 = site('RaftTypes.tla', 53, 12, 'KeyOperation \\cup TransactionOf(Nested2)');
+const $RaftRanges_55_22 = site('RaftRanges.tla', 55, 22, 'changes[n]');
+const $RaftRanges_55_22b = site('RaftRanges.tla', 55, 22, 'changes[n].pair');
+const $RaftRanges_55_22c = site('RaftRanges.tla', 55, 22, 'changes[n].pair.key');
 const $RaftMembership_44_61 = site('RaftMembership.tla', 44, 61, 'members.voters');
 const $RaftRevisions_49_58 = site('RaftRevisions.tla', 49, 58, 'xsm.created');
 const $RaftRevisions_49_58b = site('RaftRevisions.tla', 49, 58, 'xsm.created[key]');
+const $RaftBatches_42_6 = site('RaftBatches.tla', 42, 6, '[xsm EXCEPT !.results = IF others < KeptResults(xsm) THEN [had EXCEPT...');
+const $RaftOperations_53_47 = site('RaftOperations.tla', 53, 47, 'PairWeight * Len(result.ids)');
 const $RaftStateMachine_46_57 = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions');
 const $RaftStateMachine_46_57b = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client]');
 const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client].nonce');
 const $RaftSnapshots_46_6 = site('RaftSnapshots.tla', 46, 6, 'incoming.index');
 const $RaftSnapshots_46_6b = site('RaftSnapshots.tla', 46, 6, 'incoming.index = request.mindex');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
-const $RaftReplication_47_30 = site('RaftReplication.tla', 47, 30, 'index - 1');
+const $RaftOperations_53_60 = site('RaftOperations.tla', 53, 60, 'Len(result.ids)');
+const $RaftOperations_53_64 = site('RaftOperations.tla', 53, 64, 'result.ids');
 const $RaftClients_45_14 = site('RaftClients.tla', 45, 14, 'cmd.type');
 const $RaftClients_45_14b = site('RaftClients.tla', 45, 14, 'cmd.type = List');
+const $RaftBatches_42_33 = site('RaftBatches.tla', 42, 33, 'others < KeptResults(xsm)');
 const $RaftSnapshots_46_23 = site('RaftSnapshots.tla', 46, 23, 'request.mindex');
 const $RaftMembership_44_99 = site('RaftMembership.tla', 44, 99, '{server}');
-const $RaftRanges_56_31 = site('RaftRanges.tla', 56, 31, 'before.version');
-const $RaftRanges_56_31b = site('RaftRanges.tla', 56, 31, 'before.version = 0');
+const $RaftRanges_56_22 = site('RaftRanges.tla', 56, 22, 'changes[n]');
+const $RaftRanges_56_22b = site('RaftRanges.tla', 56, 22, 'changes[n].before');
 const $RaftConstants_45_32 = site('RaftConstants.tla', 45, 32, '(3 * NumServers + 1)..(4 * NumServers)');
 const $RaftConstants_45_33 = site('RaftConstants.tla', 45, 33, '3 * NumServers');
 const $RaftConstants_45_33b = site('RaftConstants.tla', 45, 33, '3 * NumServers + 1');
@@ -19927,14 +20347,14 @@ const $RaftLeases_47_43b = site('RaftLeases.tla', 47, 43, 'xsm.leases.granted');
 const $RaftLeases_47_43c = site('RaftLeases.tla', 47, 43, 'xsm.leases.granted[id]');
 const $RaftSnapshots_46_41 = site('RaftSnapshots.tla', 46, 41, 'incoming.term');
 const $RaftSnapshots_46_41b = site('RaftSnapshots.tla', 46, 41, 'incoming.term = request.mterm');
-const $RaftRanges_56_55 = site('RaftRanges.tla', 56, 55, 'view.keys');
 const $RaftConstants_45_55 = site('RaftConstants.tla', 45, 55, '4 * NumServers');
-const $RaftRanges_56_55b = site('RaftRanges.tla', 56, 55, 'view.keys \\ {key}');
 const $RaftSnapshots_46_57 = site('RaftSnapshots.tla', 46, 57, 'request.mterm');
 const $RaftStateMachine_47_31 = site('RaftStateMachine.tla', 47, 31, 'cmd.session');
 const $RaftClients_45_66 = site('RaftClients.tla', 45, 66, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $RaftRanges_56_78 = site('RaftRanges.tla', 56, 78, 'view.keys');
-const $RaftRanges_56_78b = site('RaftRanges.tla', 56, 78, 'view.keys \\cup {key}');
+const $RaftRanges_57_31 = site('RaftRanges.tla', 57, 31, 'before.version');
+const $RaftRanges_57_31b = site('RaftRanges.tla', 57, 31, 'before.version = 0');
+const $RaftReplication_47_6 = site('RaftReplication.tla', 47, 6, 'index <= low');
+const $RaftBatches_43_35 = site('RaftBatches.tla', 43, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftLog_53_35 = site('RaftLog.tla', 53, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
 const $RaftTypes_55_12 = site('RaftTypes.tla', 55, 12, 'KeyOperation \\cup TransactionOf(Nested4)');
 const $RaftStateMachine_47_52 = site('RaftStateMachine.tla', 47, 52, 'cmd.idx');
@@ -19943,32 +20363,41 @@ const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(4 * NumServers 
 const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '4 * NumServers');
 const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '4 * NumServers + 1');
 const $RaftClients_45_95 = site('RaftClients.tla', 45, 95, 'xsm.data');
+const $RaftRanges_57_55 = site('RaftRanges.tla', 57, 55, 'view.keys');
+const $RaftRanges_57_55b = site('RaftRanges.tla', 57, 55, 'view.keys \\ {key}');
 const $RaftSnapshots_47_16 = site('RaftSnapshots.tla', 47, 16, 'request.mindex');
+const $RaftBatches_43_56 = site('RaftBatches.tla', 43, 56, 'others + weight');
 const $RaftLog_53_56 = site('RaftLog.tla', 53, 56, 'first - xlog.index');
+const $RaftReplication_48_11 = site('RaftReplication.tla', 48, 11, 'TermAt(xlog, index) # term');
 const $RaftLog_53_64 = site('RaftLog.tla', 53, 64, 'xlog.index');
 const $RaftSnapshots_47_32 = site('RaftSnapshots.tla', 47, 32, 'request.mterm');
 const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '5 * NumServers');
 const $RaftLog_53_76 = site('RaftLog.tla', 53, 76, 'last - xlog.index');
-const $RaftRanges_57_29 = site('RaftRanges.tla', 57, 29, '(key :> before) @@ view.pairs');
+const $RaftRanges_57_78 = site('RaftRanges.tla', 57, 78, 'view.keys');
+const $RaftRanges_57_78b = site('RaftRanges.tla', 57, 78, 'view.keys \\cup {key}');
 const $RaftStateMachine_48_6 = site('RaftStateMachine.tla', 48, 6, '[xsm EXCEPT !.sessions = (client :> session) @@ @]');
 const $RaftLog_53_83 = site('RaftLog.tla', 53, 83, 'xlog.index');
+const $RaftBatches_43_84 = site('RaftBatches.tla', 43, 84, 'own @@ @');
 const $RaftTypes_56_12 = site('RaftTypes.tla', 56, 12, 'KeyOperation \\cup TransactionOf(Nested5)');
-const $RaftRanges_57_48 = site('RaftRanges.tla', 57, 48, 'view.pairs');
 const $RaftStateMachine_48_31 = site('RaftStateMachine.tla', 48, 31, '(client :> session) @@ @');
 const $RaftLeases_51_16 = site('RaftLeases.tla', 51, 16, 'xsm.leases');
 const $RaftLeases_51_16b = site('RaftLeases.tla', 51, 16, 'xsm.leases.granted');
 const $RaftLeases_51_16c = site('RaftLeases.tla', 51, 16, 'xsm.leases.granted[id]');
-const $RaftRanges_57_70 = site('RaftRanges.tla', 57, 70, 'n - 1');
 const $RaftLog_55_29 = site('RaftLog.tla', 55, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftConstants_47_35 = site('RaftConstants.tla', 47, 35, 'ExploreFail');
+const $RaftRanges_58_29 = site('RaftRanges.tla', 58, 29, '(key :> before) @@ view.pairs');
+const $RaftReplication_49_30 = site('RaftReplication.tla', 49, 30, 'index - 1');
 const $RaftConstants_47_52 = site('RaftConstants.tla', 47, 52, '(5 * NumServers + 1)..(6 * NumServers)');
 const $RaftConstants_47_53 = site('RaftConstants.tla', 47, 53, '5 * NumServers');
 const $RaftConstants_47_53b = site('RaftConstants.tla', 47, 53, '5 * NumServers + 1');
 const $RaftTypes_57_12 = site('RaftTypes.tla', 57, 12, 'KeyOperation \\cup TransactionOf(Nested6)');
+const $RaftRanges_58_48 = site('RaftRanges.tla', 58, 48, 'view.pairs');
 const $RaftLeases_52_6 = site('RaftLeases.tla', 52, 6, '[Deleted(xsm, LeasedKeys(xsm.leases, id), xsm.revision + 1) EXCEPT !....');
 const $RaftLog_55_54 = site('RaftLog.tla', 55, 54, 'Append(@, entry)');
 const $RaftConstants_47_75 = site('RaftConstants.tla', 47, 75, '6 * NumServers');
+const $RaftRanges_58_70 = site('RaftRanges.tla', 58, 70, 'n - 1');
 const $RaftLeases_52_31 = site('RaftLeases.tla', 52, 31, 'xsm.leases');
+const $RaftBatches_44_81 = site('RaftBatches.tla', 44, 81, 'had.recent');
 const $RaftLeases_52_48 = site('RaftLeases.tla', 52, 48, 'xsm.revision');
 const $RaftLeases_52_48b = site('RaftLeases.tla', 52, 48, 'xsm.revision + 1');
 const $RaftSnapshots_50_17 = site('RaftSnapshots.tla', 50, 17, '[field \\in {"revision", "created", "updated", "history", "leases", "r...');
@@ -19982,27 +20411,19 @@ const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(ne
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
 const $RaftClients_50_3 = site('RaftClients.tla', 50, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $RaftOperations_59_22 = site('RaftOperations.tla', 59, 22, 'DOMAIN xsm.data');
 const $RaftConstants_48_55 = site('RaftConstants.tla', 48, 55, '6 * NumServers');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
 const $RaftConstants_48_55b = site('RaftConstants.tla', 48, 55, '6 * NumServers + NumClients');
-const $RaftRevisions_57_6 = site('RaftRevisions.tla', 57, 6, 'history.first');
-const $RaftRevisions_57_6b = site('RaftRevisions.tla', 57, 6, 'history.first = history.next');
-const $RaftOperations_59_29 = site('RaftOperations.tla', 59, 29, 'xsm.data');
-const $RaftReplication_52_6 = site('RaftReplication.tla', 52, 6, 'prev > LastIndex(xlog)');
 const $RaftTypes_59_74 = site('RaftTypes.tla', 59, 74, '[op: {"history"}]');
-const $RaftRevisions_57_22 = site('RaftRevisions.tla', 57, 22, 'history.next');
-const $RaftRanges_61_28 = site('RaftRanges.tla', 61, 28, 'DOMAIN xsm.data');
-const $RaftRanges_61_35 = site('RaftRanges.tla', 61, 35, 'xsm.data');
 const $RaftStateMachine_53_17 = site('RaftStateMachine.tla', 53, 17, 'xentry.cmd');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
 const $RaftLog_58_43 = site('RaftLog.tla', 58, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
-const $RaftOperations_60_9 = site('RaftOperations.tla', 60, 9, 'keys = <<>>');
+const $RaftOperations_60_22 = site('RaftOperations.tla', 60, 22, 'DOMAIN xsm.data');
 const $RaftSnapshots_50_99 = site('RaftSnapshots.tla', 50, 99, 'xsm[field]');
+const $RaftOperations_60_29 = site('RaftOperations.tla', 60, 29, 'xsm.data');
+const $RaftBatches_48_6 = site('RaftBatches.tla', 48, 6, 'client \\in DOMAIN xsm.results.recent');
 const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
 const $RaftLeases_53_88 = site('RaftLeases.tla', 53, 88, 'lease.stamp');
-const $RaftOperations_60_26 = site('RaftOperations.tla', 60, 26, 'comparison.field');
-const $RaftOperations_60_26b = site('RaftOperations.tla', 60, 26, 'comparison.field # "value"');
 const $RaftStateMachine_53_44 = site('RaftStateMachine.tla', 53, 44, 'xentry.cmd');
 const $RaftLog_58_68 = site('RaftLog.tla', 58, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7)');
@@ -20011,137 +20432,152 @@ const $RaftTypes_62_3b = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup Transa
 const $RaftTypes_62_3c = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWrite');
 const $RaftTypes_62_3d = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
 const $RaftTypes_62_3e = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
+const $RaftBatches_48_17 = site('RaftBatches.tla', 48, 17, 'DOMAIN xsm.results.recent');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '6 * NumServers');
 const $RaftConstants_49_33b = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients');
 const $RaftConstants_49_33c = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients + 1');
-const $RaftRevisions_58_22 = site('RaftRevisions.tla', 58, 22, 'history.changes');
-const $RaftRevisions_58_22b = site('RaftRevisions.tla', 58, 22, 'history.changes[history.first]');
+const $RaftBatches_48_24 = site('RaftBatches.tla', 48, 24, 'xsm.results');
+const $RaftBatches_48_24b = site('RaftBatches.tla', 48, 24, 'xsm.results.recent');
 const $RaftLog_58_81 = site('RaftLog.tla', 58, 81, 'last - xlog.index');
+const $RaftRanges_62_28 = site('RaftRanges.tla', 62, 28, 'DOMAIN xsm.data');
 const $RaftLog_58_88 = site('RaftLog.tla', 58, 88, 'xlog.index');
-const $RaftRanges_62_28 = site('RaftRanges.tla', 62, 28, 'xsm.history');
+const $RaftOperations_61_9 = site('RaftOperations.tla', 61, 9, 'keys = <<>>');
+const $RaftRanges_62_35 = site('RaftRanges.tla', 62, 35, 'xsm.data');
 const $RaftClients_50_88 = site('RaftClients.tla', 50, 88, '@ @@ [opened |-> session]');
-const $RaftRevisions_58_38 = site('RaftRevisions.tla', 58, 38, 'history.first');
 const $RaftSnapshots_53_3 = site('RaftSnapshots.tla', 53, 3, '[store EXCEPT !.created = old.created @@ @, !.updated = old.updated @...');
 const $RaftStateMachine_53_78 = site('RaftStateMachine.tla', 53, 78, 'xentry.cmd');
+const $RaftBatches_48_48 = site('RaftBatches.tla', 48, 48, 'xsm.results');
+const $RaftBatches_48_48b = site('RaftBatches.tla', 48, 48, 'xsm.results.recent');
+const $RaftBatches_48_48c = site('RaftBatches.tla', 48, 48, 'xsm.results.recent[client]');
+const $RaftBatches_48_48d = site('RaftBatches.tla', 48, 48, 'xsm.results.recent[client].results');
+const $RaftOperations_61_26 = site('RaftOperations.tla', 61, 26, 'comparison.field');
+const $RaftOperations_61_26b = site('RaftOperations.tla', 61, 26, 'comparison.field # "value"');
 const $RaftConstants_49_68 = site('RaftConstants.tla', 49, 68, '6 * NumServers');
 const $RaftConstants_49_68b = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients');
 const $RaftConstants_49_68c = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients + NumGuests');
-const $RaftRanges_62_48 = site('RaftRanges.tla', 62, 48, 'revision + 1');
 const $RaftSnapshots_53_29 = site('RaftSnapshots.tla', 53, 29, 'old.created');
 const $RaftSnapshots_53_29b = site('RaftSnapshots.tla', 53, 29, 'old.created @@ @');
-const $RaftRevisions_59_14 = site('RaftRevisions.tla', 59, 14, 'history.size');
-const $RaftRevisions_59_14b = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset');
-const $RaftRevisions_59_14c = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset <= history.room');
-const $RaftRanges_62_62 = site('RaftRanges.tla', 62, 62, 'xsm.revision');
-const $RaftOperations_61_11 = site('RaftOperations.tla', 61, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
-const $RaftRevisions_59_29 = site('RaftRevisions.tla', 59, 29, 'change.offset');
-const $RaftOperations_61_20 = site('RaftOperations.tla', 61, 20, '1..Len(keys)');
-const $RaftOperations_61_23 = site('RaftOperations.tla', 61, 23, 'Len(keys)');
+const $RaftRanges_63_28 = site('RaftRanges.tla', 63, 28, 'xsm.history');
 const $RaftTypes_62_80 = site('RaftTypes.tla', 62, 80, '[op: {"history"}]');
-const $RaftRanges_63_9 = site('RaftRanges.tla', 63, 9, 'revision = 0');
+const $RaftBatches_49_11 = site('RaftBatches.tla', 49, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftSnapshots_53_59 = site('RaftSnapshots.tla', 53, 59, 'old.updated');
 const $RaftSnapshots_53_59b = site('RaftSnapshots.tla', 53, 59, 'old.updated @@ @');
-const $RaftRevisions_59_46 = site('RaftRevisions.tla', 59, 46, 'history.room');
+const $RaftBatches_49_22 = site('RaftBatches.tla', 49, 22, 'DOMAIN xsm.results.earlier');
+const $RaftRanges_63_48 = site('RaftRanges.tla', 63, 48, 'revision + 1');
+const $RaftBatches_49_29 = site('RaftBatches.tla', 49, 29, 'xsm.results');
+const $RaftBatches_49_29b = site('RaftBatches.tla', 49, 29, 'xsm.results.earlier');
 const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[op: {"compact"}, revision: Int]');
-const $RaftOperations_61_54 = site('RaftOperations.tla', 61, 54, 'keys[n]');
+const $RaftOperations_62_11 = site('RaftOperations.tla', 62, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
+const $RaftRanges_63_62 = site('RaftRanges.tla', 63, 62, 'xsm.revision');
+const $RaftReplication_54_6 = site('RaftReplication.tla', 54, 6, 'prev > LastIndex(xlog)');
+const $RaftOperations_62_20 = site('RaftOperations.tla', 62, 20, '1..Len(keys)');
+const $RaftOperations_62_23 = site('RaftOperations.tla', 62, 23, 'Len(keys)');
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-NumServers)..(-1)');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-NumServers');
-const $RaftReplication_55_16 = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
-const $RaftReplication_55_16b = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
-const $RaftReplication_55_16c = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $RaftBatches_49_54 = site('RaftBatches.tla', 49, 54, 'xsm.results');
+const $RaftBatches_49_54b = site('RaftBatches.tla', 49, 54, 'xsm.results.earlier');
+const $RaftBatches_49_54c = site('RaftBatches.tla', 49, 54, 'xsm.results.earlier[client]');
+const $RaftBatches_49_54d = site('RaftBatches.tla', 49, 54, 'xsm.results.earlier[client].results');
+const $RaftRevisions_57_19 = site('RaftRevisions.tla', 57, 19, 'before.version');
+const $RaftRevisions_57_19b = site('RaftRevisions.tla', 57, 19, 'before.version = 0');
+const $RaftRanges_64_9 = site('RaftRanges.tla', 64, 9, 'revision = 0');
 const $RaftLeases_58_6 = site('RaftLeases.tla', 58, 6, 'stamps = <<>>');
-const $RaftRanges_63_65 = site('RaftRanges.tla', 63, 65, 'Len(changes)');
-const $RaftRevisions_60_24 = site('RaftRevisions.tla', 60, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
 const $RaftSnapshots_54_37 = site('RaftSnapshots.tla', 54, 37, 'old.history');
 const $RaftSnapshots_54_37b = site('RaftSnapshots.tla', 54, 37, 'old.history.changes');
 const $RaftSnapshots_54_37c = site('RaftSnapshots.tla', 54, 37, 'old.history.changes @@ @');
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
-const $RaftReplication_55_28 = site('RaftReplication.tla', 55, 28, '{k \\in DOMAIN s : s[k]}');
-const $RaftReplication_55_35 = site('RaftReplication.tla', 55, 35, 'DOMAIN s');
-const $RaftReplication_55_46 = site('RaftReplication.tla', 55, 46, 's[k]');
+const $RaftOperations_62_54 = site('RaftOperations.tla', 62, 54, 'keys[n]');
+const $RaftRevisions_57_57 = site('RaftRevisions.tla', 57, 57, 'before.created');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
 const $RaftConstants_51_32 = site('RaftConstants.tla', 51, 32, '(-2 * NumServers)..(-NumServers - 1)');
 const $RaftConstants_51_33 = site('RaftConstants.tla', 51, 33, '-2 * NumServers');
 const $RaftConstants_51_34 = site('RaftConstants.tla', 51, 34, '2 * NumServers');
-const $RaftRanges_65_21 = site('RaftRanges.tla', 65, 21, 'op.order');
-const $RaftRanges_65_21b = site('RaftRanges.tla', 65, 21, 'op.order = "key"');
 const $RaftTypes_67_15 = site('RaftTypes.tla', 67, 15, '[key: STRING, value: STRING, created: Nat, modified: Nat, version: Na...');
-const $RaftReplication_55_59 = site('RaftReplication.tla', 55, 59, 'Cardinality(DOMAIN s)');
 const $RaftLeases_59_24 = site('RaftLeases.tla', 59, 24, 'xsm.leases');
-const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'history.first');
 const $RaftLeases_59_24b = site('RaftLeases.tla', 59, 24, 'xsm.leases.renewals');
-const $RaftReplication_55_71 = site('RaftReplication.tla', 55, 71, 'DOMAIN s');
+const $RaftRanges_64_65 = site('RaftRanges.tla', 64, 65, 'Len(changes)');
 const $RaftConstants_51_52 = site('RaftConstants.tla', 51, 52, '-NumServers');
 const $RaftConstants_51_52b = site('RaftConstants.tla', 51, 52, '-NumServers - 1');
 const $RaftLog_62_81 = site('RaftLog.tla', 62, 81, 'index + 1');
-const $RaftRanges_65_41 = site('RaftRanges.tla', 65, 41, 'op.filters');
-const $RaftRanges_65_41b = site('RaftRanges.tla', 65, 41, 'op.filters = <<>>');
+const $RaftRevisions_58_17 = site('RaftRevisions.tla', 58, 17, 'before.value');
 const $RaftSnapshots_55_36 = site('RaftSnapshots.tla', 55, 36, 'old.leases');
 const $RaftSnapshots_55_36b = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted');
 const $RaftSnapshots_55_36c = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted @@ @');
-const $RaftRevisions_60_92 = site('RaftRevisions.tla', 60, 92, '@ + 1');
 const $RaftClients_54_17 = site('RaftClients.tla', 54, 17, 'entry.cmd');
 const $RaftLeases_60_22 = site('RaftLeases.tla', 60, 22, 'Head(stamps)');
 const $RaftLeases_60_22b = site('RaftLeases.tla', 60, 22, 'Head(stamps) \\in DOMAIN renewals');
+const $RaftRanges_66_21 = site('RaftRanges.tla', 66, 21, 'op.order');
+const $RaftRanges_66_21b = site('RaftRanges.tla', 66, 21, 'op.order = "key"');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
 const $RaftStateMachine_57_19 = site('RaftStateMachine.tla', 57, 19, 'xentry.cmd');
+const $RaftRevisions_58_44 = site('RaftRevisions.tla', 58, 44, 'before.lease');
 const $RaftClients_55_17 = site('RaftClients.tla', 55, 17, 'entry.client');
 const $RaftConstants_52_32 = site('RaftConstants.tla', 52, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftConstants_52_33 = site('RaftConstants.tla', 52, 33, '-3 * NumServers');
 const $RaftConstants_52_34 = site('RaftConstants.tla', 52, 34, '3 * NumServers');
 const $RaftLeases_60_39 = site('RaftLeases.tla', 60, 39, 'DOMAIN renewals');
+const $RaftRanges_66_41 = site('RaftRanges.tla', 66, 41, 'op.filters');
+const $RaftRanges_66_41b = site('RaftRanges.tla', 66, 41, 'op.filters = <<>>');
 const $RaftSnapshots_55_81 = site('RaftSnapshots.tla', 55, 81, 'old.leases');
 const $RaftSnapshots_55_81b = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals');
 const $RaftSnapshots_55_81c = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals @@ @');
 const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
-const $RaftOperations_66_6 = site('RaftOperations.tla', 66, 6, 'op.op');
-const $RaftOperations_66_6b = site('RaftOperations.tla', 66, 6, 'op.op # "txn"');
 const $RaftConstants_52_52 = site('RaftConstants.tla', 52, 52, '-2 * NumServers');
+const $RaftRevisions_58_74 = site('RaftRevisions.tla', 58, 74, 'before.modified');
 const $RaftConstants_52_52b = site('RaftConstants.tla', 52, 52, '-2 * NumServers - 1');
 const $RaftConstants_52_53 = site('RaftConstants.tla', 52, 53, '2 * NumServers');
-const $RaftRevisions_61_51 = site('RaftRevisions.tla', 61, 51, 'change.revision');
-const $RaftRevisions_61_51b = site('RaftRevisions.tla', 61, 51, 'change.revision + 1');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
 const $RaftLeases_60_73 = site('RaftLeases.tla', 60, 73, 'renewals[Head(stamps)]');
 const $RaftTypes_68_15 = site('RaftTypes.tla', 68, 15, '[offset: Nat, revision: Nat, before: StoredPair, pair: StoredPair]');
 const $ModelEnvironment_86_32 = site('ModelEnvironment.tla', 86, 32, 'type \\in {Put, CompareAndSet}');
 const $RaftLeases_60_82 = site('RaftLeases.tla', 60, 82, 'Head(stamps)');
 const $ModelEnvironment_86_41 = site('ModelEnvironment.tla', 86, 41, '{Put, CompareAndSet}');
-const $RaftOperations_67_20 = site('RaftOperations.tla', 67, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
+const $RaftRevisions_58_106 = site('RaftRevisions.tla', 58, 106, 'before.version');
+const $RaftOperations_67_6 = site('RaftOperations.tla', 67, 6, 'op.op');
+const $RaftOperations_67_6b = site('RaftOperations.tla', 67, 6, 'op.op # "txn"');
+const $RaftReplication_57_16 = site('RaftReplication.tla', 57, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
+const $RaftReplication_57_16b = site('RaftReplication.tla', 57, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
+const $RaftReplication_57_16c = site('RaftReplication.tla', 57, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
+const $RaftReplication_57_28 = site('RaftReplication.tla', 57, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftLeases_60_107 = site('RaftLeases.tla', 60, 107, 'Tail(stamps)');
-const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
 const $RaftSnapshots_56_37 = site('RaftSnapshots.tla', 56, 37, 'old.leases');
 const $RaftSnapshots_56_37b = site('RaftSnapshots.tla', 56, 37, 'old.leases.attached');
 const $RaftSnapshots_56_37c = site('RaftSnapshots.tla', 56, 37, 'old.leases.attached @@ @');
 const $RaftConstants_53_32 = site('RaftConstants.tla', 53, 32, '(-4 * NumServers)..(-3 * NumServers - 1)');
 const $RaftConstants_53_33 = site('RaftConstants.tla', 53, 33, '-4 * NumServers');
-const $RaftRevisions_63_24 = site('RaftRevisions.tla', 63, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
-const $RaftOperations_67_36 = site('RaftOperations.tla', 67, 36, 'op.compare');
 const $RaftConstants_53_34 = site('RaftConstants.tla', 53, 34, '4 * NumServers');
+const $RaftReplication_57_35 = site('RaftReplication.tla', 57, 35, 'DOMAIN s');
 const $ModelEnvironment_86_67 = site('ModelEnvironment.tla', 86, 67, 'Value1 \\o ToString(n)');
+const $RaftReplication_57_46 = site('RaftReplication.tla', 57, 46, 's[k]');
 const $RaftClients_57_9 = site('RaftClients.tla', 57, 9, 'client = Nil');
 const $RaftConstants_53_52 = site('RaftConstants.tla', 53, 52, '-3 * NumServers');
 const $RaftConstants_53_52b = site('RaftConstants.tla', 53, 52, '-3 * NumServers - 1');
 const $RaftConstants_53_53 = site('RaftConstants.tla', 53, 53, '3 * NumServers');
-const $RaftOperations_67_56 = site('RaftOperations.tla', 67, 56, 'op.compare');
-const $RaftOperations_67_56b = site('RaftOperations.tla', 67, 56, 'op.compare[n]');
+const $RaftOperations_68_20 = site('RaftOperations.tla', 68, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
+const $RaftReplication_57_59 = site('RaftReplication.tla', 57, 59, 'Cardinality(DOMAIN s)');
+const $RaftRevisions_61_15 = site('RaftRevisions.tla', 61, 15, 'row.offset');
 const $RaftClients_57_25 = site('RaftClients.tla', 57, 25, 'client = ClusterClient');
-const $RaftRevisions_63_56 = site('RaftRevisions.tla', 63, 56, '[@ EXCEPT !.room = room]');
+const $RaftOperations_68_29 = site('RaftOperations.tla', 68, 29, '1..Len(op.compare)');
+const $RaftOperations_68_32 = site('RaftOperations.tla', 68, 32, 'Len(op.compare)');
+const $RaftReplication_57_71 = site('RaftReplication.tla', 57, 71, 'DOMAIN s');
+const $RaftOperations_68_36 = site('RaftOperations.tla', 68, 36, 'op.compare');
 const $RaftTypes_71_3 = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat]');
 const $RaftTypes_71_3b = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat] \\cup [kind: {"pairs"}, revision: Nat,...');
 const $ModelEnvironment_87_11 = site('ModelEnvironment.tla', 87, 11, 'type = CompareAndSet');
 const $RaftLog_66_6 = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm');
 const $RaftLog_66_6b = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm > LastTerm(xlog)');
+const $RaftRevisions_61_40 = site('RaftRevisions.tla', 61, 40, 'row.revision');
 const $RaftStateMachine_59_36 = site('RaftStateMachine.tla', 59, 36, 'cmd.ops');
 const $RaftSnapshots_57_36 = site('RaftSnapshots.tla', 57, 36, 'old.results');
 const $RaftSnapshots_57_36b = site('RaftSnapshots.tla', 57, 36, 'old.results.recent');
 const $RaftSnapshots_57_36c = site('RaftSnapshots.tla', 57, 36, 'old.results.recent @@ @');
-const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
+const $RaftOperations_68_56 = site('RaftOperations.tla', 68, 56, 'op.compare');
+const $RaftOperations_68_56b = site('RaftOperations.tla', 68, 56, 'op.compare[n]');
 const $ModelEnvironment_87_35 = site('ModelEnvironment.tla', 87, 35, 'request @@ [expected |-> <<>>]');
-const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
+const $RaftRevisions_62_18 = site('RaftRevisions.tla', 62, 18, 'row.oldVersion');
+const $RaftRevisions_62_18b = site('RaftRevisions.tla', 62, 18, 'row.oldVersion = 0');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision: Nat, count: Nat, pairs: Seq(StoredPair), ...');
 const $RaftLog_67_6 = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm');
 const $RaftLog_67_6b = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm = LastTerm(xlog)');
@@ -20149,72 +20585,64 @@ const $RaftStateMachine_60_31 = site('RaftStateMachine.tla', 60, 31, 'executed[1
 const $RaftSnapshots_57_81 = site('RaftSnapshots.tla', 57, 81, 'old.results');
 const $RaftSnapshots_57_81b = site('RaftSnapshots.tla', 57, 81, 'old.results.earlier');
 const $RaftSnapshots_57_81c = site('RaftSnapshots.tla', 57, 81, 'old.results.earlier @@ @');
+const $RaftOperations_69_31 = site('RaftOperations.tla', 69, 31, 'op.success');
 const $ModelEnvironment_88_11 = site('ModelEnvironment.tla', 88, 11, 'type = List');
 const $RaftStateMachine_60_44 = site('RaftStateMachine.tla', 60, 44, 'xentry.client');
-const $RaftRevisions_66_29 = site('RaftRevisions.tla', 66, 29, 'history.size');
+const $RaftOperations_69_47 = site('RaftOperations.tla', 69, 47, 'op.failure');
 const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue]');
 const $ModelEnvironment_88_26b = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $RaftRanges_70_36 = site('RaftRanges.tla', 70, 36, 'op.revision');
 const $RaftStateMachine_60_59 = site('RaftStateMachine.tla', 60, 59, 'executed[2]');
 const $RaftLog_67_47 = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex');
 const $RaftLog_67_47b = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $RaftRevisions_63_25 = site('RaftRevisions.tla', 63, 25, 'row.key');
 const $RaftTypes_72_60 = site('RaftTypes.tla', 72, 60, 'Seq(StoredPair)');
-const $RaftReplication_60_19 = site('RaftReplication.tla', 60, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
 const $RaftStateMachine_60_72 = site('RaftStateMachine.tla', 60, 72, 'executed[3]');
-const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
-const $RaftReplication_60_26 = site('RaftReplication.tla', 60, 26, 'DOMAIN matched');
-const $RaftOperations_69_53 = site('RaftOperations.tla', 69, 53, '1..Len(list)');
-const $RaftRevisions_66_56 = site('RaftRevisions.tla', 66, 56, 'pair.modified');
-const $RaftOperations_69_56 = site('RaftOperations.tla', 69, 56, 'Len(list)');
+const $RaftRevisions_63_34 = site('RaftRevisions.tla', 63, 34, 'row.oldValue');
 const $RaftClients_59_14 = site('RaftClients.tla', 59, 14, 'client \\notin DOMAIN xsm.sessions');
-const $RaftReplication_60_45 = site('RaftReplication.tla', 60, 45, 'matched[k]');
-const $RaftReplication_60_45b = site('RaftReplication.tla', 60, 45, 'matched[k] >= agreed');
-const $RaftRanges_71_28 = site('RaftRanges.tla', 71, 28, 'view.keys');
+const $RaftRevisions_63_48 = site('RaftRevisions.tla', 63, 48, 'row.created');
 const $RaftStateMachine_61_19 = site('RaftStateMachine.tla', 61, 19, 'executed[2]');
 const $RaftStateMachine_61_19b = site('RaftStateMachine.tla', 61, 19, 'executed[2][1]');
+const $RaftRevisions_63_61 = site('RaftRevisions.tla', 63, 61, 'row.oldRevision');
 const $RaftClients_59_28 = site('RaftClients.tla', 59, 28, 'DOMAIN xsm.sessions');
-const $RaftOperations_69_78 = site('RaftOperations.tla', 69, 78, 'list[n]');
+const $RaftRanges_71_36 = site('RaftRanges.tla', 71, 36, 'op.revision');
 const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
-const $RaftReplication_60_69 = site('RaftReplication.tla', 60, 69, 'k \\notin before');
+const $RaftOperations_70_46 = site('RaftOperations.tla', 70, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
+const $RaftOperations_70_53 = site('RaftOperations.tla', 70, 53, '1..Len(list)');
+const $RaftRevisions_63_78 = site('RaftRevisions.tla', 63, 78, 'row.oldVersion');
+const $RaftOperations_70_56 = site('RaftOperations.tla', 70, 56, 'Len(list)');
 const $RaftTypes_74_33 = site('RaftTypes.tla', 74, 33, '[kind: {"txn"}, revision: Nat, ok: BOOLEAN, results: Seq(Results)]');
+const $RaftRevisions_63_94 = site('RaftRevisions.tla', 63, 94, 'row.oldLease');
 const $ModelEnvironment_89_11 = site('ModelEnvironment.tla', 89, 11, 'type = ChangeServer');
-const $RaftRanges_72_25 = site('RaftRanges.tla', 72, 25, 'view.keys');
 const $RaftStateMachine_62_22 = site('RaftStateMachine.tla', 62, 22, 'result.kind');
 const $RaftStateMachine_62_22b = site('RaftStateMachine.tla', 62, 22, 'result.kind = "txn"');
-const $RaftRevisions_67_17 = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key)');
-const $RaftRevisions_67_17b = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value)');
-const $RaftRevisions_67_17c = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)');
-const $RaftRanges_72_36 = site('RaftRanges.tla', 72, 36, 'op.key');
+const $RaftOperations_70_78 = site('RaftOperations.tla', 70, 78, 'list[n]');
+const $RaftRanges_72_28 = site('RaftRanges.tla', 72, 28, 'view.keys');
 const $RaftClients_60_24 = site('RaftClients.tla', 60, 24, 'xsm.sessions');
 const $RaftClients_60_24b = site('RaftClients.tla', 60, 24, 'xsm.sessions[client]');
 const $RaftConstants_59_13 = site('RaftConstants.tla', 59, 13, 'Founders \\cup AddedServers');
-const $RaftRevisions_67_32 = site('RaftRevisions.tla', 67, 32, 'Len(pair.key)');
 const $ModelEnvironment_89_37 = site('ModelEnvironment.tla', 89, 37, 'n = 1');
 const $RaftStateMachine_62_47 = site('RaftStateMachine.tla', 62, 47, 'result.ok');
-const $RaftRevisions_67_36 = site('RaftRevisions.tla', 67, 36, 'pair.key');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
+const $RaftRevisions_64_18 = site('RaftRevisions.tla', 64, 18, 'row.key');
 const $ModelEnvironment_89_46 = site('ModelEnvironment.tla', 89, 46, 'NumServers \\notin Founders');
-const $RaftRevisions_67_48 = site('RaftRevisions.tla', 67, 48, 'Len(pair.value)');
+const $RaftRevisions_64_27 = site('RaftRevisions.tla', 64, 27, 'row.value');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftLeases_66_18 = site('RaftLeases.tla', 66, 18, 'DOMAIN leases.renewals');
-const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
-const $RaftRevisions_67_52 = site('RaftRevisions.tla', 67, 52, 'pair.value');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftTypes_74_86 = site('RaftTypes.tla', 74, 86, 'Seq(Results)');
 const $RaftLeases_66_25 = site('RaftLeases.tla', 66, 25, 'leases.renewals');
-const $RaftReplication_62_13 = site('RaftReplication.tla', 62, 13, 'DOMAIN matched');
-const $RaftRanges_73_37 = site('RaftRanges.tla', 73, 37, 'view.keys');
-const $RaftRevisions_67_66 = site('RaftRevisions.tla', 67, 66, 'Len(before.value)');
+const $RaftRanges_73_25 = site('RaftRanges.tla', 73, 25, 'view.keys');
+const $RaftRevisions_64_41 = site('RaftRevisions.tla', 64, 41, 'row.version');
+const $RaftRevisions_64_41b = site('RaftRevisions.tla', 64, 41, 'row.version = 0');
 const $RaftStateMachine_63_24 = site('RaftStateMachine.tla', 63, 24, 'result.kind');
 const $RaftStateMachine_63_24b = site('RaftStateMachine.tla', 63, 24, 'result.kind = "pairs"');
-const $RaftRevisions_67_70 = site('RaftRevisions.tla', 67, 70, 'before.value');
+const $RaftRanges_73_36 = site('RaftRanges.tla', 73, 36, 'op.key');
 const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
-const $RaftRanges_73_48 = site('RaftRanges.tla', 73, 48, 'skipped + n');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
 const $RaftSnapshots_61_14 = site('RaftSnapshots.tla', 61, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
-const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'isNeeded[k]');
 const $RaftTypes_76_18 = site('RaftTypes.tla', 76, 18, 'KeyResult \\cup TransactionResultOf(KeyResult)');
+const $RaftRevisions_64_69 = site('RaftRevisions.tla', 64, 69, 'row.created');
 const $RaftLeases_67_18 = site('RaftLeases.tla', 67, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
 const $RaftStateMachine_63_49 = site('RaftStateMachine.tla', 63, 49, 'cmd.ops');
 const $RaftStateMachine_63_49b = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1]');
@@ -20225,617 +20653,661 @@ const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarn
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
 const $RaftSnapshots_61_24b = site('RaftSnapshots.tla', 61, 24, 'had.data @@ content.data');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
-const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
-const $RaftReplication_62_61 = site('RaftReplication.tla', 62, 61, 'matched[k]');
+const $RaftReplication_62_19 = site('RaftReplication.tla', 62, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
+const $RaftRevisions_64_82 = site('RaftRevisions.tla', 64, 82, 'row.revision');
 const $RaftSnapshots_61_36 = site('RaftSnapshots.tla', 61, 36, 'content.data');
-const $RaftReplication_62_61b = site('RaftReplication.tla', 62, 61, 'matched[k] < agreed');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
 const $ModelEnvironment_90_39 = site('ModelEnvironment.tla', 90, 39, '[value |-> "address", server |-> NumServers] @@ request');
-const $RaftRanges_74_26 = site('RaftRanges.tla', 74, 26, 'key \\in DOMAIN view.pairs');
+const $RaftReplication_62_26 = site('RaftReplication.tla', 62, 26, 'DOMAIN matched');
+const $RaftRanges_74_37 = site('RaftRanges.tla', 74, 37, 'view.keys');
 const $RaftLeases_67_44 = site('RaftLeases.tla', 67, 44, '(Rank(stamps, timed + 1) + 1)..Cardinality(stamps)');
+const $RaftRevisions_64_96 = site('RaftRevisions.tla', 64, 96, 'row.version');
 const $RaftLeases_67_45 = site('RaftLeases.tla', 67, 45, 'Rank(stamps, timed + 1) + 1');
 const $RaftStateMachine_63_77 = site('RaftStateMachine.tla', 63, 77, 'result.count');
 const $RaftStateMachine_63_77b = site('RaftStateMachine.tla', 63, 77, 'result.count > 0');
-const $RaftRanges_74_34 = site('RaftRanges.tla', 74, 34, 'DOMAIN view.pairs');
-const $RaftRevisions_68_42 = site('RaftRevisions.tla', 68, 42, '(history.next :> change) @@ @');
-const $RaftRevisions_68_43 = site('RaftRevisions.tla', 68, 43, 'history.next');
-const $RaftRanges_74_41 = site('RaftRanges.tla', 74, 41, 'view.pairs');
+const $RaftRanges_74_48 = site('RaftRanges.tla', 74, 48, 'skipped + n');
+const $RaftReplication_62_45 = site('RaftReplication.tla', 62, 45, 'matched[k]');
+const $RaftReplication_62_45b = site('RaftReplication.tla', 62, 45, 'matched[k] >= agreed');
+const $RaftRevisions_64_109 = site('RaftRevisions.tla', 64, 109, 'row.lease');
 const $RaftLeases_67_58 = site('RaftLeases.tla', 67, 58, 'timed + 1');
 const $RaftSnapshots_61_63 = site('RaftSnapshots.tla', 61, 63, 'had.sessions');
 const $RaftSnapshots_61_63b = site('RaftSnapshots.tla', 61, 63, 'had.sessions @@ content.sessions');
 const $RaftClients_62_27 = site('RaftClients.tla', 62, 27, 'cmd.type');
 const $RaftClients_62_27b = site('RaftClients.tla', 62, 27, 'cmd.type = ChangeServer');
-const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
-const $RaftOperations_74_8b = site('RaftOperations.tla', 74, 8, 'op.op = "put"');
-const $RaftRanges_74_57 = site('RaftRanges.tla', 74, 57, 'view.pairs');
-const $RaftRanges_74_57b = site('RaftRanges.tla', 74, 57, 'view.pairs[key]');
 const $RaftLeases_67_75 = site('RaftLeases.tla', 67, 75, 'Cardinality(stamps)');
 const $RaftSnapshots_61_79 = site('RaftSnapshots.tla', 61, 79, 'content.sessions');
+const $RaftReplication_62_69 = site('RaftReplication.tla', 62, 69, 'k \\notin before');
 const $RaftTypes_77_18 = site('RaftTypes.tla', 77, 18, 'KeyResult \\cup TransactionResultOf(NestedResult1)');
-const $RaftOperations_74_25 = site('RaftOperations.tla', 74, 25, 'op.op');
-const $RaftOperations_74_25b = site('RaftOperations.tla', 74, 25, 'op.op = "get"');
 const $RaftStateMachine_64_25 = site('RaftStateMachine.tla', 64, 25, 'result.kind');
 const $RaftStateMachine_64_25b = site('RaftStateMachine.tla', 64, 25, 'result.kind # "error"');
+const $RaftRanges_75_26 = site('RaftRanges.tla', 75, 26, 'key \\in DOMAIN view.pairs');
+const $RaftRevisions_66_21 = site('RaftRevisions.tla', 66, 21, 'row.offset');
+const $RaftRevisions_66_21b = site('RaftRevisions.tla', 66, 21, 'row.offset + ChangeWeight');
+const $RaftRevisions_66_21c = site('RaftRevisions.tla', 66, 21, 'row.offset + ChangeWeight + Len(row.key)');
+const $RaftRevisions_66_21d = site('RaftRevisions.tla', 66, 21, 'row.offset + ChangeWeight + Len(row.key) + Len(row.value)');
+const $RaftRevisions_66_21e = site('RaftRevisions.tla', 66, 21, 'row.offset + ChangeWeight + Len(row.key) + Len(row.value) + Len(row.o...');
 const $RaftClients_62_56 = site('RaftClients.tla', 62, 56, 'cmd.refusal');
-const $RaftRevisions_68_82 = site('RaftRevisions.tla', 68, 82, '@ + 1');
+const $RaftRanges_75_34 = site('RaftRanges.tla', 75, 34, 'DOMAIN view.pairs');
 const $RaftLog_71_32 = site('RaftLog.tla', 71, 32, 'index <= LastIndex(xlog)');
 const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet');
 const $RaftConstants_65_12b = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
-const $RaftRevisions_68_98 = site('RaftRevisions.tla', 68, 98, '@ + weight');
+const $RaftRanges_75_41 = site('RaftRanges.tla', 75, 41, 'view.pairs');
 const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
-const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "range"');
+const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "put"');
 const $RaftLeases_68_21 = site('RaftLeases.tla', 68, 21, 'Cardinality(deadlines)');
 const $RaftLeases_68_21b = site('RaftLeases.tla', 68, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
+const $RaftRevisions_66_49 = site('RaftRevisions.tla', 66, 49, 'Len(row.key)');
+const $RaftRanges_75_57 = site('RaftRanges.tla', 75, 57, 'view.pairs');
+const $RaftRanges_75_57b = site('RaftRanges.tla', 75, 57, 'view.pairs[key]');
+const $RaftRevisions_66_53 = site('RaftRevisions.tla', 66, 53, 'row.key');
+const $RaftOperations_75_25 = site('RaftOperations.tla', 75, 25, 'op.op');
+const $RaftOperations_75_25b = site('RaftOperations.tla', 75, 25, 'op.op = "get"');
 const $RaftLog_71_61 = site('RaftLog.tla', 71, 61, 'index < xlog.index');
 const $ModelEnvironment_91_39 = site('ModelEnvironment.tla', 91, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftSnapshots_62_20 = site('RaftSnapshots.tla', 62, 20, '"store" \\in DOMAIN content');
-const $RaftRanges_75_25 = site('RaftRanges.tla', 75, 25, 'op.isDescending');
+const $RaftRevisions_66_64 = site('RaftRevisions.tla', 66, 64, 'Len(row.value)');
 const $RaftClients_63_32 = site('RaftClients.tla', 63, 32, 'last.nonce');
 const $RaftClients_63_32b = site('RaftClients.tla', 63, 32, 'last.nonce = Nil');
 const $RaftLog_71_69 = site('RaftLog.tla', 71, 69, 'xlog.index');
+const $RaftRevisions_66_68 = site('RaftRevisions.tla', 66, 68, 'row.value');
+const $RaftReplication_64_6 = site('RaftReplication.tla', 64, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
 const $RaftLeases_68_46 = site('RaftLeases.tla', 68, 46, '2 * Cardinality(stamps)');
 const $RaftSnapshots_62_32 = site('RaftSnapshots.tla', 62, 32, 'DOMAIN content');
 const $RaftLeases_68_50 = site('RaftLeases.tla', 68, 50, 'Cardinality(stamps)');
+const $RaftReplication_64_13 = site('RaftReplication.tla', 64, 13, 'DOMAIN matched');
 const $RaftTypes_78_18 = site('RaftTypes.tla', 78, 18, 'KeyResult \\cup TransactionResultOf(NestedResult2)');
 const $RaftLog_71_83 = site('RaftLog.tla', 71, 83, 'TermAt(xlog, index) = term');
-const $RaftClients_63_52 = site('RaftClients.tla', 63, 52, 'cmd.session');
-const $RaftClients_63_52b = site('RaftClients.tla', 63, 52, 'cmd.session > xsm.opened');
-const $RaftRanges_75_53 = site('RaftRanges.tla', 75, 53, 'op.order');
+const $RaftRevisions_66_81 = site('RaftRevisions.tla', 66, 81, 'Len(row.oldValue)');
 const $RaftOperations_76_8 = site('RaftOperations.tla', 76, 8, 'op.op');
-const $RaftOperations_76_8b = site('RaftOperations.tla', 76, 8, 'op.op = "delete"');
+const $RaftOperations_76_8b = site('RaftOperations.tla', 76, 8, 'op.op = "range"');
+const $RaftClients_63_52 = site('RaftClients.tla', 63, 52, 'cmd.session');
+const $RaftRevisions_66_85 = site('RaftRevisions.tla', 66, 85, 'row.oldValue');
+const $RaftClients_63_52b = site('RaftClients.tla', 63, 52, 'cmd.session > xsm.opened');
 const $RaftClients_63_66 = site('RaftClients.tla', 63, 66, 'xsm.opened');
 const $RaftLeases_68_75 = site('RaftLeases.tla', 68, 75, '{d \\in deadlines : d[2] \\in stamps}');
-const $RaftRanges_75_63 = site('RaftRanges.tla', 75, 63, 'q[op.order]');
-const $RaftRanges_75_65 = site('RaftRanges.tla', 75, 65, 'op.order');
+const $RaftReplication_64_44 = site('RaftReplication.tla', 64, 44, 'isNeeded[k]');
+const $RaftRanges_76_25 = site('RaftRanges.tla', 76, 25, 'op.isDescending');
 const $ModelEnvironment_92_11 = site('ModelEnvironment.tla', 92, 11, 'type = Batch');
 const $RaftClients_63_82 = site('RaftClients.tla', 63, 82, 'cmd.value');
-const $RaftRanges_75_76 = site('RaftRanges.tla', 75, 76, 'p[op.order]');
-const $RaftOperations_76_31 = site('RaftOperations.tla', 76, 31, 'op.withPairs');
-const $RaftRanges_75_78 = site('RaftRanges.tla', 75, 78, 'op.order');
 const $RaftLeases_68_94 = site('RaftLeases.tla', 68, 94, 'd[2]');
 const $RaftLeases_68_94b = site('RaftLeases.tla', 68, 94, 'd[2] \\in stamps');
+const $RaftReplication_64_61 = site('RaftReplication.tla', 64, 61, 'matched[k]');
+const $RaftReplication_64_61b = site('RaftReplication.tla', 64, 61, 'matched[k] < agreed');
 const $RaftSnapshots_62_83 = site('RaftSnapshots.tla', 62, 83, 'content.store');
 const $ModelEnvironment_92_27 = site('ModelEnvironment.tla', 92, 27, 'request @@ [ops |-> <<[op |-> "grant", id |-> "lease", ttl |-> 1, at ...');
+const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
+const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "delete"');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
-const $RaftOperations_76_57 = site('RaftOperations.tla', 76, 57, 'DOMAIN xsm.data');
+const $RaftRanges_76_53 = site('RaftRanges.tla', 76, 53, 'op.order');
 const $RaftTypes_79_18 = site('RaftTypes.tla', 79, 18, 'KeyResult \\cup TransactionResultOf(NestedResult3)');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
-const $RaftOperations_76_64 = site('RaftOperations.tla', 76, 64, 'xsm.data');
-const $RaftReplication_66_6 = site('RaftReplication.tla', 66, 6, 'Len(matched)');
-const $RaftReplication_66_6b = site('RaftReplication.tla', 66, 6, 'Len(matched) = Cardinality(voters)');
+const $RaftRanges_76_63 = site('RaftRanges.tla', 76, 63, 'q[op.order]');
+const $RaftRanges_76_65 = site('RaftRanges.tla', 76, 65, 'op.order');
 const $RaftClients_64_17 = site('RaftClients.tla', 64, 17, 'cmd.type');
 const $RaftClients_64_17b = site('RaftClients.tla', 64, 17, 'cmd.type = OpenSession');
-const $RaftRanges_76_34 = site('RaftRanges.tla', 76, 34, 'op.order');
-const $RaftReplication_66_21 = site('RaftReplication.tla', 66, 21, 'Cardinality(voters)');
-const $RaftRanges_76_44 = site('RaftRanges.tla', 76, 44, 'p[op.order]');
-const $RaftRanges_76_46 = site('RaftRanges.tla', 76, 46, 'op.order');
+const $RaftOperations_77_31 = site('RaftOperations.tla', 77, 31, 'op.withPairs');
+const $RaftRanges_76_76 = site('RaftRanges.tla', 76, 76, 'p[op.order]');
+const $RaftRanges_76_78 = site('RaftRanges.tla', 76, 78, 'op.order');
 const $RaftLeases_70_6 = site('RaftLeases.tla', 70, 6, 'current \\cup {<<now + TicksPerSecond * leases.granted[leases.renewals...');
-const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
-const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "txn"');
+const $RaftOperations_77_57 = site('RaftOperations.tla', 77, 57, 'DOMAIN xsm.data');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
-const $RaftRanges_76_57 = site('RaftRanges.tla', 76, 57, 'q[op.order]');
-const $RaftRanges_76_59 = site('RaftRanges.tla', 76, 59, 'op.order');
 const $RaftLeases_70_19 = site('RaftLeases.tla', 70, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
-const $RaftReplication_66_44 = site('RaftReplication.tla', 66, 44, 'joining = <<>>');
+const $RaftOperations_77_64 = site('RaftOperations.tla', 77, 64, 'xsm.data');
 const $RaftLeases_70_22 = site('RaftLeases.tla', 70, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftLeases_70_28 = site('RaftLeases.tla', 70, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
-const $RaftOperations_77_28 = site('RaftOperations.tla', 77, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
 const $RaftLog_74_30 = site('RaftLog.tla', 74, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftLog_74_31 = site('RaftLog.tla', 74, 31, 'Greater(a.index, b.index) + 1');
 const $RaftClients_64_67 = site('RaftClients.tla', 64, 67, 'last.session');
-const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
 const $RaftLog_74_39 = site('RaftLog.tla', 74, 39, 'a.index');
+const $RaftStateMachine_67_62 = site('RaftStateMachine.tla', 67, 62, 'xsm.revision');
+const $RaftStateMachine_67_62b = site('RaftStateMachine.tla', 67, 62, 'xsm.revision + 1');
+const $RaftRanges_77_34 = site('RaftRanges.tla', 77, 34, 'op.order');
 const $RaftTypes_80_18 = site('RaftTypes.tla', 80, 18, 'KeyResult \\cup TransactionResultOf(NestedResult4)');
 const $RaftLeases_70_45 = site('RaftLeases.tla', 70, 45, 'leases.granted');
 const $RaftLeases_70_45b = site('RaftLeases.tla', 70, 45, 'leases.granted[leases.renewals[s]]');
 const $RaftLeases_70_45c = site('RaftLeases.tla', 70, 45, 'leases.granted[leases.renewals[s]].ttl');
+const $RaftOperations_78_8 = site('RaftOperations.tla', 78, 8, 'op.op');
 const $RaftLog_74_48 = site('RaftLog.tla', 74, 48, 'b.index');
-const $RaftRanges_77_20 = site('RaftRanges.tla', 77, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
+const $RaftOperations_78_8b = site('RaftOperations.tla', 78, 8, 'op.op = "txn"');
 const $ModelEnvironment_93_11 = site('ModelEnvironment.tla', 93, 11, 'type = Watch');
-const $RaftReplication_67_8 = site('RaftReplication.tla', 67, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
-const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revision');
-const $RaftStateMachine_67_80b = site('RaftStateMachine.tla', 67, 80, 'xsm.revision + 1');
+const $RaftRanges_77_44 = site('RaftRanges.tla', 77, 44, 'p[op.order]');
+const $RaftRanges_77_46 = site('RaftRanges.tla', 77, 46, 'op.order');
 const $RaftLeases_70_60 = site('RaftLeases.tla', 70, 60, 'leases.renewals');
 const $RaftLeases_70_60b = site('RaftLeases.tla', 70, 60, 'leases.renewals[s]');
 const $RaftSnapshots_65_11 = site('RaftSnapshots.tla', 65, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
-const $RaftRanges_77_38 = site('RaftRanges.tla', 77, 38, '[n \\in 1..count |-> Nth(n)]');
-const $ModelEnvironment_93_27 = site('ModelEnvironment.tla', 93, 27, 'request @@ [end |-> <<>>, start |-> 2]');
-const $RaftRanges_77_45 = site('RaftRanges.tla', 77, 45, '1..count');
-const $RaftRevisions_73_6 = site('RaftRevisions.tla', 73, 6, 'low = high');
-const $RaftOperations_77_76 = site('RaftOperations.tla', 77, 76, 'DOMAIN xsm.data');
-const $RaftReplication_67_29 = site('RaftReplication.tla', 67, 29, 'k \\in DOMAIN joining');
 const $RaftStateMachine_68_8 = site('RaftStateMachine.tla', 68, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
+const $RaftRanges_77_57 = site('RaftRanges.tla', 77, 57, 'q[op.order]');
+const $RaftRanges_77_59 = site('RaftRanges.tla', 77, 59, 'op.order');
+const $ModelEnvironment_93_27 = site('ModelEnvironment.tla', 93, 27, 'request @@ [end |-> <<>>, start |-> 2]');
+const $RaftOperations_78_28 = site('RaftOperations.tla', 78, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
+const $RaftOperations_78_36 = site('RaftOperations.tla', 78, 36, 'op.compare');
 const $RaftSnapshots_65_32 = site('RaftSnapshots.tla', 65, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
-const $RaftReplication_67_35 = site('RaftReplication.tla', 67, 35, 'DOMAIN joining');
 const $RaftSnapshots_65_33 = site('RaftSnapshots.tla', 65, 33, 'content.receipts');
-const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
+const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
 const $RaftClients_65_22 = site('RaftClients.tla', 65, 22, 'last.session');
 const $RaftClients_65_22b = site('RaftClients.tla', 65, 22, 'last.session # cmd.session');
-const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
+const $RaftRanges_78_20 = site('RaftRanges.tla', 78, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
 const $RaftClients_65_37 = site('RaftClients.tla', 65, 37, 'cmd.session');
-const $RaftReplication_67_59 = site('RaftReplication.tla', 67, 59, '{matched[j] : j \\in voters}');
-const $RaftReplication_67_60 = site('RaftReplication.tla', 67, 60, 'matched[j]');
+const $RaftRanges_78_28 = site('RaftRanges.tla', 78, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
 const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup TransactionResultOf(NestedResult5)');
-const $RaftRevisions_74_22 = site('RaftRevisions.tla', 74, 22, '(low + high) \\div 2');
-const $RaftRevisions_74_23 = site('RaftRevisions.tla', 74, 23, 'low + high');
+const $RaftRanges_78_38 = site('RaftRanges.tla', 78, 38, '[n \\in 1..count |-> Nth(n)]');
+const $RaftOperations_78_76 = site('RaftOperations.tla', 78, 76, 'DOMAIN xsm.data');
 const $RaftSnapshots_65_68 = site('RaftSnapshots.tla', 65, 68, 'old.recent');
 const $RaftSnapshots_65_68b = site('RaftSnapshots.tla', 65, 68, 'old.recent @@ @');
+const $RaftRanges_78_45 = site('RaftRanges.tla', 78, 45, '1..count');
+const $RaftOperations_78_83 = site('RaftOperations.tla', 78, 83, 'xsm.data');
+const $RaftRevisions_71_6 = site('RaftRevisions.tla', 71, 6, 'low = high');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
-const $RaftReplication_67_93 = site('RaftReplication.tla', 67, 93, 'matched[k]');
-const $RaftRanges_78_49 = site('RaftRanges.tla', 78, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
-const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
-const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
+const $RaftReplication_68_6 = site('RaftReplication.tla', 68, 6, 'Len(matched)');
+const $RaftReplication_68_6b = site('RaftReplication.tla', 68, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftSnapshots_65_97 = site('RaftSnapshots.tla', 65, 97, 'old.earlier');
 const $RaftSnapshots_65_97b = site('RaftSnapshots.tla', 65, 97, 'old.earlier @@ @');
-const $RaftRevisions_75_14 = site('RaftRevisions.tla', 75, 14, 'changes[middle]');
-const $RaftRevisions_75_14b = site('RaftRevisions.tla', 75, 14, 'changes[middle][field]');
-const $RaftRevisions_75_14c = site('RaftRevisions.tla', 75, 14, 'changes[middle][field] >= bound');
-const $RaftRanges_78_58 = site('RaftRanges.tla', 78, 58, '1..Len(op.filters)');
-const $RaftRanges_78_61 = site('RaftRanges.tla', 78, 61, 'Len(op.filters)');
-const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
-const $RaftRanges_78_65 = site('RaftRanges.tla', 78, 65, 'op.filters');
+const $RaftReplication_68_21 = site('RaftReplication.tla', 68, 21, 'Cardinality(voters)');
+const $RaftRevisions_72_22 = site('RaftRevisions.tla', 72, 22, '(low + high) \\div 2');
+const $RaftRevisions_72_23 = site('RaftRevisions.tla', 72, 23, 'low + high');
 const $RaftTypes_82_18 = site('RaftTypes.tla', 82, 18, 'KeyResult \\cup TransactionResultOf(NestedResult6)');
+const $RaftReplication_68_44 = site('RaftReplication.tla', 68, 44, 'joining = <<>>');
 const $RaftClients_66_22 = site('RaftClients.tla', 66, 22, 'last.idx');
-const $RaftRanges_78_89 = site('RaftRanges.tla', 78, 89, 'op.filters');
-const $RaftRanges_78_89b = site('RaftRanges.tla', 78, 89, 'op.filters[k]');
-const $RaftClients_66_22b = site('RaftClients.tla', 66, 22, 'last.idx # cmd.idx');
-const $RaftClients_66_33 = site('RaftClients.tla', 66, 33, 'cmd.idx');
-const $RaftLog_77_25 = site('RaftLog.tla', 77, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $RaftOperations_79_38 = site('RaftOperations.tla', 79, 38, 'op.success');
 const $RaftStateMachine_71_51 = site('RaftStateMachine.tla', 71, 51, 'xsm.revision');
 const $RaftStateMachine_71_51b = site('RaftStateMachine.tla', 71, 51, 'xsm.revision + 1');
-const $RaftOperations_79_8 = site('RaftOperations.tla', 79, 8, 'op.op');
-const $RaftOperations_79_8b = site('RaftOperations.tla', 79, 8, 'op.op = "lease"');
+const $RaftClients_66_22b = site('RaftClients.tla', 66, 22, 'last.idx # cmd.idx');
+const $RaftOperations_79_38b = site('RaftOperations.tla', 79, 38, 'op.success \\o op.failure');
+const $RaftRanges_79_49 = site('RaftRanges.tla', 79, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
+const $RaftClients_66_33 = site('RaftClients.tla', 66, 33, 'cmd.idx');
+const $RaftOperations_79_52 = site('RaftOperations.tla', 79, 52, 'op.failure');
+const $RaftRevisions_73_14 = site('RaftRevisions.tla', 73, 14, 'changes[middle]');
+const $RaftRevisions_73_14b = site('RaftRevisions.tla', 73, 14, 'changes[middle][field]');
+const $RaftRevisions_73_14c = site('RaftRevisions.tla', 73, 14, 'changes[middle][field] >= bound');
+const $RaftLog_77_25 = site('RaftLog.tla', 77, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $RaftRanges_79_58 = site('RaftRanges.tla', 79, 58, '1..Len(op.filters)');
+const $RaftRanges_79_61 = site('RaftRanges.tla', 79, 61, 'Len(op.filters)');
 const $RaftStateMachine_71_74 = site('RaftStateMachine.tla', 71, 74, '[xsm EXCEPT !.data = WithoutKey(@, key)]');
-const $RaftRanges_79_23 = site('RaftRanges.tla', 79, 23, 'op.shows');
-const $RaftRanges_79_23b = site('RaftRanges.tla', 79, 23, 'op.shows = "count"');
+const $RaftRanges_79_65 = site('RaftRanges.tla', 79, 65, 'op.filters');
+const $RaftReplication_69_8 = site('RaftReplication.tla', 69, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $RaftRanges_79_89 = site('RaftRanges.tla', 79, 89, 'op.filters');
+const $RaftRanges_79_89b = site('RaftRanges.tla', 79, 89, 'op.filters[k]');
 const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
 const $RaftClients_67_22 = site('RaftClients.tla', 67, 22, 'cmd.type');
 const $RaftClients_67_22b = site('RaftClients.tla', 67, 22, 'cmd.type = Batch');
-const $RaftOperations_79_31 = site('RaftOperations.tla', 79, 31, 'op.withKeys');
+const $RaftReplication_69_29 = site('RaftReplication.tla', 69, 29, 'k \\in DOMAIN joining');
 const $RaftLog_77_62 = site('RaftLog.tla', 77, 62, 'EntryAt(a, k) = EntryAt(b, k)');
+const $RaftReplication_69_35 = site('RaftReplication.tla', 69, 35, 'DOMAIN joining');
 const $RaftTypes_85_3 = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)]');
 const $RaftTypes_85_3b = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3c = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3d = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3e = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3f = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
+const $RaftOperations_80_8 = site('RaftOperations.tla', 80, 8, 'op.op');
+const $RaftOperations_80_8b = site('RaftOperations.tla', 80, 8, 'op.op = "lease"');
 const $ModelEnvironment_98_6 = site('ModelEnvironment.tla', 98, 6, 'IdempotencyKeys = {}');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
-const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
-const $RaftRevisions_76_46 = site('RaftRevisions.tla', 76, 46, 'middle + 1');
-const $RaftOperations_79_81 = site('RaftOperations.tla', 79, 81, 'xsm.leases');
-const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
-const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
+const $RaftReplication_69_59 = site('RaftReplication.tla', 69, 59, '{matched[j] : j \\in voters}');
+const $RaftReplication_69_60 = site('RaftReplication.tla', 69, 60, 'matched[j]');
+const $RaftOperations_80_31 = site('RaftOperations.tla', 80, 31, 'op.withKeys');
 const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'cmd.expected');
 const $RaftStateMachine_73_28b = site('RaftStateMachine.tla', 73, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $RaftRanges_79_90 = site('RaftRanges.tla', 79, 90, 'Len(sorted)');
-const $RaftOperations_79_93 = site('RaftOperations.tla', 79, 93, 'op.id');
-const $RaftTypes_85_61 = site('RaftTypes.tla', 85, 61, 'Seq(STRING)');
-const $ModelEnvironment_99_8 = site('ModelEnvironment.tla', 99, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
-const $ModelEnvironment_99_9 = site('ModelEnvironment.tla', 99, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
+const $RaftRanges_80_23 = site('RaftRanges.tla', 80, 23, 'op.shows');
+const $RaftRanges_80_23b = site('RaftRanges.tla', 80, 23, 'op.shows = "count"');
+const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
+const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
 const $RaftStateMachine_73_47 = site('RaftStateMachine.tla', 73, 47, 'cmd.key');
 const $RaftStateMachine_73_47b = site('RaftStateMachine.tla', 73, 47, 'cmd.key \\in DOMAIN data');
-const $RaftOperations_80_8 = site('RaftOperations.tla', 80, 8, 'op.op');
-const $RaftOperations_80_8b = site('RaftOperations.tla', 80, 8, 'op.op = "leases"');
-const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[kind: {"leases"}, revision: Nat, ids: Seq(STRING)]');
-const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
+const $RaftReplication_69_93 = site('RaftReplication.tla', 69, 93, 'matched[k]');
+const $RaftOperations_80_60 = site('RaftOperations.tla', 80, 60, 'op.id');
+const $RaftTypes_85_61 = site('RaftTypes.tla', 85, 61, 'Seq(STRING)');
+const $ModelEnvironment_99_8 = site('ModelEnvironment.tla', 99, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
 const $RaftStateMachine_73_59 = site('RaftStateMachine.tla', 73, 59, 'DOMAIN data');
+const $ModelEnvironment_99_9 = site('ModelEnvironment.tla', 99, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
+const $RaftRevisions_74_46 = site('RaftRevisions.tla', 74, 46, 'middle + 1');
+const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[kind: {"leases"}, revision: Nat, ids: Seq(STRING)]');
+const $RaftOperations_80_81 = site('RaftOperations.tla', 80, 81, 'xsm.leases');
+const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
 const $RaftMessages_82_16b = site('RaftMessages.tla', 82, 16, 'snapshot.sm.opened');
-const $RaftRanges_80_23 = site('RaftRanges.tla', 80, 23, 'op.limit');
-const $RaftRanges_80_23b = site('RaftRanges.tla', 80, 23, 'op.limit = 0');
-const $RaftClients_69_25 = site('RaftClients.tla', 69, 25, 'results = <<>>');
-const $RaftOperations_80_28 = site('RaftOperations.tla', 80, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
-const $RaftSnapshots_70_20 = site('RaftSnapshots.tla', 70, 20, 'xsm.history');
 const $RaftStateMachine_73_78 = site('RaftStateMachine.tla', 73, 78, 'data[cmd.key]');
 const $RaftStateMachine_73_83 = site('RaftStateMachine.tla', 73, 83, 'cmd.key');
-const $RaftOperations_80_40 = site('RaftOperations.tla', 80, 40, 'DOMAIN xsm.leases.granted');
-const $RaftOperations_80_47 = site('RaftOperations.tla', 80, 47, 'xsm.leases');
+const $RaftClients_69_25 = site('RaftClients.tla', 69, 25, 'results = <<>>');
+const $RaftOperations_80_93 = site('RaftOperations.tla', 80, 93, 'op.id');
+const $RaftSnapshots_70_20 = site('RaftSnapshots.tla', 70, 20, 'xsm.history');
+const $RaftRanges_80_90 = site('RaftRanges.tla', 80, 90, 'Len(sorted)');
+const $RaftOperations_81_8 = site('RaftOperations.tla', 81, 8, 'op.op');
 const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'request.type');
-const $RaftOperations_80_47b = site('RaftOperations.tla', 80, 47, 'xsm.leases.granted');
+const $RaftOperations_81_8b = site('RaftOperations.tla', 81, 8, 'op.op = "leases"');
 const $ModelEnvironment_99_60b = site('ModelEnvironment.tla', 99, 60, 'request.type \\o request.key');
 const $RaftTypes_86_47 = site('RaftTypes.tla', 86, 47, 'Seq(STRING)');
-const $RaftReplication_72_6 = site('RaftReplication.tla', 72, 6, 'index = 0');
 const $RaftLeases_76_6 = site('RaftLeases.tla', 76, 6, 'Len(found)');
 const $RaftLeases_76_6b = site('RaftLeases.tla', 76, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
-const $RaftRanges_80_63 = site('RaftRanges.tla', 80, 63, 'op.limit');
 const $RaftSnapshots_71_20 = site('RaftSnapshots.tla', 71, 20, 'xsm.leases');
 const $ModelEnvironment_99_76 = site('ModelEnvironment.tla', 99, 76, 'request.key');
+const $RaftOperations_81_28 = site('RaftOperations.tla', 81, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
+const $RaftRanges_81_23 = site('RaftRanges.tla', 81, 23, 'op.limit');
+const $RaftRanges_81_23b = site('RaftRanges.tla', 81, 23, 'op.limit = 0');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
 const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[kind: {"history"}, revision: Nat, first: Nat]');
+const $RaftOperations_81_40 = site('RaftOperations.tla', 81, 40, 'DOMAIN xsm.leases.granted');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
 const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, 'history.first');
 const $RaftSnapshots_72_11b = site('RaftSnapshots.tla', 72, 11, 'history.first <= history.next');
+const $RaftOperations_81_47 = site('RaftOperations.tla', 81, 47, 'xsm.leases');
+const $RaftOperations_81_47b = site('RaftOperations.tla', 81, 47, 'xsm.leases.granted');
 const $RaftLeases_76_36 = site('RaftLeases.tla', 76, 36, 'Cardinality(deadlines)');
-const $RaftRevisions_79_41 = site('RaftRevisions.tla', 79, 41, 'history.changes');
-const $RaftReplication_73_20 = site('RaftReplication.tla', 73, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
 const $RaftSnapshots_72_28 = site('RaftSnapshots.tla', 72, 28, 'history.next');
-const $RaftReplication_73_27 = site('RaftReplication.tla', 73, 27, 'DOMAIN matchIndex');
-const $RaftOperations_83_22 = site('RaftOperations.tla', 83, 22, 'op.op');
-const $RaftOperations_83_22b = site('RaftOperations.tla', 83, 22, 'op.op = "put"');
+const $RaftRanges_81_63 = site('RaftRanges.tla', 81, 63, 'op.limit');
 const $RaftSnapshots_72_44 = site('RaftSnapshots.tla', 72, 44, 'Cardinality(DOMAIN history.changes)');
 const $RaftSnapshots_72_44b = site('RaftSnapshots.tla', 72, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
-const $RaftReplication_73_49 = site('RaftReplication.tla', 73, 49, 'matchIndex[k]');
-const $RaftReplication_73_49b = site('RaftReplication.tla', 73, 49, 'matchIndex[k] >= index');
-const $RaftOperations_83_40 = site('RaftOperations.tla', 83, 40, 'op.keepsValue');
-const $RaftSnapshots_72_56 = site('RaftSnapshots.tla', 72, 56, 'DOMAIN history.changes');
-const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
-const $RaftRevisions_79_80 = site('RaftRevisions.tla', 79, 80, 'history.first');
-const $RaftSnapshots_72_63 = site('RaftSnapshots.tla', 72, 63, 'history.changes');
-const $RaftOperations_83_57 = site('RaftOperations.tla', 83, 57, 'op.keepsLease');
 const $RaftStateMachine_77_9 = site('RaftStateMachine.tla', 77, 9, 'cmd.type');
 const $RaftStateMachine_77_9b = site('RaftStateMachine.tla', 77, 9, 'cmd.type = Batch');
-const $RaftRanges_81_64 = site('RaftRanges.tla', 81, 64, 'op.isDescending');
+const $RaftSnapshots_72_56 = site('RaftSnapshots.tla', 72, 56, 'DOMAIN history.changes');
+const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
+const $RaftSnapshots_72_63 = site('RaftSnapshots.tla', 72, 63, 'history.changes');
+const $RaftRevisions_77_41 = site('RaftRevisions.tla', 77, 41, 'history.changes');
 const $ModelEnvironment_102_21 = site('ModelEnvironment.tla', 102, 21, '[request EXCEPT !.session = Nil]');
-const $RaftRevisions_79_95 = site('RaftRevisions.tla', 79, 95, 'history.next');
+const $RaftOperations_84_22 = site('RaftOperations.tla', 84, 22, 'op.op');
+const $RaftOperations_84_22b = site('RaftOperations.tla', 84, 22, 'op.op = "put"');
+const $RaftStateMachine_77_31 = site('RaftStateMachine.tla', 77, 31, '\\E n \\in 1..Len(cmd.ops) : MayGrow(cmd.ops[n], xsm.data)');
 const $RaftSnapshots_72_82 = site('RaftSnapshots.tla', 72, 82, 'history.next');
 const $RaftSnapshots_72_82b = site('RaftSnapshots.tla', 72, 82, 'history.next - history.first');
+const $RaftStateMachine_77_40 = site('RaftStateMachine.tla', 77, 40, '1..Len(cmd.ops)');
 const $RaftLeases_77_37 = site('RaftLeases.tla', 77, 37, 'Len(found)');
+const $RaftStateMachine_77_43 = site('RaftStateMachine.tla', 77, 43, 'Len(cmd.ops)');
 const $RaftLeases_77_37b = site('RaftLeases.tla', 77, 37, 'Len(found) + 1');
-const $RaftOperations_83_75 = site('RaftOperations.tla', 83, 75, 'op.key');
-const $RaftOperations_83_75b = site('RaftOperations.tla', 83, 75, 'op.key \\notin DOMAIN xsm.data');
-const $RaftRanges_81_85 = site('RaftRanges.tla', 81, 85, 'count + 1 - n');
-const $RaftStateMachine_77_31 = site('RaftStateMachine.tla', 77, 31, '\\E n \\in 1..Len(cmd.ops) : MayGrow(cmd.ops[n], xsm.data)');
+const $RaftStateMachine_77_47 = site('RaftStateMachine.tla', 77, 47, 'cmd.ops');
+const $RaftOperations_84_40 = site('RaftOperations.tla', 84, 40, 'op.keepsValue');
 const $RaftSnapshots_72_97 = site('RaftSnapshots.tla', 72, 97, 'history.first');
 const $RaftTypes_88_52 = site('RaftTypes.tla', 88, 52, 'Seq(Change)');
-const $RaftRanges_81_93 = site('RaftRanges.tla', 81, 93, '1 - n');
-const $RaftOperations_83_89 = site('RaftOperations.tla', 83, 89, 'DOMAIN xsm.data');
-const $RaftStateMachine_77_40 = site('RaftStateMachine.tla', 77, 40, '1..Len(cmd.ops)');
-const $RaftStateMachine_77_43 = site('RaftStateMachine.tla', 77, 43, 'Len(cmd.ops)');
-const $RaftReplication_74_20 = site('RaftReplication.tla', 74, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $RaftReplication_74_21 = site('RaftReplication.tla', 74, 21, 'matchIndex[k]');
-const $RaftStateMachine_77_47 = site('RaftStateMachine.tla', 77, 47, 'cmd.ops');
-const $RaftOperations_83_96 = site('RaftOperations.tla', 83, 96, 'xsm.data');
+const $RaftRevisions_77_80 = site('RaftRevisions.tla', 77, 80, 'history.first');
+const $RaftOperations_84_57 = site('RaftOperations.tla', 84, 57, 'op.keepsLease');
+const $RaftStateMachine_77_66 = site('RaftStateMachine.tla', 77, 66, 'cmd.ops');
+const $RaftStateMachine_77_66b = site('RaftStateMachine.tla', 77, 66, 'cmd.ops[n]');
 const $RaftLeases_78_14 = site('RaftLeases.tla', 78, 14, 'now > next[1]');
 const $RaftTypes_89_8 = site('RaftTypes.tla', 89, 8, '[kind: {"repeated"}, revision: Nat, ok: BOOLEAN]');
 const $RaftSnapshots_73_11 = site('RaftSnapshots.tla', 73, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
-const $RaftRanges_81_112 = site('RaftRanges.tla', 81, 112, 'sorted[n]');
+const $RaftRanges_82_64 = site('RaftRanges.tla', 82, 64, 'op.isDescending');
 const $RaftLeases_78_20 = site('RaftLeases.tla', 78, 20, 'next[1]');
-const $RaftStateMachine_77_66 = site('RaftStateMachine.tla', 77, 66, 'cmd.ops');
-const $RaftStateMachine_77_66b = site('RaftStateMachine.tla', 77, 66, 'cmd.ops[n]');
-const $RaftReplication_74_43 = site('RaftReplication.tla', 74, 43, 'DOMAIN matchIndex');
+const $RaftStateMachine_77_78 = site('RaftStateMachine.tla', 77, 78, 'xsm.data');
+const $RaftRevisions_77_95 = site('RaftRevisions.tla', 77, 95, 'history.next');
+const $RaftOperations_84_75 = site('RaftOperations.tla', 84, 75, 'op.key');
+const $RaftOperations_84_75b = site('RaftOperations.tla', 84, 75, 'op.key \\notin DOMAIN xsm.data');
 const $RaftSnapshots_73_20 = site('RaftSnapshots.tla', 73, 20, 'DOMAIN history.changes');
 const $RaftSnapshots_73_27 = site('RaftSnapshots.tla', 73, 27, 'history.changes');
-const $RaftStateMachine_77_78 = site('RaftStateMachine.tla', 77, 78, 'xsm.data');
-const $RaftSnapshots_73_45 = site('RaftSnapshots.tla', 73, 45, 'history.first');
-const $RaftSnapshots_73_45b = site('RaftSnapshots.tla', 73, 45, 'history.first <= n');
-const $RaftRanges_82_26 = site('RaftRanges.tla', 82, 26, 'op.shows');
-const $RaftRanges_82_26b = site('RaftRanges.tla', 82, 26, 'op.shows = "keys"');
-const $RaftClients_71_23 = site('RaftClients.tla', 71, 23, 'last.ok');
+const $RaftOperations_84_89 = site('RaftOperations.tla', 84, 89, 'DOMAIN xsm.data');
+const $RaftRanges_82_85 = site('RaftRanges.tla', 82, 85, 'count + 1 - n');
+const $RaftReplication_74_6 = site('RaftReplication.tla', 74, 6, 'index = 0');
 const $RaftStateMachine_78_14 = site('RaftStateMachine.tla', 78, 14, 'cmd.type');
 const $RaftStateMachine_78_14b = site('RaftStateMachine.tla', 78, 14, 'cmd.type = Put');
-const $RaftLeases_78_62 = site('RaftLeases.tla', 78, 62, 'Append(found, next)');
-const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[kind: {"error"}, revision: Nat, error: {NoSuchKey, NoSuchLease, Leas...');
-const $RaftSnapshots_73_67 = site('RaftSnapshots.tla', 73, 67, 'n < history.next');
-const $RaftRanges_82_49 = site('RaftRanges.tla', 82, 49, '[pair EXCEPT !.value = NoValue]');
-const $RaftSnapshots_73_71 = site('RaftSnapshots.tla', 73, 71, 'history.next');
+const $RaftOperations_84_96 = site('RaftOperations.tla', 84, 96, 'xsm.data');
+const $RaftRanges_82_93 = site('RaftRanges.tla', 82, 93, '1 - n');
+const $RaftSnapshots_73_45 = site('RaftSnapshots.tla', 73, 45, 'history.first');
+const $RaftSnapshots_73_45b = site('RaftSnapshots.tla', 73, 45, 'history.first <= n');
+const $RaftClients_71_23 = site('RaftClients.tla', 71, 23, 'last.ok');
 const $RaftStateMachine_78_32 = site('RaftStateMachine.tla', 78, 32, 'cmd.type');
 const $RaftStateMachine_78_32b = site('RaftStateMachine.tla', 78, 32, 'cmd.type = CompareAndSet');
-const $RaftSnapshots_74_11 = site('RaftSnapshots.tla', 74, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
-const $RaftReplication_75_61 = site('RaftReplication.tla', 75, 61, '{0} \\cup {e \\in ends : e < index}');
-const $RaftSnapshots_74_22 = site('RaftSnapshots.tla', 74, 22, 'DOMAIN xsm.updated');
-const $RaftReplication_75_70 = site('RaftReplication.tla', 75, 70, '{e \\in ends : e < index}');
+const $RaftLeases_78_62 = site('RaftLeases.tla', 78, 62, 'Append(found, next)');
+const $RaftRanges_82_112 = site('RaftRanges.tla', 82, 112, 'sorted[n]');
+const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[kind: {"error"}, revision: Nat, error: {NoSuchKey, NoSuchLease, Leas...');
+const $RaftSnapshots_73_67 = site('RaftSnapshots.tla', 73, 67, 'n < history.next');
+const $RaftSnapshots_73_71 = site('RaftSnapshots.tla', 73, 71, 'history.next');
+const $RaftReplication_75_20 = site('RaftReplication.tla', 75, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $RaftReplication_75_27 = site('RaftReplication.tla', 75, 27, 'DOMAIN matchIndex');
 const $RaftStateMachine_79_14 = site('RaftStateMachine.tla', 79, 14, 'cmd.key');
 const $RaftStateMachine_79_14b = site('RaftStateMachine.tla', 79, 14, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftSnapshots_74_11 = site('RaftSnapshots.tla', 74, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
+const $RaftRanges_83_26 = site('RaftRanges.tla', 83, 26, 'op.shows');
+const $RaftRanges_83_26b = site('RaftRanges.tla', 83, 26, 'op.shows = "keys"');
+const $RaftReplication_75_49 = site('RaftReplication.tla', 75, 49, 'matchIndex[k]');
+const $RaftReplication_75_49b = site('RaftReplication.tla', 75, 49, 'matchIndex[k] >= index');
+const $RaftStateMachine_79_26 = site('RaftStateMachine.tla', 79, 26, 'DOMAIN xsm.data');
+const $RaftSnapshots_74_22 = site('RaftSnapshots.tla', 74, 22, 'DOMAIN xsm.updated');
+const $RaftStateMachine_79_33 = site('RaftStateMachine.tla', 79, 33, 'xsm.data');
 const $RaftSnapshots_74_29 = site('RaftSnapshots.tla', 74, 29, 'xsm.updated');
 const $RaftTypes_91_16 = site('RaftTypes.tla', 91, 16, '{NoSuchKey, NoSuchLease, LeaseExists, PastRevision, FutureRevision, T...');
-const $RaftReplication_75_84 = site('RaftReplication.tla', 75, 84, 'e < index');
-const $RaftStateMachine_79_26 = site('RaftStateMachine.tla', 79, 26, 'DOMAIN xsm.data');
+const $RaftRanges_83_49 = site('RaftRanges.tla', 83, 49, '[pair EXCEPT !.value = NoValue]');
+const $RaftStateMachine_79_45 = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value)');
+const $RaftStateMachine_79_45b = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
 const $RaftSnapshots_74_43 = site('RaftSnapshots.tla', 74, 43, 'xsm.updated');
 const $RaftSnapshots_74_43b = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key]');
 const $RaftSnapshots_74_43c = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key].lease');
 const $RaftSnapshots_74_43d = site('RaftSnapshots.tla', 74, 43, 'xsm.updated[key].lease = NoLease');
-const $RaftStateMachine_79_33 = site('RaftStateMachine.tla', 79, 33, 'xsm.data');
-const $RaftStateMachine_79_45 = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value)');
-const $RaftStateMachine_79_45b = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
-const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
-const $RaftRanges_83_34 = site('RaftRanges.tla', 83, 34, '[n \\in 1..taken |-> Shown(n)]');
 const $RaftStateMachine_79_49 = site('RaftStateMachine.tla', 79, 49, 'cmd.value');
-const $RaftRevisions_85_22 = site('RaftRevisions.tla', 85, 22, 'from = NoLease');
-const $RaftRanges_83_41 = site('RaftRanges.tla', 83, 41, '1..taken');
-const $ModelEnvironment_107_27 = site('ModelEnvironment.tla', 107, 27, 'link.enabled');
 const $RaftStateMachine_79_62 = site('RaftStateMachine.tla', 79, 62, 'Len(xsm.data[cmd.key])');
-const $RaftClients_72_23 = site('RaftClients.tla', 72, 23, 'last.ok');
 const $RaftStateMachine_79_66 = site('RaftStateMachine.tla', 79, 66, 'xsm.data');
+const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
 const $RaftStateMachine_79_66b = site('RaftStateMachine.tla', 79, 66, 'xsm.data[cmd.key]');
+const $RaftRevisions_80_28 = site('RaftRevisions.tla', 80, 28, 'room - room \\div 1024');
+const $RaftRevisions_80_35 = site('RaftRevisions.tla', 80, 35, 'room \\div 1024');
 const $RaftStateMachine_79_75 = site('RaftStateMachine.tla', 79, 75, 'cmd.key');
+const $RaftReplication_76_20 = site('RaftReplication.tla', 76, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $ModelEnvironment_107_27 = site('ModelEnvironment.tla', 107, 27, 'link.enabled');
+const $RaftReplication_76_21 = site('RaftReplication.tla', 76, 21, 'matchIndex[k]');
+const $RaftClients_72_23 = site('RaftClients.tla', 72, 23, 'last.ok');
 const $RaftSnapshots_74_93 = site('RaftSnapshots.tla', 74, 93, 'xsm.updated');
 const $RaftSnapshots_74_93b = site('RaftSnapshots.tla', 74, 93, 'xsm.updated[key]');
 const $RaftSnapshots_74_93c = site('RaftSnapshots.tla', 74, 93, 'xsm.updated[key].lease');
 const $ModelEnvironment_107_45 = site('ModelEnvironment.tla', 107, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
-const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, '[leases EXCEPT !.attached = WithoutKey(@, <<from, key>>)]');
-const $RaftRanges_83_74 = site('RaftRanges.tla', 83, 74, 'taken < available');
+const $RaftReplication_76_43 = site('RaftReplication.tla', 76, 43, 'DOMAIN matchIndex');
 const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
+const $RaftRanges_84_34 = site('RaftRanges.tla', 84, 34, '[n \\in 1..taken |-> Shown(n)]');
+const $RaftStateMachine_80_32 = site('RaftStateMachine.tla', 80, 32, 'xsm.sessions');
 const $ModelEnvironment_107_66 = site('ModelEnvironment.tla', 107, 66, '@ (+) SetToBag({message})');
+const $RaftRanges_84_41 = site('RaftRanges.tla', 84, 41, '1..taken');
+const $RaftRevisions_83_15 = site('RaftRevisions.tla', 83, 15, 'history.changes');
 const $ModelEnvironment_107_72 = site('ModelEnvironment.tla', 107, 72, 'SetToBag({message})');
 const $RaftSnapshots_75_11 = site('RaftSnapshots.tla', 75, 11, '\\A stamp \\in DOMAIN leases.renewals : HasLease(xsm, leases.renewals[s...');
 const $ModelEnvironment_107_81 = site('ModelEnvironment.tla', 107, 81, '{message}');
-const $RaftStateMachine_80_32 = site('RaftStateMachine.tla', 80, 32, 'xsm.sessions');
+const $RaftStateMachine_80_49 = site('RaftStateMachine.tla', 80, 49, 'client \\notin DOMAIN xsm.sessions');
 const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
 const $RaftTypes_93_14 = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7)');
 const $RaftTypes_93_14b = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7) \\cup OtherResult');
 const $RaftSnapshots_75_24 = site('RaftSnapshots.tla', 75, 24, 'DOMAIN leases.renewals');
-const $RaftOperations_89_8 = site('RaftOperations.tla', 89, 8, 'op.op');
-const $RaftOperations_89_8b = site('RaftOperations.tla', 89, 8, 'op.op = "put"');
-const $RaftSnapshots_75_31 = site('RaftSnapshots.tla', 75, 31, 'leases.renewals');
-const $RaftStateMachine_80_49 = site('RaftStateMachine.tla', 80, 49, 'client \\notin DOMAIN xsm.sessions');
-const $RaftMessages_87_83 = site('RaftMessages.tla', 87, 83, 'request.msource');
+const $RaftRevisions_84_9 = site('RaftRevisions.tla', 84, 9, 'history.first');
 const $RaftStateMachine_80_63 = site('RaftStateMachine.tla', 80, 63, 'DOMAIN xsm.sessions');
-const $RaftRevisions_86_9 = site('RaftRevisions.tla', 86, 9, 'from = to');
+const $RaftRevisions_84_9b = site('RaftRevisions.tla', 84, 9, 'history.first = history.next');
+const $RaftSnapshots_75_31 = site('RaftSnapshots.tla', 75, 31, 'leases.renewals');
 const $RaftStateMachine_80_70 = site('RaftStateMachine.tla', 80, 70, 'xsm.sessions');
+const $RaftRanges_84_74 = site('RaftRanges.tla', 84, 74, 'taken < available');
+const $RaftRevisions_84_25 = site('RaftRevisions.tla', 84, 25, 'history.next');
+const $RaftMessages_87_83 = site('RaftMessages.tla', 87, 83, 'request.msource');
 const $RaftLeases_84_3 = site('RaftLeases.tla', 84, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
-const $RaftOperations_90_13 = site('RaftOperations.tla', 90, 13, 'op.lease');
-const $RaftOperations_90_13b = site('RaftOperations.tla', 90, 13, 'op.lease # NoLease');
+const $RaftRevisions_84_41 = site('RaftRevisions.tla', 84, 41, 'history.size');
+const $RaftRevisions_84_41b = site('RaftRevisions.tla', 84, 41, 'history.size - rows[history.first].offset');
+const $RaftRevisions_84_41c = site('RaftRevisions.tla', 84, 41, 'history.size - rows[history.first].offset <= history.room');
+const $RaftReplication_77_61 = site('RaftReplication.tla', 77, 61, '{0} \\cup {e \\in ends : e < index}');
 const $RaftLeases_84_13 = site('RaftLeases.tla', 84, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
 const $ModelEnvironment_109_28 = site('ModelEnvironment.tla', 109, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $RaftOperations_90_8 = site('RaftOperations.tla', 90, 8, 'op.op');
+const $RaftOperations_90_8b = site('RaftOperations.tla', 90, 8, 'op.op = "put"');
 const $RaftLeases_84_20 = site('RaftLeases.tla', 84, 20, '1..Len(overdue)');
+const $RaftReplication_77_70 = site('RaftReplication.tla', 77, 70, '{e \\in ends : e < index}');
 const $RaftLeases_84_23 = site('RaftLeases.tla', 84, 23, 'Len(overdue)');
 const $RaftClients_73_54 = site('RaftClients.tla', 73, 54, 'last.ok');
+const $RaftRevisions_84_56 = site('RaftRevisions.tla', 84, 56, 'rows[history.first]');
+const $RaftRevisions_84_56b = site('RaftRevisions.tla', 84, 56, 'rows[history.first].offset');
 const $RaftSnapshots_76_27 = site('RaftSnapshots.tla', 76, 27, 'leases.renewals');
 const $RaftSnapshots_76_27b = site('RaftSnapshots.tla', 76, 27, 'leases.renewals[stamp]');
+const $RaftRevisions_84_61 = site('RaftRevisions.tla', 84, 61, 'history.first');
+const $RaftReplication_77_84 = site('RaftReplication.tla', 77, 84, 'e < index');
 const $ModelEnvironment_109_49 = site('ModelEnvironment.tla', 109, 49, '@ (-) SetToBag({message})');
-const $RaftRevisions_87_14 = site('RaftRevisions.tla', 87, 14, 'to = NoLease');
 const $RaftLeases_84_40 = site('RaftLeases.tla', 84, 40, 'overdue[n]');
 const $RaftLeases_84_40b = site('RaftLeases.tla', 84, 40, 'overdue[n][2]');
 const $ModelEnvironment_109_55 = site('ModelEnvironment.tla', 109, 55, 'SetToBag({message})');
-const $RaftOperations_90_50 = site('RaftOperations.tla', 90, 50, 'op.lease');
+const $RaftOperations_91_13 = site('RaftOperations.tla', 91, 13, 'op.lease');
+const $RaftOperations_91_13b = site('RaftOperations.tla', 91, 13, 'op.lease # NoLease');
 const $ModelEnvironment_109_64 = site('ModelEnvironment.tla', 109, 64, '{message}');
 const $RaftSnapshots_76_54 = site('RaftSnapshots.tla', 76, 54, 'leases.granted');
 const $RaftSnapshots_76_54b = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]]');
 const $RaftSnapshots_76_54c = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]].stamp');
 const $RaftSnapshots_76_54d = site('RaftSnapshots.tla', 76, 54, 'leases.granted[leases.renewals[stamp]].stamp = stamp');
+const $RaftRevisions_84_86 = site('RaftRevisions.tla', 84, 86, 'history.room');
+const $RaftStateMachine_84_14 = site('RaftStateMachine.tla', 84, 14, 'xentry.cmd');
 const $RaftSnapshots_76_69 = site('RaftSnapshots.tla', 76, 69, 'leases.renewals');
 const $RaftSnapshots_76_69b = site('RaftSnapshots.tla', 76, 69, 'leases.renewals[stamp]');
-const $RaftRevisions_87_46 = site('RaftRevisions.tla', 87, 46, '[detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]');
 const $RaftLeases_84_71 = site('RaftLeases.tla', 84, 71, 'stamp \\in DOMAIN leases.renewals');
 const $RaftLeases_84_81 = site('RaftLeases.tla', 84, 81, 'DOMAIN leases.renewals');
-const $RaftStateMachine_84_14 = site('RaftStateMachine.tla', 84, 14, 'xentry.cmd');
-const $RaftLeases_84_88 = site('RaftLeases.tla', 84, 88, 'leases.renewals');
-const $RaftRevisions_87_76 = site('RaftRevisions.tla', 87, 76, '(<<to, key>> :> TRUE) @@ @');
+const $RaftOperations_91_50 = site('RaftOperations.tla', 91, 50, 'op.lease');
 const $RaftStateMachine_85_9 = site('RaftStateMachine.tla', 85, 9, 'xentry.client');
 const $RaftStateMachine_85_9b = site('RaftStateMachine.tla', 85, 9, 'xentry.client = Nil');
+const $RaftLeases_84_88 = site('RaftLeases.tla', 84, 88, 'leases.renewals');
+const $RaftRevisions_85_24 = site('RaftRevisions.tla', 85, 24, 'history.size');
+const $RaftRevisions_85_24b = site('RaftRevisions.tla', 85, 24, 'history.size - RoomAfterTrimming(history.room)');
 const $RaftTypes_97_25 = site('RaftTypes.tla', 97, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
 const $RaftSnapshots_77_11 = site('RaftSnapshots.tla', 77, 11, '\\A row \\in DOMAIN leases.attached : PairAt(xsm, row[2]).lease = row[1]');
-const $RaftSnapshots_77_22 = site('RaftSnapshots.tla', 77, 22, 'DOMAIN leases.attached');
-const $RaftSnapshots_77_29 = site('RaftSnapshots.tla', 77, 29, 'leases.attached');
 const $RaftStateMachine_86_16 = site('RaftStateMachine.tla', 86, 16, 'cmd.type');
 const $RaftStateMachine_86_16b = site('RaftStateMachine.tla', 86, 16, 'cmd.type = EndSessions');
-const $RaftOperations_92_8 = site('RaftOperations.tla', 92, 8, 'op.op');
-const $RaftRanges_90_6 = site('RaftRanges.tla', 90, 6, 'n = Len(pairs)');
-const $RaftOperations_92_8b = site('RaftOperations.tla', 92, 8, 'op.op = "range"');
-const $RaftRanges_90_10 = site('RaftRanges.tla', 90, 10, 'Len(pairs)');
+const $RaftSnapshots_77_22 = site('RaftSnapshots.tla', 77, 22, 'DOMAIN leases.attached');
+const $RaftSnapshots_77_29 = site('RaftSnapshots.tla', 77, 29, 'leases.attached');
+const $RaftRevisions_85_57 = site('RaftRevisions.tla', 85, 57, 'history.room');
 const $RaftSnapshots_77_47 = site('RaftSnapshots.tla', 77, 47, 'PairAt(xsm, row[2]).lease');
 const $RaftSnapshots_77_47b = site('RaftSnapshots.tla', 77, 47, 'PairAt(xsm, row[2]).lease = row[1]');
-const $RaftRanges_90_24 = site('RaftRanges.tla', 90, 24, 'length >= MaxPage');
-const $RaftSnapshots_77_59 = site('RaftSnapshots.tla', 77, 59, 'row[2]');
-const $RaftOperations_93_13 = site('RaftOperations.tla', 93, 13, 'op.revision');
-const $RaftOperations_93_13b = site('RaftOperations.tla', 93, 13, 'op.revision > xsm.revision');
-const $RaftSnapshots_77_75 = site('RaftSnapshots.tla', 77, 75, 'row[1]');
 const $RaftStateMachine_86_58 = site('RaftStateMachine.tla', 86, 58, 'cmd.unused');
+const $RaftSnapshots_77_59 = site('RaftSnapshots.tla', 77, 59, 'row[2]');
+const $RaftOperations_93_8 = site('RaftOperations.tla', 93, 8, 'op.op');
+const $RaftOperations_93_8b = site('RaftOperations.tla', 93, 8, 'op.op = "range"');
+const $RaftSnapshots_77_75 = site('RaftSnapshots.tla', 77, 75, 'row[1]');
 const $ModelEnvironment_113_3 = site('ModelEnvironment.tla', 113, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
-const $RaftOperations_93_27 = site('RaftOperations.tla', 93, 27, 'xsm.revision');
 const $ModelEnvironment_113_8 = site('ModelEnvironment.tla', 113, 8, 'command.cmd');
 const $ModelEnvironment_113_8b = site('ModelEnvironment.tla', 113, 8, 'command.cmd = LogConcat');
+const $RaftRanges_91_6 = site('RaftRanges.tla', 91, 6, 'n = Len(pairs)');
+const $RaftRanges_91_10 = site('RaftRanges.tla', 91, 10, 'Len(pairs)');
+const $RaftStateMachine_87_16 = site('RaftStateMachine.tla', 87, 16, 'cmd.type');
+const $RaftStateMachine_87_16b = site('RaftStateMachine.tla', 87, 16, 'cmd.type = Expire');
 const $RaftClients_77_6 = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers');
 const $RaftClients_77_6b = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers = Founders');
 const $RaftClients_77_13 = site('RaftClients.tla', 77, 13, 'members.servers');
-const $RaftRanges_91_23 = site('RaftRanges.tla', 91, 23, 'n + 1');
+const $RaftRevisions_86_54 = site('RaftRevisions.tla', 86, 54, 'history.first');
+const $RaftRevisions_86_54b = site('RaftRevisions.tla', 86, 54, 'history.first + 1');
+const $RaftRanges_91_24 = site('RaftRanges.tla', 91, 24, 'length >= MaxPage');
 const $RaftTypes_99_34 = site('RaftTypes.tla', 99, 34, '{Get, Put}');
-const $RaftStateMachine_87_16 = site('RaftStateMachine.tla', 87, 16, 'cmd.type');
-const $RaftStateMachine_87_16b = site('RaftStateMachine.tla', 87, 16, 'cmd.type = Expire');
-const $RaftRanges_91_30 = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key)');
-const $RaftRanges_91_30b = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
+const $RaftOperations_94_13 = site('RaftOperations.tla', 94, 13, 'op.revision');
+const $RaftOperations_94_13b = site('RaftOperations.tla', 94, 13, 'op.revision > xsm.revision');
 const $ModelEnvironment_113_35 = site('ModelEnvironment.tla', 113, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
-const $RaftRanges_91_39 = site('RaftRanges.tla', 91, 39, 'Len(pairs[n + 1].key)');
-const $RaftRanges_91_43 = site('RaftRanges.tla', 91, 43, 'pairs[n + 1]');
-const $RaftRanges_91_43b = site('RaftRanges.tla', 91, 43, 'pairs[n + 1].key');
-const $RaftRanges_91_49 = site('RaftRanges.tla', 91, 49, 'n + 1');
-const $RaftOperations_94_18 = site('RaftOperations.tla', 94, 18, 'op.revision');
-const $RaftOperations_94_18b = site('RaftOperations.tla', 94, 18, 'op.revision > 0');
+const $RaftRevisions_86_73 = site('RaftRevisions.tla', 86, 73, 'history.next');
+const $RaftOperations_94_27 = site('RaftOperations.tla', 94, 27, 'xsm.revision');
+const $RaftStateMachine_87_50 = site('RaftStateMachine.tla', 87, 50, 'cmd.stamps');
 const $ModelEnvironment_113_60 = site('ModelEnvironment.tla', 113, 60, '@ \\o command.entries');
 const $ModelEnvironment_113_65 = site('ModelEnvironment.tla', 113, 65, 'command.entries');
-const $RaftRanges_91_63 = site('RaftRanges.tla', 91, 63, 'Len(pairs[n + 1].value)');
-const $RaftStateMachine_87_50 = site('RaftStateMachine.tla', 87, 50, 'cmd.stamps');
-const $RaftRanges_91_67 = site('RaftRanges.tla', 91, 67, 'pairs[n + 1]');
-const $RaftRanges_91_67b = site('RaftRanges.tla', 91, 67, 'pairs[n + 1].value');
 const $RaftClients_77_59 = site('RaftClients.tla', 77, 59, 'response @@ [mservers |-> members.servers]');
-const $RaftRevisions_91_21 = site('RaftRevisions.tla', 91, 21, 'before.version');
-const $RaftRevisions_91_21b = site('RaftRevisions.tla', 91, 21, 'before.version = 0');
-const $RaftOperations_94_37 = site('RaftOperations.tla', 94, 37, 'op.revision');
-const $RaftOperations_94_37b = site('RaftOperations.tla', 94, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
-const $RaftRanges_91_73 = site('RaftRanges.tla', 91, 73, 'n + 1');
-const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, 'command.cmd');
-const $ModelEnvironment_114_8b = site('ModelEnvironment.tla', 114, 8, 'command.cmd = LogPop');
+const $RaftRevisions_87_14 = site('RaftRevisions.tla', 87, 14, '[history EXCEPT !.changes = [n \\in first..(history.next - 1) |-> rows...');
+const $RaftRanges_92_23 = site('RaftRanges.tla', 92, 23, 'n + 1');
 const $RaftStateMachine_88_16 = site('RaftStateMachine.tla', 88, 16, 'cmd.type');
 const $RaftStateMachine_88_16b = site('RaftStateMachine.tla', 88, 16, 'cmd.type = Resize');
+const $RaftRanges_92_30 = site('RaftRanges.tla', 92, 30, 'length + Len(pairs[n + 1].key)');
+const $RaftRanges_92_30b = site('RaftRanges.tla', 92, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
+const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, 'command.cmd');
+const $ModelEnvironment_114_8b = site('ModelEnvironment.tla', 114, 8, 'command.cmd = LogPop');
+const $RaftRanges_92_39 = site('RaftRanges.tla', 92, 39, 'Len(pairs[n + 1].key)');
+const $RaftOperations_95_18 = site('RaftOperations.tla', 95, 18, 'op.revision');
+const $RaftRanges_92_43 = site('RaftRanges.tla', 92, 43, 'pairs[n + 1]');
+const $RaftOperations_95_18b = site('RaftOperations.tla', 95, 18, 'op.revision > 0');
+const $RaftRanges_92_43b = site('RaftRanges.tla', 92, 43, 'pairs[n + 1].key');
 const $RaftClients_77_85 = site('RaftClients.tla', 77, 85, 'members.servers');
-const $RaftOperations_94_59 = site('RaftOperations.tla', 94, 59, 'xsm.history');
-const $RaftOperations_94_59b = site('RaftOperations.tla', 94, 59, 'xsm.history.oldest');
-const $RaftOperations_94_59c = site('RaftOperations.tla', 94, 59, 'xsm.history.oldest - 1');
+const $RaftRevisions_87_42 = site('RaftRevisions.tla', 87, 42, '[n \\in first..(history.next - 1) |-> rows[n]]');
+const $RaftRanges_92_49 = site('RaftRanges.tla', 92, 49, 'n + 1');
+const $RaftRevisions_87_49 = site('RaftRevisions.tla', 87, 49, 'first..(history.next - 1)');
 const $RaftTypes_103_3 = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_103_3b = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
-const $RaftRevisions_91_59 = site('RaftRevisions.tla', 91, 59, 'before.created');
-const $ModelEnvironment_114_35 = site('ModelEnvironment.tla', 114, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
-const $RaftOperations_94_83 = site('RaftOperations.tla', 94, 83, 'xsm.history');
-const $RaftOperations_94_83b = site('RaftOperations.tla', 94, 83, 'xsm.history.compacted');
-const $RaftTypes_103_17 = site('RaftTypes.tla', 103, 17, '{Delete, OpenSession}');
 const $RaftStateMachine_88_51 = site('RaftStateMachine.tla', 88, 51, 'cmd.room');
-const $RaftRanges_94_23 = site('RaftRanges.tla', 94, 23, 'selection.pairs');
+const $RaftOperations_95_37 = site('RaftOperations.tla', 95, 37, 'op.revision');
+const $RaftRevisions_87_57 = site('RaftRevisions.tla', 87, 57, 'history.next');
+const $RaftRevisions_87_57b = site('RaftRevisions.tla', 87, 57, 'history.next - 1');
+const $RaftOperations_95_37b = site('RaftOperations.tla', 95, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
+const $RaftRanges_92_63 = site('RaftRanges.tla', 92, 63, 'Len(pairs[n + 1].value)');
+const $ModelEnvironment_114_35 = site('ModelEnvironment.tla', 114, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftRanges_92_67 = site('RaftRanges.tla', 92, 67, 'pairs[n + 1]');
+const $RaftRanges_92_67b = site('RaftRanges.tla', 92, 67, 'pairs[n + 1].value');
+const $RaftTypes_103_17 = site('RaftTypes.tla', 103, 17, '{Delete, OpenSession}');
+const $RaftRanges_92_73 = site('RaftRanges.tla', 92, 73, 'n + 1');
+const $RaftRevisions_87_79 = site('RaftRevisions.tla', 87, 79, 'rows[n]');
+const $RaftOperations_95_59 = site('RaftOperations.tla', 95, 59, 'xsm.history');
+const $RaftOperations_95_59b = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest');
+const $RaftOperations_95_59c = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest - 1');
 const $ModelEnvironment_114_60 = site('ModelEnvironment.tla', 114, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
 const $ModelEnvironment_114_73 = site('ModelEnvironment.tla', 114, 73, 'Len(@)');
 const $ModelEnvironment_114_73b = site('ModelEnvironment.tla', 114, 73, 'Len(@) - command.cnt');
 const $RaftTypes_104_8 = site('RaftTypes.tla', 104, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
+const $RaftOperations_95_83 = site('RaftOperations.tla', 95, 83, 'xsm.history');
+const $RaftOperations_95_83b = site('RaftOperations.tla', 95, 83, 'xsm.history.compacted');
 const $RaftTypes_104_15 = site('RaftTypes.tla', 104, 15, '{CompareAndSet}');
-const $ModelEnvironment_114_82 = site('ModelEnvironment.tla', 114, 82, 'command.cnt');
-const $RaftRanges_95_9 = site('RaftRanges.tla', 95, 9, 'op.shows');
-const $RaftRanges_95_9b = site('RaftRanges.tla', 95, 9, 'op.shows # "page"');
 const $RaftStateMachine_90_14 = site('RaftStateMachine.tla', 90, 14, 'cmd.type');
-const $RaftRevisions_92_54 = site('RaftRevisions.tla', 92, 54, 'before.version');
-const $RaftRevisions_92_54b = site('RaftRevisions.tla', 92, 54, 'before.version + 1');
+const $ModelEnvironment_114_82 = site('ModelEnvironment.tla', 114, 82, 'command.cnt');
 const $RaftStateMachine_90_14b = site('RaftStateMachine.tla', 90, 14, 'cmd.type = OpenSession');
 const $ModelEnvironment_115_8 = site('ModelEnvironment.tla', 115, 8, 'command.cmd');
 const $ModelEnvironment_115_8b = site('ModelEnvironment.tla', 115, 8, 'command.cmd = LogDrop');
-const $RaftOperations_96_8 = site('RaftOperations.tla', 96, 8, 'op.op');
-const $RaftOperations_96_8b = site('RaftOperations.tla', 96, 8, 'op.op = "list"');
-const $RaftRanges_96_11 = site('RaftRanges.tla', 96, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
+const $RaftRanges_95_23 = site('RaftRanges.tla', 95, 23, 'selection.pairs');
+const $RaftRevisions_88_41 = site('RaftRevisions.tla', 88, 41, 'rows[first - 1]');
+const $RaftRevisions_88_41b = site('RaftRevisions.tla', 88, 41, 'rows[first - 1].revision');
+const $RaftRevisions_88_41c = site('RaftRevisions.tla', 88, 41, 'rows[first - 1].revision + 1');
+const $RaftStateMachine_90_59 = site('RaftStateMachine.tla', 90, 59, 'xentry.client');
+const $RaftRevisions_88_46 = site('RaftRevisions.tla', 88, 46, 'first - 1');
+const $RaftRanges_96_9 = site('RaftRanges.tla', 96, 9, 'op.shows');
+const $RaftRanges_96_9b = site('RaftRanges.tla', 96, 9, 'op.shows # "page"');
 const $ModelEnvironment_115_48 = site('ModelEnvironment.tla', 115, 48, 'disk.dropped');
 const $ModelEnvironment_115_48b = site('ModelEnvironment.tla', 115, 48, 'disk.dropped + command.cnt');
-const $RaftRevisions_93_18 = site('RaftRevisions.tla', 93, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
-const $RaftStateMachine_90_59 = site('RaftStateMachine.tla', 90, 59, 'xentry.client');
+const $RaftOperations_97_8 = site('RaftOperations.tla', 97, 8, 'op.op');
+const $RaftOperations_97_8b = site('RaftOperations.tla', 97, 8, 'op.op = "list"');
 const $ModelEnvironment_115_63 = site('ModelEnvironment.tla', 115, 63, 'command.cnt');
-const $RaftRanges_96_39 = site('RaftRanges.tla', 96, 39, 'SubSeq(@, 1, last)');
-const $RaftOperations_97_36 = site('RaftOperations.tla', 97, 36, 'op.ops');
-const $RaftOperations_97_36b = site('RaftOperations.tla', 97, 36, 'op.ops[n]');
-const $RaftTypes_105_8 = site('RaftTypes.tla', 105, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
-const $RaftRevisions_93_62 = site('RaftRevisions.tla', 93, 62, '(key :> value) @@ @');
-const $RaftRanges_96_68 = site('RaftRanges.tla', 96, 68, '@');
-const $RaftTypes_105_15 = site('RaftTypes.tla', 105, 15, '{List}');
-const $RaftRanges_96_73 = site('RaftRanges.tla', 96, 73, 'last < Len(selection.pairs)');
+const $RaftRevisions_90_24 = site('RaftRevisions.tla', 90, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
 const $RaftStateMachine_91_33 = site('RaftStateMachine.tla', 91, 33, 'xentry.client');
-const $RaftRanges_96_80 = site('RaftRanges.tla', 96, 80, 'Len(selection.pairs)');
-const $RaftRanges_96_84 = site('RaftRanges.tla', 96, 84, 'selection.pairs');
-const $RaftOperations_97_80 = site('RaftOperations.tla', 97, 80, 'op.ops');
-const $RaftOperations_97_80b = site('RaftOperations.tla', 97, 80, 'op.ops[n]');
+const $RaftRanges_97_11 = site('RaftRanges.tla', 97, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
+const $RaftTypes_105_8 = site('RaftTypes.tla', 105, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
+const $RaftTypes_105_15 = site('RaftTypes.tla', 105, 15, '{List}');
 const $RaftStateMachine_91_48 = site('RaftStateMachine.tla', 91, 48, 'xsm.sessions');
+const $RaftOperations_98_36 = site('RaftOperations.tla', 98, 36, 'op.ops');
+const $RaftOperations_98_36b = site('RaftOperations.tla', 98, 36, 'op.ops[n]');
+const $RaftRanges_97_39 = site('RaftRanges.tla', 97, 39, 'SubSeq(@, 1, last)');
+const $RaftRevisions_90_56 = site('RaftRevisions.tla', 90, 56, '[@ EXCEPT !.room = room]');
 const $ModelEnvironment_116_48 = site('ModelEnvironment.tla', 116, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
 const $ModelEnvironment_116_55 = site('ModelEnvironment.tla', 116, 55, 'disk.entries');
 const $RaftClients_80_75 = site('RaftClients.tla', 80, 75, 'members.voters');
-const $ModelEnvironment_116_69 = site('ModelEnvironment.tla', 116, 69, 'command.cnt');
-const $ModelEnvironment_116_69b = site('ModelEnvironment.tla', 116, 69, 'command.cnt + 1');
-const $RaftClients_80_95 = site('RaftClients.tla', 80, 95, '{known}');
-const $RaftClients_80_95b = site('RaftClients.tla', 80, 95, '{known} \\ {Nil}');
-const $RaftOperations_98_24 = site('RaftOperations.tla', 98, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
 const $RaftStateMachine_92_14 = site('RaftStateMachine.tla', 92, 14, 'cmd.type');
 const $RaftStateMachine_92_14b = site('RaftStateMachine.tla', 92, 14, 'cmd.type = Batch');
+const $RaftRanges_97_68 = site('RaftRanges.tla', 97, 68, '@');
+const $ModelEnvironment_116_69 = site('ModelEnvironment.tla', 116, 69, 'command.cnt');
+const $ModelEnvironment_116_69b = site('ModelEnvironment.tla', 116, 69, 'command.cnt + 1');
+const $RaftRanges_97_73 = site('RaftRanges.tla', 97, 73, 'last < Len(selection.pairs)');
+const $RaftClients_80_95 = site('RaftClients.tla', 80, 95, '{known}');
+const $RaftClients_80_95b = site('RaftClients.tla', 80, 95, '{known} \\ {Nil}');
+const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'op.ops');
+const $RaftOperations_98_80b = site('RaftOperations.tla', 98, 80, 'op.ops[n]');
+const $RaftRanges_97_80 = site('RaftRanges.tla', 97, 80, 'Len(selection.pairs)');
+const $RaftRanges_97_84 = site('RaftRanges.tla', 97, 84, 'selection.pairs');
 const $ModelEnvironment_116_86 = site('ModelEnvironment.tla', 116, 86, 'Len(disk.entries)');
-const $RaftOperations_98_34 = site('RaftOperations.tla', 98, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
 const $ModelEnvironment_116_90 = site('ModelEnvironment.tla', 116, 90, 'disk.entries');
-const $RaftOperations_98_41 = site('RaftOperations.tla', 98, 41, '1..Len(op.ops)');
-const $RaftOperations_98_44 = site('RaftOperations.tla', 98, 44, 'Len(op.ops)');
-const $RaftOperations_98_48 = site('RaftOperations.tla', 98, 48, 'op.ops');
 const $ModelEnvironment_117_8 = site('ModelEnvironment.tla', 117, 8, 'command.cmd');
 const $ModelEnvironment_117_8b = site('ModelEnvironment.tla', 117, 8, 'command.cmd = LogReset');
+const $RaftOperations_99_24 = site('RaftOperations.tla', 99, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
 const $RaftTypes_107_9 = site('RaftTypes.tla', 107, 9, '[key: STRING, digest: STRING]');
-const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'f # NoValue');
+const $RaftOperations_99_34 = site('RaftOperations.tla', 99, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
+const $RaftOperations_99_41 = site('RaftOperations.tla', 99, 41, '1..Len(op.ops)');
+const $RaftOperations_99_44 = site('RaftOperations.tla', 99, 44, 'Len(op.ops)');
+const $RaftOperations_99_48 = site('RaftOperations.tla', 99, 48, 'op.ops');
 const $ModelEnvironment_117_48 = site('ModelEnvironment.tla', 117, 48, 'command.dropped');
-const $RaftOperations_99_13 = site('RaftOperations.tla', 99, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
-const $RaftOperations_99_18 = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
-const $RaftOperations_99_18b = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
-const $RaftOperations_99_18c = site('RaftOperations.tla', 99, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
+const $RaftRevisions_94_15 = site('RaftRevisions.tla', 94, 15, 'history.next');
+const $RaftRevisions_94_15b = site('RaftRevisions.tla', 94, 15, 'history.next - 1');
 const $RaftClients_83_34 = site('RaftClients.tla', 83, 34, 'request.mcmd');
 const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
-const $RaftRanges_100_26 = site('RaftRanges.tla', 100, 26, 'DOMAIN xsm.data');
-const $RaftTypes_110_10 = site('RaftTypes.tla', 110, 10, '{Put, Delete}');
-const $RaftRanges_100_33 = site('RaftRanges.tla', 100, 33, 'xsm.data');
-const $RaftRevisions_95_75 = site('RaftRevisions.tla', 95, 75, 'pair.version');
 const $RaftStateMachine_93_66 = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftStateMachine_93_66b = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1].ok');
-const $RaftOperations_99_47 = site('RaftOperations.tla', 99, 47, 'f = NoSuchKey');
+const $RaftOperations_99_80 = site('RaftOperations.tla', 99, 80, 'f # NoValue');
+const $RaftTypes_110_10 = site('RaftTypes.tla', 110, 10, '{Put, Delete}');
+const $RaftRevisions_95_14 = site('RaftRevisions.tla', 95, 14, '[history EXCEPT !.changes = @ @@ [n \\in (last + 1)..(last + Len(rows)...');
+const $RaftOperations_100_13 = site('RaftOperations.tla', 100, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
+const $RaftOperations_100_18 = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
+const $RaftOperations_100_18b = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
+const $RaftOperations_100_18c = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
 const $RaftClients_83_77 = site('RaftClients.tla', 83, 77, 'request.mdest');
-const $RaftOperations_99_64 = site('RaftOperations.tla', 99, 64, 'f = NoSuchLease');
-const $RaftRanges_101_21 = site('RaftRanges.tla', 101, 21, 'op.revision');
-const $RaftRanges_101_21b = site('RaftRanges.tla', 101, 21, 'op.revision = 0');
-const $RaftRevisions_96_9 = site('RaftRevisions.tla', 96, 9, 'before.version');
+const $RaftRevisions_95_42 = site('RaftRevisions.tla', 95, 42, '@ @@ [n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
+const $RaftRanges_101_26 = site('RaftRanges.tla', 101, 26, 'DOMAIN xsm.data');
+const $RaftRevisions_95_47 = site('RaftRevisions.tla', 95, 47, '[n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
 const $RaftClients_83_92 = site('RaftClients.tla', 83, 92, 'request.msource');
-const $RaftRevisions_96_9b = site('RaftRevisions.tla', 96, 9, 'before.version = 0');
-const $RaftRanges_101_40 = site('RaftRanges.tla', 101, 40, 'op.revision');
-const $RaftRanges_101_40b = site('RaftRanges.tla', 101, 40, 'op.revision > xsm.revision');
-const $RaftRanges_101_54 = site('RaftRanges.tla', 101, 54, 'xsm.revision');
-const $RaftRevisions_96_31 = site('RaftRevisions.tla', 96, 31, 'lease = NoLease');
-const $RaftClients_84_9 = site('RaftClients.tla', 84, 9, 'hint \\in Founders');
+const $RaftRanges_101_33 = site('RaftRanges.tla', 101, 33, 'xsm.data');
+const $RaftRevisions_95_54 = site('RaftRevisions.tla', 95, 54, '(last + 1)..(last + Len(rows))');
+const $RaftRevisions_95_55 = site('RaftRevisions.tla', 95, 55, 'last + 1');
+const $RaftOperations_100_47 = site('RaftOperations.tla', 100, 47, 'f = NoSuchKey');
 const $RaftStateMachine_94_14 = site('RaftStateMachine.tla', 94, 14, 'cmd.type');
 const $RaftStateMachine_94_14b = site('RaftStateMachine.tla', 94, 14, 'cmd.type = Put');
-const $RaftOperations_100_8 = site('RaftOperations.tla', 100, 8, 'op.op');
-const $RaftOperations_100_8b = site('RaftOperations.tla', 100, 8, 'op.op = "compact"');
-const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
-const $RaftRevisions_96_52 = site('RaftRevisions.tla', 96, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
-const $RaftTypes_111_15 = site('RaftTypes.tla', 111, 15, '{CompareAndSet}');
+const $RaftRevisions_95_67 = site('RaftRevisions.tla', 95, 67, 'last + Len(rows)');
+const $RaftRevisions_95_74 = site('RaftRevisions.tla', 95, 74, 'Len(rows)');
+const $RaftClients_84_9 = site('RaftClients.tla', 84, 9, 'hint \\in Founders');
+const $RaftOperations_100_64 = site('RaftOperations.tla', 100, 64, 'f = NoSuchLease');
 const $RaftStateMachine_94_33 = site('RaftStateMachine.tla', 94, 33, 'cmd.type');
 const $RaftStateMachine_94_33b = site('RaftStateMachine.tla', 94, 33, 'cmd.type = CompareAndSet');
+const $RaftRanges_102_21 = site('RaftRanges.tla', 102, 21, 'op.revision');
+const $RaftRanges_102_21b = site('RaftRanges.tla', 102, 21, 'op.revision = 0');
+const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
+const $RaftRevisions_95_89 = site('RaftRevisions.tla', 95, 89, 'rows[n - last]');
+const $RaftRevisions_95_94 = site('RaftRevisions.tla', 95, 94, 'n - last');
+const $RaftTypes_111_15 = site('RaftTypes.tla', 111, 15, '{CompareAndSet}');
 const $ModelEnvironment_121_26 = site('ModelEnvironment.tla', 121, 26, 'Len(entries)');
-const $RaftRanges_102_23 = site('RaftRanges.tla', 102, 23, 'xsm.history');
-const $RaftRanges_102_23b = site('RaftRanges.tla', 102, 23, 'xsm.history.next');
-const $RaftRanges_102_23c = site('RaftRanges.tla', 102, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
-const $RaftRevisions_96_78 = site('RaftRevisions.tla', 96, 78, '(key :> revision) @@ @');
-const $RaftOperations_101_13 = site('RaftOperations.tla', 101, 13, 'op.revision');
-const $RaftOperations_101_13b = site('RaftOperations.tla', 101, 13, 'op.revision <= xsm.history.compacted');
-const $RaftOperations_101_28 = site('RaftOperations.tla', 101, 28, 'xsm.history');
-const $RaftOperations_101_28b = site('RaftOperations.tla', 101, 28, 'xsm.history.compacted');
-const $RaftRanges_102_53 = site('RaftRanges.tla', 102, 53, 'xsm.history');
+const $RaftRanges_102_40 = site('RaftRanges.tla', 102, 40, 'op.revision');
+const $RaftRanges_102_40b = site('RaftRanges.tla', 102, 40, 'op.revision > xsm.revision');
+const $RaftRanges_102_54 = site('RaftRanges.tla', 102, 54, 'xsm.revision');
+const $RaftOperations_101_8 = site('RaftOperations.tla', 101, 8, 'op.op');
+const $RaftOperations_101_8b = site('RaftOperations.tla', 101, 8, 'op.op = "compact"');
 const $RaftStateMachine_94_79 = site('RaftStateMachine.tla', 94, 79, 'xsm.data');
-const $RaftRevisions_97_11 = site('RaftRevisions.tla', 97, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
-const $RaftRanges_102_66 = site('RaftRanges.tla', 102, 66, 'op.revision');
-const $RaftRanges_102_66b = site('RaftRanges.tla', 102, 66, 'op.revision + 1');
-const $RaftRanges_103_6 = site('RaftRanges.tla', 103, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
-const $RaftRevisions_97_37 = site('RaftRevisions.tla', 97, 37, '(key :> last) @@ @');
-const $RaftRanges_103_19 = site('RaftRanges.tla', 103, 19, 'op.shows');
-const $RaftRanges_103_19b = site('RaftRanges.tla', 103, 19, 'op.shows = "count"');
-const $RaftOperations_102_18 = site('RaftOperations.tla', 102, 18, 'op.revision');
-const $RaftOperations_102_18b = site('RaftOperations.tla', 102, 18, 'op.revision > xsm.revision');
+const $RaftRevisions_96_39 = site('RaftRevisions.tla', 96, 39, '@ + Len(rows)');
+const $RaftRevisions_96_43 = site('RaftRevisions.tla', 96, 43, 'Len(rows)');
+const $RaftOperations_102_13 = site('RaftOperations.tla', 102, 13, 'op.revision');
+const $RaftOperations_102_13b = site('RaftOperations.tla', 102, 13, 'op.revision <= xsm.history.compacted');
+const $RaftRanges_103_23 = site('RaftRanges.tla', 103, 23, 'xsm.history');
+const $RaftRanges_103_23b = site('RaftRanges.tla', 103, 23, 'xsm.history.next');
+const $RaftRanges_103_23c = site('RaftRanges.tla', 103, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
+const $RaftOperations_102_28 = site('RaftOperations.tla', 102, 28, 'xsm.history');
+const $RaftOperations_102_28b = site('RaftOperations.tla', 102, 28, 'xsm.history.compacted');
+const $RaftRevisions_96_75 = site('RaftRevisions.tla', 96, 75, 'rows[Len(rows)]');
 const $RaftStateMachine_95_47 = site('RaftStateMachine.tla', 95, 47, 'cmd.key');
-const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, 'after = <<>>');
-const $RaftOperations_102_32 = site('RaftOperations.tla', 102, 32, 'xsm.revision');
+const $RaftRevisions_96_80 = site('RaftRevisions.tla', 96, 80, 'Len(rows)');
+const $RaftRanges_103_53 = site('RaftRanges.tla', 103, 53, 'xsm.history');
 const $RaftStateMachine_95_56 = site('RaftStateMachine.tla', 95, 56, 'cmd.value');
-const $RaftRevisions_97_87 = site('RaftRevisions.tla', 97, 87, 'before.lease');
-const $RaftTypes_114_17 = site('RaftTypes.tla', 114, 17, '{ops \\in Seq(Ops) : Len(ops) > 0}');
-const $ModelEnvironment_126_18 = site('ModelEnvironment.tla', 126, 18, 'xsm.data');
-const $RaftTypes_114_26 = site('RaftTypes.tla', 114, 26, 'Seq(Ops)');
+const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, 'after = <<>>');
+const $RaftRanges_103_66 = site('RaftRanges.tla', 103, 66, 'op.revision');
+const $RaftRanges_103_66b = site('RaftRanges.tla', 103, 66, 'op.revision + 1');
 const $RaftStateMachine_96_14 = site('RaftStateMachine.tla', 96, 14, 'cmd.type');
 const $RaftStateMachine_96_14b = site('RaftStateMachine.tla', 96, 14, 'cmd.type = Delete');
-const $RaftTypes_114_37 = site('RaftTypes.tla', 114, 37, 'Len(ops)');
-const $RaftTypes_114_37b = site('RaftTypes.tla', 114, 37, 'Len(ops) > 0');
-const $RaftOperations_103_8 = site('RaftOperations.tla', 103, 8, 'op.op');
-const $RaftOperations_103_8b = site('RaftOperations.tla', 103, 8, 'op.op = "grant"');
-const $RaftRanges_104_44 = site('RaftRanges.tla', 104, 44, 'op.limit');
-const $RaftRanges_104_44b = site('RaftRanges.tla', 104, 44, 'op.limit > 0');
+const $RaftRanges_104_6 = site('RaftRanges.tla', 104, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
+const $RaftTypes_114_17 = site('RaftTypes.tla', 114, 17, '{ops \\in Seq(Ops) : Len(ops) > 0}');
+const $RaftOperations_103_18 = site('RaftOperations.tla', 103, 18, 'op.revision');
+const $RaftOperations_103_18b = site('RaftOperations.tla', 103, 18, 'op.revision > xsm.revision');
+const $ModelEnvironment_126_18 = site('ModelEnvironment.tla', 126, 18, 'xsm.data');
+const $RaftTypes_114_26 = site('RaftTypes.tla', 114, 26, 'Seq(Ops)');
+const $RaftRanges_104_19 = site('RaftRanges.tla', 104, 19, 'op.shows');
+const $RaftRanges_104_19b = site('RaftRanges.tla', 104, 19, 'op.shows = "count"');
+const $RaftOperations_103_32 = site('RaftOperations.tla', 103, 32, 'xsm.revision');
 const $RaftStateMachine_96_35 = site('RaftStateMachine.tla', 96, 35, 'cmd.key');
 const $RaftStateMachine_96_35b = site('RaftStateMachine.tla', 96, 35, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftClients_88_17 = site('RaftClients.tla', 88, 17, 'response.mresponse');
+const $RaftTypes_114_37 = site('RaftTypes.tla', 114, 37, 'Len(ops)');
+const $RaftTypes_114_37b = site('RaftTypes.tla', 114, 37, 'Len(ops) > 0');
 const $RaftStateMachine_96_47 = site('RaftStateMachine.tla', 96, 47, 'DOMAIN xsm.data');
 const $RaftStateMachine_96_54 = site('RaftStateMachine.tla', 96, 54, 'xsm.data');
-const $RaftRanges_104_69 = site('RaftRanges.tla', 104, 69, 'op.limit');
+const $RaftClients_88_17 = site('RaftClients.tla', 88, 17, 'response.mresponse');
 const $RaftTypes_117_3 = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_3b = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_3c = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_3d = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_10 = site('RaftTypes.tla', 117, 10, '{Batch}');
-const $RaftOperations_103_44 = site('RaftOperations.tla', 103, 44, 'op.id');
+const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
+const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op = "grant"');
 const $ModelEnvironment_127_8 = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $ModelEnvironment_127_8b = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
-const $RaftClients_89_49 = site('RaftClients.tla', 89, 49, 'result.session');
-const $ModelEnvironment_127_37 = site('ModelEnvironment.tla', 127, 37, 'xsm.sessions');
-const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
-const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op \\in {"renew", "revoke", "lease"}');
+const $RaftRanges_105_44 = site('RaftRanges.tla', 105, 44, 'op.limit');
+const $RaftRanges_105_44b = site('RaftRanges.tla', 105, 44, 'op.limit > 0');
 const $RaftStateMachine_97_50 = site('RaftStateMachine.tla', 97, 50, 'cmd.key');
+const $RaftClients_89_49 = site('RaftClients.tla', 89, 49, 'result.session');
+const $RaftOperations_104_44 = site('RaftOperations.tla', 104, 44, 'op.id');
+const $RaftRanges_105_69 = site('RaftRanges.tla', 105, 69, 'op.limit');
+const $ModelEnvironment_127_37 = site('ModelEnvironment.tla', 127, 37, 'xsm.sessions');
 const $RaftClients_89_73 = site('RaftClients.tla', 89, 73, 'result.idx');
-const $RaftRevisions_102_6 = site('RaftRevisions.tla', 102, 6, 'n > Len(keys)');
-const $RaftTypes_118_8 = site('RaftTypes.tla', 118, 8, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
+const $RaftRevisions_102_22 = site('RaftRevisions.tla', 102, 22, 'from = NoLease');
 const $RaftStateMachine_98_37 = site('RaftStateMachine.tla', 98, 37, 'cmd.type');
 const $RaftStateMachine_98_37b = site('RaftStateMachine.tla', 98, 37, 'cmd.type = ChangeServer');
+const $RaftOperations_105_8 = site('RaftOperations.tla', 105, 8, 'op.op');
+const $RaftOperations_105_8b = site('RaftOperations.tla', 105, 8, 'op.op \\in {"renew", "revoke", "lease"}');
+const $RaftTypes_118_8 = site('RaftTypes.tla', 118, 8, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftClients_90_27 = site('RaftClients.tla', 90, 27, 'req.type');
-const $RaftRevisions_102_10 = site('RaftRevisions.tla', 102, 10, 'Len(keys)');
 const $RaftTypes_118_15 = site('RaftTypes.tla', 118, 15, '{Batch}');
-const $RaftOperations_104_67 = site('RaftOperations.tla', 104, 67, 'op.id');
-const $RaftClients_90_45 = site('RaftClients.tla', 90, 45, 'req.key');
 const $RaftStateMachine_98_64 = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal');
 const $RaftStateMachine_98_64b = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal = NoValue');
+const $RaftRevisions_102_54 = site('RaftRevisions.tla', 102, 54, '[leases EXCEPT !.attached = WithoutKey(@, <<from, key>>)]');
+const $RaftClients_90_45 = site('RaftClients.tla', 90, 45, 'req.key');
 const $RaftClients_90_61 = site('RaftClients.tla', 90, 61, 'result.ok');
-const $RaftRevisions_103_22 = site('RaftRevisions.tla', 103, 22, 'keys[n]');
+const $RaftOperations_105_67 = site('RaftOperations.tla', 105, 67, 'op.id');
 const $ModelEnvironment_128_51 = site('ModelEnvironment.tla', 128, 51, 'xsm.receipts');
+const $RaftRevisions_103_9 = site('RaftRevisions.tla', 103, 9, 'to = NoLease');
 const $RaftClients_91_31 = site('RaftClients.tla', 91, 31, 'req.type');
 const $RaftClients_91_31b = site('RaftClients.tla', 91, 31, 'req.type = Put');
 const $RaftTypes_119_14 = site('RaftTypes.tla', 119, 14, '{ops \\in Seq(AnyOperation) : Len(ops) = 1}');
 const $RaftClients_91_51 = site('RaftClients.tla', 91, 51, 'req.value');
 const $RaftTypes_119_23 = site('RaftTypes.tla', 119, 23, 'Seq(AnyOperation)');
-const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
+const $RaftRevisions_103_41 = site('RaftRevisions.tla', 103, 41, '[detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]');
 const $RaftClients_91_66 = site('RaftClients.tla', 91, 66, 'result.value');
 const $RaftTypes_119_43 = site('RaftTypes.tla', 119, 43, 'Len(ops)');
 const $RaftTypes_119_43b = site('RaftTypes.tla', 119, 43, 'Len(ops) = 1');
 const $RaftClients_92_9 = site('RaftClients.tla', 92, 9, 'req.type');
 const $RaftClients_92_9b = site('RaftClients.tla', 92, 9, 'req.type = List');
+const $RaftRevisions_103_71 = site('RaftRevisions.tla', 103, 71, '(<<to, key>> :> TRUE) @@ @');
 const $RaftTypes_120_8 = site('RaftTypes.tla', 120, 8, '[type: {Query}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_120_15 = site('RaftTypes.tla', 120, 15, '{Query}');
 const $RaftClients_92_30 = site('RaftClients.tla', 92, 30, 'common @@ [found |-> result.found]');
@@ -20848,130 +21320,148 @@ const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[type: {Watch}, session:
 const $RaftTypes_121_15 = site('RaftTypes.tla', 121, 15, '{Watch}');
 const $RaftClients_93_70 = site('RaftClients.tla', 93, 70, 'result.results');
 const $ModelEnvironment_133_52 = site('ModelEnvironment.tla', 133, 52, 'k \\in xsmDomain');
-const $RaftRevisions_106_96 = site('RaftRevisions.tla', 106, 96, 'before.lease');
+const $RaftRevisions_107_16 = site('RaftRevisions.tla', 107, 16, 'row.version');
+const $RaftRevisions_107_16b = site('RaftRevisions.tla', 107, 16, 'row.version = 1');
 const $ModelEnvironment_133_72 = site('ModelEnvironment.tla', 133, 72, 'k = Key1');
-const $RaftOperations_111_3 = site('RaftOperations.tla', 111, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
+const $RaftRevisions_107_35 = site('RaftRevisions.tla', 107, 35, 'row.lease');
+const $RaftRevisions_107_35b = site('RaftRevisions.tla', 107, 35, 'row.lease = NoLease');
 const $ModelEnvironment_133_84 = site('ModelEnvironment.tla', 133, 84, 'cmd.from');
 const $ModelEnvironment_133_84b = site('ModelEnvironment.tla', 133, 84, 'cmd.from # Key2');
-const $RaftOperations_111_8 = site('RaftOperations.tla', 111, 8, 'op.op');
-const $RaftOperations_111_8b = site('RaftOperations.tla', 111, 8, 'op.op = "put"');
-const $ModelEnvironment_134_6 = site('ModelEnvironment.tla', 134, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $ModelEnvironment_134_13 = site('ModelEnvironment.tla', 134, 13, '1..Lesser(cmd.limit, Len(keys))');
 const $RaftStateMachine_103_75 = site('RaftStateMachine.tla', 103, 75, 'xentry.cmd');
+const $ModelEnvironment_134_6 = site('ModelEnvironment.tla', 134, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $RaftRevisions_108_19 = site('RaftRevisions.tla', 108, 19, '(row.key :> row.value) @@ tables.data');
+const $RaftRevisions_108_20 = site('RaftRevisions.tla', 108, 20, 'row.key');
+const $ModelEnvironment_134_13 = site('ModelEnvironment.tla', 134, 13, '1..Lesser(cmd.limit, Len(keys))');
+const $RaftOperations_112_3 = site('RaftOperations.tla', 112, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
+const $RaftRevisions_108_31 = site('RaftRevisions.tla', 108, 31, 'row.value');
 const $ModelEnvironment_134_23 = site('ModelEnvironment.tla', 134, 23, 'cmd.limit');
+const $RaftOperations_112_8 = site('RaftOperations.tla', 112, 8, 'op.op');
+const $RaftOperations_112_8b = site('RaftOperations.tla', 112, 8, 'op.op = "put"');
 const $RaftTypes_123_18 = site('RaftTypes.tla', 123, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $ModelEnvironment_134_34 = site('ModelEnvironment.tla', 134, 34, 'Len(keys)');
 const $RaftTypes_123_25 = site('RaftTypes.tla', 123, 25, '{ChangeServer}');
-const $RaftOperations_112_36 = site('RaftOperations.tla', 112, 36, 'op.key');
+const $RaftRevisions_108_45 = site('RaftRevisions.tla', 108, 45, 'tables.data');
 const $ModelEnvironment_134_51 = site('ModelEnvironment.tla', 134, 51, 'keys[k]');
+const $RaftStateMachine_104_15 = site('RaftStateMachine.tla', 104, 15, 'DOMAIN after.data');
 const $ModelEnvironment_134_60 = site('ModelEnvironment.tla', 134, 60, 'data[keys[k]]');
 const $ModelEnvironment_134_65 = site('ModelEnvironment.tla', 134, 65, 'keys[k]');
-const $RaftStateMachine_104_15 = site('RaftStateMachine.tla', 104, 15, 'DOMAIN after.data');
 const $RaftStateMachine_104_22 = site('RaftStateMachine.tla', 104, 22, 'after.data');
-const $RaftOperations_113_44 = site('RaftOperations.tla', 113, 44, 'op.key');
-const $RaftOperations_113_55 = site('RaftOperations.tla', 113, 55, 'op.keepsValue');
-const $RaftOperations_113_74 = site('RaftOperations.tla', 113, 74, 'before.value');
-const $RaftOperations_113_92 = site('RaftOperations.tla', 113, 92, 'op.value');
+const $RaftOperations_113_36 = site('RaftOperations.tla', 113, 36, 'op.key');
+const $RaftRevisions_109_33 = site('RaftRevisions.tla', 109, 33, '(row.key :> row.revision) @@ tables.created');
+const $RaftRevisions_109_34 = site('RaftRevisions.tla', 109, 34, 'row.key');
+const $RaftRevisions_109_45 = site('RaftRevisions.tla', 109, 45, 'row.revision');
+const $RaftRevisions_109_62 = site('RaftRevisions.tla', 109, 62, 'tables.created');
+const $RaftOperations_114_36 = site('RaftOperations.tla', 114, 36, 'op.key');
+const $RaftOperations_114_47 = site('RaftOperations.tla', 114, 47, 'op.keepsValue');
+const $RaftRevisions_109_82 = site('RaftRevisions.tla', 109, 82, 'tables.created');
 const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3c = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3d = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3e = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $RaftRevisions_108_36 = site('RaftRevisions.tla', 108, 36, 'n + 1');
+const $RaftOperations_114_66 = site('RaftOperations.tla', 114, 66, 'before.value');
 const $RaftTypes_126_17 = site('RaftTypes.tla', 126, 17, '{NoOperation, Revisions}');
-const $RaftOperations_114_34 = site('RaftOperations.tla', 114, 34, 'op.keepsLease');
+const $RaftOperations_114_84 = site('RaftOperations.tla', 114, 84, 'op.value');
+const $RaftRevisions_110_33 = site('RaftRevisions.tla', 110, 33, 'tables.updated');
 const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $RaftTypes_127_15 = site('RaftTypes.tla', 127, 15, '{Expire}');
 const $RaftClients_98_22 = site('RaftClients.tla', 98, 22, '"failure" \\in DOMAIN answer');
-const $RaftOperations_114_53 = site('RaftOperations.tla', 114, 53, 'before.lease');
 const $RaftClients_98_36 = site('RaftClients.tla', 98, 36, 'DOMAIN answer');
-const $RaftOperations_114_71 = site('RaftOperations.tla', 114, 71, 'op.lease');
-const $RaftOperations_114_81 = site('RaftOperations.tla', 114, 81, 'start.revision');
-const $RaftOperations_114_81b = site('RaftOperations.tla', 114, 81, 'start.revision + 1');
+const $RaftOperations_115_34 = site('RaftOperations.tla', 115, 34, 'op.keepsLease');
+const $RaftRevisions_111_24 = site('RaftRevisions.tla', 111, 24, '(row.key :> [created |-> row.created, modified |-> row.revision, vers...');
+const $RaftRevisions_111_25 = site('RaftRevisions.tla', 111, 25, 'row.key');
+const $RaftOperations_115_53 = site('RaftOperations.tla', 115, 53, 'before.lease');
 const $ModelEnvironment_139_24 = site('ModelEnvironment.tla', 139, 24, 'Cardinality({e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) =...');
 const $ModelEnvironment_139_36 = site('ModelEnvironment.tla', 139, 36, '{e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) = e}');
+const $RaftRevisions_111_49 = site('RaftRevisions.tla', 111, 49, 'row.created');
+const $RaftOperations_115_71 = site('RaftOperations.tla', 115, 71, 'op.lease');
 const $ModelEnvironment_139_43 = site('ModelEnvironment.tla', 139, 43, 'set \\ {key}');
+const $RaftOperations_115_81 = site('RaftOperations.tla', 115, 81, 'start.revision');
+const $RaftOperations_115_81b = site('RaftOperations.tla', 115, 81, 'start.revision + 1');
 const $RaftTypes_127_85 = site('RaftTypes.tla', 127, 85, 'Seq(Nat)');
 const $ModelEnvironment_139_57 = site('ModelEnvironment.tla', 139, 57, '(CHOOSE least \\in {e, key} : TRUE) = e');
+const $RaftStateMachine_109_6 = site('RaftStateMachine.tla', 109, 6, 'start > end');
 const $ModelEnvironment_139_58 = site('ModelEnvironment.tla', 139, 58, 'CHOOSE least \\in {e, key} : TRUE');
-const $RaftOperations_115_25 = site('RaftOperations.tla', 115, 25, 'op.withPairs');
+const $RaftRevisions_111_75 = site('RaftRevisions.tla', 111, 75, 'row.revision');
 const $RaftTypes_128_8 = site('RaftTypes.tla', 128, 8, '[type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $ModelEnvironment_139_75 = site('ModelEnvironment.tla', 139, 75, '{e, key}');
-const $RaftStateMachine_109_6 = site('RaftStateMachine.tla', 109, 6, 'start > end');
-const $RaftRevisions_112_18 = site('RaftRevisions.tla', 112, 18, '{keys[n] : n \\in 1..Len(keys)}');
-const $RaftRevisions_112_19 = site('RaftRevisions.tla', 112, 19, 'keys[n]');
 const $RaftTypes_128_15 = site('RaftTypes.tla', 128, 15, '{Resize}');
-const $RaftRevisions_112_35 = site('RaftRevisions.tla', 112, 35, '1..Len(keys)');
-const $RaftRevisions_112_38 = site('RaftRevisions.tla', 112, 38, 'Len(keys)');
-const $RaftRevisions_113_18 = site('RaftRevisions.tla', 113, 18, '[key \\in DOMAIN f \\ gone |-> f[key]]');
-const $RaftRevisions_113_27 = site('RaftRevisions.tla', 113, 27, 'DOMAIN f');
-const $RaftRevisions_113_27b = site('RaftRevisions.tla', 113, 27, 'DOMAIN f \\ gone');
-const $RaftOperations_116_8 = site('RaftOperations.tla', 116, 8, 'op.op');
-const $RaftOperations_116_8b = site('RaftOperations.tla', 116, 8, 'op.op = "get"');
-const $RaftRevisions_113_47 = site('RaftRevisions.tla', 113, 47, 'f[key]');
+const $RaftRevisions_111_101 = site('RaftRevisions.tla', 111, 101, 'row.version');
+const $RaftOperations_116_25 = site('RaftOperations.tla', 116, 25, 'op.withPairs');
+const $RaftRevisions_112_47 = site('RaftRevisions.tla', 112, 47, 'row.lease');
 const $RaftTypes_129_8 = site('RaftTypes.tla', 129, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $ModelEnvironment_142_36 = site('ModelEnvironment.tla', 142, 36, 'CHOOSE e \\in set : TRUE');
+const $RaftRevisions_112_62 = site('RaftRevisions.tla', 112, 62, 'tables.updated');
 const $RaftTypes_129_15 = site('RaftTypes.tla', 129, 15, '{Members}');
-const $RaftRevisions_114_9 = site('RaftRevisions.tla', 114, 9, 'Len(keys)');
-const $RaftRevisions_114_9b = site('RaftRevisions.tla', 114, 9, 'Len(keys) * ChangeWeight');
-const $RaftRevisions_114_9c = site('RaftRevisions.tla', 114, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
-const $RaftOperations_116_59 = site('RaftOperations.tla', 116, 59, 'op.key');
-const $ModelEnvironment_142_66 = site('ModelEnvironment.tla', 142, 66, 'n = 1');
-const $RaftRevisions_114_37 = site('RaftRevisions.tla', 114, 37, 'xsm.history');
-const $RaftRevisions_114_37b = site('RaftRevisions.tla', 114, 37, 'xsm.history.room');
 const $RaftOperations_117_8 = site('RaftOperations.tla', 117, 8, 'op.op');
-const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "range"');
+const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "get"');
+const $ModelEnvironment_142_66 = site('ModelEnvironment.tla', 142, 66, 'n = 1');
 const $RaftStateMachine_111_26 = site('RaftStateMachine.tla', 111, 26, 'start + 1');
-const $ModelEnvironment_142_99 = site('ModelEnvironment.tla', 142, 99, 'set \\ {least}');
+const $RaftRevisions_113_22 = site('RaftRevisions.tla', 113, 22, 'row.oldLease');
+const $RaftRevisions_113_22b = site('RaftRevisions.tla', 113, 22, 'row.oldLease = row.lease');
 const $RaftStateMachine_111_42 = site('RaftStateMachine.tla', 111, 42, 'applied[1]');
-const $ModelEnvironment_142_114 = site('ModelEnvironment.tla', 142, 114, 'n - 1');
+const $RaftRevisions_113_37 = site('RaftRevisions.tla', 113, 37, 'row.lease');
+const $RaftOperations_117_59 = site('RaftOperations.tla', 117, 59, 'op.key');
 const $RaftStateMachine_111_54 = site('RaftStateMachine.tla', 111, 54, 'applied[2]');
+const $ModelEnvironment_142_99 = site('ModelEnvironment.tla', 142, 99, 'set \\ {least}');
+const $RaftRevisions_113_52 = site('RaftRevisions.tla', 113, 52, 'tables.leases');
+const $RaftOperations_118_8 = site('RaftOperations.tla', 118, 8, 'op.op');
+const $ModelEnvironment_142_114 = site('ModelEnvironment.tla', 142, 114, 'n - 1');
+const $RaftOperations_118_8b = site('RaftOperations.tla', 118, 8, 'op.op = "range"');
 const $RaftTypes_130_8 = site('RaftTypes.tla', 130, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
-const $RaftRevisions_115_11 = site('RaftRevisions.tla', 115, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
 const $RaftTypes_130_15 = site('RaftTypes.tla', 130, 15, '{ChangeServer}');
+const $RaftRevisions_114_35 = site('RaftRevisions.tla', 114, 35, 'tables.leases');
+const $RaftRevisions_114_50 = site('RaftRevisions.tla', 114, 50, 'row.key');
+const $RaftRevisions_114_59 = site('RaftRevisions.tla', 114, 59, 'row.oldLease');
 const $80_21 = site('raftkvs.tla', 80, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
+const $RaftRevisions_114_73 = site('RaftRevisions.tla', 114, 73, 'row.lease');
 const $80_42 = site('raftkvs.tla', 80, 42, 'i \\in EmptiedServers');
-const $RaftOperations_119_46 = site('RaftOperations.tla', 119, 46, 'op.revision');
-const $RaftOperations_119_46b = site('RaftOperations.tla', 119, 46, 'op.revision = 0');
-const $RaftRevisions_116_43 = site('RaftRevisions.tla', 116, 43, '[row \\in {r \\in DOMAIN @ : r[2] \\notin gone} |-> TRUE]');
+const $RaftOperations_120_46 = site('RaftOperations.tla', 120, 46, 'op.revision');
+const $RaftOperations_120_46b = site('RaftOperations.tla', 120, 46, 'op.revision = 0');
 const $RaftTypes_132_8 = site('RaftTypes.tla', 132, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_132_15 = site('RaftTypes.tla', 132, 15, '{EndSessions}');
-const $RaftRevisions_116_52 = site('RaftRevisions.tla', 116, 52, '{r \\in DOMAIN @ : r[2] \\notin gone}');
-const $RaftRevisions_116_59 = site('RaftRevisions.tla', 116, 59, 'DOMAIN @');
-const $RaftOperations_120_31 = site('RaftOperations.tla', 120, 31, 'selection.count');
-const $RaftRevisions_116_70 = site('RaftRevisions.tla', 116, 70, 'r[2]');
-const $RaftRevisions_116_70b = site('RaftRevisions.tla', 116, 70, 'r[2] \\notin gone');
-const $RaftOperations_120_48 = site('RaftOperations.tla', 120, 48, 'selection.pairs');
-const $RaftOperations_120_65 = site('RaftOperations.tla', 120, 65, 'selection.more');
-const $RaftOperations_121_8 = site('RaftOperations.tla', 121, 8, 'op.op');
-const $RaftOperations_121_8b = site('RaftOperations.tla', 121, 8, 'op.op = "delete"');
-const $RaftRevisions_117_35 = site('RaftRevisions.tla', 117, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
+const $RaftOperations_121_31 = site('RaftOperations.tla', 121, 31, 'selection.count');
+const $RaftOperations_121_48 = site('RaftOperations.tla', 121, 48, 'selection.pairs');
+const $RaftRevisions_119_17 = site('RaftRevisions.tla', 119, 17, 'puts[Len(rows) + 1]');
+const $RaftOperations_121_65 = site('RaftOperations.tla', 121, 65, 'selection.more');
+const $RaftRevisions_119_22 = site('RaftRevisions.tla', 119, 22, 'Len(rows)');
+const $RaftRevisions_119_22b = site('RaftRevisions.tla', 119, 22, 'Len(rows) + 1');
+const $RaftOperations_122_8 = site('RaftOperations.tla', 122, 8, 'op.op');
+const $RaftOperations_122_8b = site('RaftOperations.tla', 122, 8, 'op.op = "delete"');
 const $RaftTypes_135_3 = site('RaftTypes.tla', 135, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
-const $RaftOperations_122_30 = site('RaftOperations.tla', 122, 30, 'DOMAIN xsm.data');
-const $RaftRevisions_117_73 = site('RaftRevisions.tla', 117, 73, 'xsm.history');
-const $RaftRevisions_117_73b = site('RaftRevisions.tla', 117, 73, 'xsm.history.next');
-const $RaftOperations_122_37 = site('RaftOperations.tla', 122, 37, 'xsm.data');
+const $RaftRevisions_120_32 = site('RaftRevisions.tla', 120, 32, 'put.key');
 const $RaftTypes_135_23 = site('RaftTypes.tla', 135, 23, 'ClientId \\cup {Nil}');
-const $RaftRevisions_117_102 = site('RaftRevisions.tla', 117, 102, 'revision + 1');
+const $RaftOperations_123_30 = site('RaftOperations.tla', 123, 30, 'DOMAIN xsm.data');
+const $RaftOperations_123_37 = site('RaftOperations.tla', 123, 37, 'xsm.data');
 const $RaftTypes_136_9 = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command');
 const $RaftTypes_136_9b = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
 const $RaftTypes_136_9c = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $RaftTypes_136_9d = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $ModelEnvironment_151_36 = site('ModelEnvironment.tla', 151, 36, '6 * NumServers');
 const $ModelEnvironment_151_36b = site('ModelEnvironment.tla', 151, 36, '6 * NumServers + 1');
-const $RaftOperations_123_42 = site('RaftOperations.tla', 123, 42, 'start.revision');
-const $RaftOperations_123_42b = site('RaftOperations.tla', 123, 42, 'start.revision + 1');
-const $RaftOperations_124_35 = site('RaftOperations.tla', 124, 35, 'Len(keys)');
-const $RaftOperations_124_49 = site('RaftOperations.tla', 124, 49, 'op.withPairs');
+const $RaftRevisions_121_39 = site('RaftRevisions.tla', 121, 39, 'put.key');
+const $RaftRevisions_121_48 = site('RaftRevisions.tla', 121, 48, 'put.value');
+const $RaftRevisions_121_59 = site('RaftRevisions.tla', 121, 59, 'put.lease');
+const $RaftRevisions_121_80 = site('RaftRevisions.tla', 121, 80, 'before.version');
+const $RaftOperations_124_42 = site('RaftOperations.tla', 124, 42, 'start.revision');
+const $RaftRevisions_121_80b = site('RaftRevisions.tla', 121, 80, 'before.version + 1');
+const $RaftOperations_124_42b = site('RaftOperations.tla', 124, 42, 'start.revision + 1');
+const $RaftOperations_125_35 = site('RaftOperations.tla', 125, 35, 'Len(keys)');
 const $ModelEnvironment_152_88 = site('ModelEnvironment.tla', 152, 88, '"old" \\o ToString(number)');
+const $RaftOperations_125_49 = site('RaftOperations.tla', 125, 49, 'op.withPairs');
 const $RaftTypes_138_37 = site('RaftTypes.tla', 138, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $ModelEnvironment_153_6 = site('ModelEnvironment.tla', 153, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $RaftOperations_125_8 = site('RaftOperations.tla', 125, 8, 'op.op');
-const $RaftOperations_125_8b = site('RaftOperations.tla', 125, 8, 'op.op = "list"');
+const $RaftRevisions_124_9 = site('RaftRevisions.tla', 124, 9, 'size >= lastSize');
+const $RaftRevisions_124_29 = site('RaftRevisions.tla', 124, 29, 'Len(rows)');
+const $RaftRevisions_124_29b = site('RaftRevisions.tla', 124, 29, 'Len(rows) + 1');
+const $RaftRevisions_124_29c = site('RaftRevisions.tla', 124, 29, 'Len(rows) + 1 = Len(puts)');
 const $ModelEnvironment_154_9 = site('ModelEnvironment.tla', 154, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $RaftOperations_126_8 = site('RaftOperations.tla', 126, 8, 'op.op');
+const $RaftOperations_126_8b = site('RaftOperations.tla', 126, 8, 'op.op = "list"');
+const $RaftRevisions_124_45 = site('RaftRevisions.tla', 124, 45, 'Len(puts)');
 const $85_13 = site('raftkvs.tla', 85, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
-const $RaftOperations_126_34 = site('RaftOperations.tla', 126, 34, 'op.ops');
 const $ModelEnvironment_154_41 = site('ModelEnvironment.tla', 154, 41, 'i = 1');
+const $RaftRevisions_124_69 = site('RaftRevisions.tla', 124, 69, 'Append(rows, row)');
 const $RaftTypes_139_35 = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN]');
 const $RaftTypes_139_35b = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN] \\cup [digest: STRING, ok: BOOLEAN, revi...');
 const $ModelProperties_123_3 = site('ModelProperties.tla', 123, 3, '{xsm.history.changes[n].revision : n \\in {m \\in DOMAIN xsm.history.ch...');
@@ -20979,245 +21469,288 @@ const $ModelProperties_123_4 = site('ModelProperties.tla', 123, 4, 'xsm.history'
 const $ModelProperties_123_4b = site('ModelProperties.tla', 123, 4, 'xsm.history.changes');
 const $ModelProperties_123_4c = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n]');
 const $ModelProperties_123_4d = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n].revision');
-const $RaftOperations_127_15 = site('RaftOperations.tla', 127, 15, 'all[1]');
+const $RaftOperations_127_34 = site('RaftOperations.tla', 127, 34, 'op.ops');
 const $85_77 = site('raftkvs.tla', 85, 77, '[n \\in NodeSet |-> FALSE]');
 const $RaftTypes_139_70 = site('RaftTypes.tla', 139, 70, '[digest: STRING, ok: BOOLEAN, revision: Nat]');
-const $ModelProperties_123_44 = site('ModelProperties.tla', 123, 44, '{m \\in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key =...');
+const $RaftRevisions_125_35 = site('RaftRevisions.tla', 125, 35, 'Append(rows, row)');
+const $ModelProperties_123_44 = site('ModelProperties.tla', 123, 44, '{m \\in DOMAIN xsm.history.changes : xsm.history.changes[m].key = key}');
+const $RaftOperations_128_15 = site('RaftOperations.tla', 128, 15, 'all[1]');
 const $ModelProperties_123_51 = site('ModelProperties.tla', 123, 51, 'DOMAIN xsm.history.changes');
-const $RaftOperations_127_53 = site('RaftOperations.tla', 127, 53, 'all[1]');
-const $RaftOperations_127_53b = site('RaftOperations.tla', 127, 53, 'all[1].revision');
 const $ModelProperties_123_58 = site('ModelProperties.tla', 123, 58, 'xsm.history');
+const $RaftRevisions_125_54 = site('RaftRevisions.tla', 125, 54, 'revision + 1');
 const $ModelProperties_123_58b = site('ModelProperties.tla', 123, 58, 'xsm.history.changes');
 const $ModelEnvironment_155_46 = site('ModelEnvironment.tla', 155, 46, 'i = 2');
-const $RaftOperations_127_77 = site('RaftOperations.tla', 127, 77, 'op.ok');
 const $ModelProperties_123_80 = site('ModelProperties.tla', 123, 80, 'xsm.history');
 const $ModelProperties_123_80b = site('ModelProperties.tla', 123, 80, 'xsm.history.changes');
 const $ModelProperties_123_80c = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m]');
-const $ModelProperties_123_80d = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair');
-const $ModelProperties_123_80e = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key');
-const $ModelProperties_123_80f = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key = key');
-const $RaftOperations_127_96 = site('RaftOperations.tla', 127, 96, 'all[2]');
-const $RaftOperations_128_8 = site('RaftOperations.tla', 128, 8, 'op.op');
-const $RaftOperations_128_8b = site('RaftOperations.tla', 128, 8, 'op.op = "compact"');
+const $ModelProperties_123_80d = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].key');
+const $ModelProperties_123_80e = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].key = key');
+const $RaftOperations_128_53 = site('RaftOperations.tla', 128, 53, 'all[1]');
+const $RaftOperations_128_53b = site('RaftOperations.tla', 128, 53, 'all[1].revision');
+const $RaftOperations_128_77 = site('RaftOperations.tla', 128, 77, 'op.ok');
 const $RaftTypes_140_37 = site('RaftTypes.tla', 140, 37, '[size: Nat, results: Seq(AnyResult)]');
+const $RaftOperations_128_96 = site('RaftOperations.tla', 128, 96, 'all[2]');
 const $RaftTypes_140_58 = site('RaftTypes.tla', 140, 58, 'Seq(AnyResult)');
-const $RaftOperations_128_31 = site('RaftOperations.tla', 128, 31, '[xsm EXCEPT !.history.compacted = op.revision]');
-const $RaftTypes_142_17 = site('RaftTypes.tla', 142, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
-const $RaftOperations_128_65 = site('RaftOperations.tla', 128, 65, 'op.revision');
 const $RaftOperations_129_8 = site('RaftOperations.tla', 129, 8, 'op.op');
-const $RaftOperations_129_8b = site('RaftOperations.tla', 129, 8, 'op.op = "history"');
-const $RaftTypes_145_3 = site('RaftTypes.tla', 145, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
+const $RaftOperations_129_8b = site('RaftOperations.tla', 129, 8, 'op.op = "compact"');
+const $RaftOperations_129_31 = site('RaftOperations.tla', 129, 31, '[xsm EXCEPT !.history.compacted = op.revision]');
+const $RaftTypes_142_17 = site('RaftTypes.tla', 142, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
+const $RaftOperations_129_65 = site('RaftOperations.tla', 129, 65, 'op.revision');
 const $RaftOperations_130_8 = site('RaftOperations.tla', 130, 8, 'op.op');
-const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "grant"');
-const $RaftOperations_130_54 = site('RaftOperations.tla', 130, 54, 'op.id');
-const $RaftOperations_130_61 = site('RaftOperations.tla', 130, 61, 'op.ttl');
-const $RaftTypes_146_31 = site('RaftTypes.tla', 146, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
-const $RaftOperations_130_69 = site('RaftOperations.tla', 130, 69, 'op.at');
-const $ModelEnvironment_161_16 = site('ModelEnvironment.tla', 161, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $RaftOperations_130_106 = site('RaftOperations.tla', 130, 106, 'op.id');
-const $ModelEnvironment_161_49 = site('ModelEnvironment.tla', 161, 49, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "history"');
+const $RaftTypes_145_3 = site('RaftTypes.tla', 145, 3, '[offset: Nat, revision: Nat, key: STRING, value: STRING, lease: STRIN...');
 const $RaftOperations_131_8 = site('RaftOperations.tla', 131, 8, 'op.op');
-const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "renew"');
-const $RaftTypes_147_13 = site('RaftTypes.tla', 147, 13, '[changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, r...');
+const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "grant"');
+const $ModelEnvironment_161_16 = site('ModelEnvironment.tla', 161, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftOperations_131_54 = site('RaftOperations.tla', 131, 54, 'op.id');
-const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.at');
-const $RaftOperations_131_98 = site('RaftOperations.tla', 131, 98, 'op.id');
-const $89_96 = site('raftkvs.tla', 89, 96, '3 * MaxHistory');
+const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.ttl');
+const $RaftOperations_131_69 = site('RaftOperations.tla', 131, 69, 'op.at');
+const $RaftRevisions_130_55 = site('RaftRevisions.tla', 130, 55, 'xsm.history');
+const $RaftRevisions_130_55b = site('RaftRevisions.tla', 130, 55, 'xsm.history.size');
+const $ModelEnvironment_161_49 = site('ModelEnvironment.tla', 161, 49, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftOperations_131_106 = site('RaftOperations.tla', 131, 106, 'op.id');
+const $RaftRevisions_131_6 = site('RaftRevisions.tla', 131, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm...');
+const $RaftRevisions_131_6b = site('RaftRevisions.tla', 131, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm...');
+const $RaftRevisions_131_20 = site('RaftRevisions.tla', 131, 20, 'revision + Len(stored[2]) - 1');
 const $RaftOperations_132_8 = site('RaftOperations.tla', 132, 8, 'op.op');
-const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "revoke"');
-const $RaftTypes_148_12 = site('RaftTypes.tla', 148, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
+const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "renew"');
+const $RaftRevisions_131_31 = site('RaftRevisions.tla', 131, 31, 'Len(stored[2])');
+const $RaftRevisions_131_31b = site('RaftRevisions.tla', 131, 31, 'Len(stored[2]) - 1');
+const $RaftRevisions_131_35 = site('RaftRevisions.tla', 131, 35, 'stored[2]');
+const $RaftTypes_149_3 = site('RaftTypes.tla', 149, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
 const $RaftOperations_132_54 = site('RaftOperations.tla', 132, 54, 'op.id');
-const $RaftTypes_148_53 = site('RaftTypes.tla', 148, 53, '[ttl: Nat, at: Nat, stamp: Nat]');
-const $ModelEnvironment_166_3 = site('ModelEnvironment.tla', 166, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $RaftRevisions_131_72 = site('RaftRevisions.tla', 131, 72, 'xsm.history');
+const $RaftOperations_132_61 = site('RaftOperations.tla', 132, 61, 'op.at');
+const $RaftRevisions_131_85 = site('RaftRevisions.tla', 131, 85, 'stored[2]');
+const $RaftRevisions_131_100 = site('RaftRevisions.tla', 131, 100, 'stored[1]');
+const $89_96 = site('raftkvs.tla', 89, 96, '3 * MaxHistory');
+const $RaftOperations_132_98 = site('RaftOperations.tla', 132, 98, 'op.id');
+const $RaftTypes_150_31 = site('RaftTypes.tla', 150, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
 const $RaftOperations_133_8 = site('RaftOperations.tla', 133, 8, 'op.op');
-const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "lease"');
+const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "revoke"');
+const $RaftOperations_133_54 = site('RaftOperations.tla', 133, 54, 'op.id');
+const $ModelEnvironment_166_3 = site('ModelEnvironment.tla', 166, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $RaftTypes_151_13 = site('RaftTypes.tla', 151, 13, '[changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Na...');
 const $ModelEnvironment_167_6 = site('ModelEnvironment.tla', 167, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
-const $RaftOperations_133_51 = site('RaftOperations.tla', 133, 51, 'op.id');
-const $RaftOperations_133_58 = site('RaftOperations.tla', 133, 58, 'op.withKeys');
+const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
+const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "lease"');
 const $ModelEnvironment_168_9 = site('ModelEnvironment.tla', 168, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
 const $93_22 = site('raftkvs.tla', 93, 22, 'Debug');
-const $RaftTypes_149_68 = site('RaftTypes.tla', 149, 68, 'LeaseId \\X STRING');
-const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
-const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "leases"');
+const $RaftOperations_134_51 = site('RaftOperations.tla', 134, 51, 'op.id');
 const $ModelEnvironment_168_35 = site('ModelEnvironment.tla', 168, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $RaftTypes_150_13 = site('RaftTypes.tla', 150, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
+const $RaftOperations_134_58 = site('RaftOperations.tla', 134, 58, 'op.withKeys');
+const $RaftOperations_135_8 = site('RaftOperations.tla', 135, 8, 'op.op');
+const $RaftOperations_135_8b = site('RaftOperations.tla', 135, 8, 'op.op = "leases"');
 const $95_29 = site('raftkvs.tla', 95, 29, 'ExploreFail');
 const $ModelEnvironment_168_68 = site('ModelEnvironment.tla', 168, 68, '[InitialMembers EXCEPT !.index = 1]');
 const $95_50 = site('raftkvs.tla', 95, 50, 'netEnabled[srvId]');
-const $RaftOperations_135_50 = site('RaftOperations.tla', 135, 50, 'xsm.revision');
-const $RaftOperations_135_88 = site('RaftOperations.tla', 135, 88, 'xsm.leases');
-const $RaftOperations_135_88b = site('RaftOperations.tla', 135, 88, 'xsm.leases.granted');
-const $RaftTypes_153_3 = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_153_3b = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_153_3c = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_153_3d = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_153_12 = site('RaftTypes.tla', 153, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
+const $RaftOperations_136_50 = site('RaftOperations.tla', 136, 50, 'xsm.revision');
+const $RaftTypes_153_53 = site('RaftTypes.tla', 153, 53, '[ttl: Nat, at: Nat, stamp: Nat]');
+const $RaftRevisions_139_6 = site('RaftRevisions.tla', 139, 6, 'n > Len(keys)');
+const $RaftRevisions_139_10 = site('RaftRevisions.tla', 139, 10, 'Len(keys)');
 const $ModelEnvironment_169_42 = site('ModelEnvironment.tla', 169, 42, '6 * NumServers');
 const $ModelEnvironment_169_42b = site('ModelEnvironment.tla', 169, 42, '6 * NumServers + 1');
-const $RaftOperations_138_6 = site('RaftOperations.tla', 138, 6, 'Len(results)');
-const $RaftOperations_138_6b = site('RaftOperations.tla', 138, 6, 'Len(results) = Len(ops)');
-const $RaftTypes_153_67 = site('RaftTypes.tla', 153, 67, 'Seq(Any)');
-const $RaftOperations_138_21 = site('RaftOperations.tla', 138, 21, 'Len(ops)');
-const $RaftTypes_154_8 = site('RaftTypes.tla', 154, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftOperations_136_88 = site('RaftOperations.tla', 136, 88, 'xsm.leases');
+const $RaftOperations_136_88b = site('RaftOperations.tla', 136, 88, 'xsm.leases.granted');
+const $RaftRevisions_140_22 = site('RaftRevisions.tla', 140, 22, 'keys[n]');
+const $RaftTypes_154_68 = site('RaftTypes.tla', 154, 68, 'LeaseId \\X STRING');
+const $RaftOperations_139_6 = site('RaftOperations.tla', 139, 6, 'Len(results)');
+const $RaftOperations_139_6b = site('RaftOperations.tla', 139, 6, 'Len(results) = Len(ops)');
 const $99_7 = site('raftkvs.tla', 99, 7, 'ExploreFail');
-const $RaftOperations_139_30 = site('RaftOperations.tla', 139, 30, 'ops[Len(results) + 1]');
-const $RaftOperations_139_34 = site('RaftOperations.tla', 139, 34, 'Len(results)');
-const $RaftOperations_139_34b = site('RaftOperations.tla', 139, 34, 'Len(results) + 1');
-const $RaftTypes_154_72 = site('RaftTypes.tla', 154, 72, 'Seq(Any)');
+const $RaftOperations_139_21 = site('RaftOperations.tla', 139, 21, 'Len(ops)');
+const $RaftRevisions_142_28 = site('RaftRevisions.tla', 142, 28, 'xsm.history');
+const $RaftRevisions_142_28b = site('RaftRevisions.tla', 142, 28, 'xsm.history.size');
+const $RaftTypes_155_13 = site('RaftTypes.tla', 155, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
 const $99_66 = site('raftkvs.tla', 99, 66, 'fd[dest]');
-const $RaftOperations_140_36 = site('RaftOperations.tla', 140, 36, 'next[1]');
-const $RaftOperations_140_45 = site('RaftOperations.tla', 140, 45, 'Append(results, next[2])');
+const $RaftOperations_140_30 = site('RaftOperations.tla', 140, 30, 'ops[Len(results) + 1]');
+const $RaftOperations_140_34 = site('RaftOperations.tla', 140, 34, 'Len(results)');
+const $RaftOperations_140_34b = site('RaftOperations.tla', 140, 34, 'Len(results) + 1');
+const $RaftRevisions_143_22 = site('RaftRevisions.tla', 143, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
+const $RaftTypes_158_3 = site('RaftTypes.tla', 158, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_158_3b = site('RaftTypes.tla', 158, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_158_3c = site('RaftTypes.tla', 158, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_158_3d = site('RaftTypes.tla', 158, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $ModelEnvironment_172_22 = site('ModelEnvironment.tla', 172, 22, 'i = 1');
-const $RaftTypes_156_8 = site('RaftTypes.tla', 156, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftOperations_140_61 = site('RaftOperations.tla', 140, 61, 'next[2]');
+const $RaftOperations_141_36 = site('RaftOperations.tla', 141, 36, 'next[1]');
 const $ModelEnvironment_172_43 = site('ModelEnvironment.tla', 172, 43, 'i = 2');
-const $RaftTypes_156_72 = site('RaftTypes.tla', 156, 72, 'Seq(Any)');
-const $RaftTypes_157_8 = site('RaftTypes.tla', 157, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_157_72 = site('RaftTypes.tla', 157, 72, 'Seq(Any)');
+const $RaftOperations_141_45 = site('RaftOperations.tla', 141, 45, 'Append(results, next[2])');
+const $RaftOperations_141_61 = site('RaftOperations.tla', 141, 61, 'next[2]');
+const $RaftTypes_158_67 = site('RaftTypes.tla', 158, 67, 'Seq(Any)');
+const $RaftTypes_159_8 = site('RaftTypes.tla', 159, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_159_72 = site('RaftTypes.tla', 159, 72, 'Seq(Any)');
+const $RaftRevisions_144_96 = site('RaftRevisions.tla', 144, 96, 'before.lease');
+const $RaftTypes_161_8 = site('RaftTypes.tla', 161, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $ModelEnvironment_176_72 = site('ModelEnvironment.tla', 176, 72, '[i \\in ServerSet |-> Unknown]');
 const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
 const $106_10 = site('raftkvs.tla', 106, 10, 'isLearner[srvId]');
+const $RaftTypes_161_72 = site('RaftTypes.tla', 161, 72, 'Seq(Any)');
 const $ModelEnvironment_177_34 = site('ModelEnvironment.tla', 177, 34, '[i \\in ServerSet |-> NoIncarnation]');
-const $RaftOperations_148_31 = site('RaftOperations.tla', 148, 31, 'performed[2]');
+const $RaftRevisions_146_36 = site('RaftRevisions.tla', 146, 36, 'n + 1');
+const $RaftTypes_162_8 = site('RaftTypes.tla', 162, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $ModelEnvironment_178_6 = site('ModelEnvironment.tla', 178, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
-const $RaftTypes_163_3 = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3b = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3c = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3d = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3e = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3f = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3g = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_3h = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_163_11 = site('RaftTypes.tla', 163, 11, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftOperations_149_31 = site('RaftOperations.tla', 149, 31, 'performed[2]');
+const $RaftTypes_162_72 = site('RaftTypes.tla', 162, 72, 'Seq(Any)');
 const $ModelEnvironment_179_12 = site('ModelEnvironment.tla', 179, 12, 'i = 1');
-const $RaftOperations_149_58 = site('RaftOperations.tla', 149, 58, 'PairWeight * (1 + work)');
-const $RaftOperations_149_72 = site('RaftOperations.tla', 149, 72, '1 + work');
-const $RaftOperations_150_9 = site('RaftOperations.tla', 150, 9, 'cost > MaxCost');
+const $RaftRevisions_150_18 = site('RaftRevisions.tla', 150, 18, '{keys[n] : n \\in 1..Len(keys)}');
+const $RaftRevisions_150_19 = site('RaftRevisions.tla', 150, 19, 'keys[n]');
+const $RaftRevisions_150_35 = site('RaftRevisions.tla', 150, 35, '1..Len(keys)');
+const $RaftOperations_150_58 = site('RaftOperations.tla', 150, 58, 'PairWeight * (1 + work)');
+const $RaftRevisions_150_38 = site('RaftRevisions.tla', 150, 38, 'Len(keys)');
 const $ModelEnvironment_179_76 = site('ModelEnvironment.tla', 179, 76, 'Command(Members) @@ [members |-> grown]');
+const $RaftOperations_150_72 = site('RaftOperations.tla', 150, 72, '1 + work');
+const $RaftRevisions_151_18 = site('RaftRevisions.tla', 151, 18, '[key \\in DOMAIN f \\ gone |-> f[key]]');
+const $RaftOperations_151_9 = site('RaftOperations.tla', 151, 9, 'cost > MaxCost');
+const $RaftRevisions_151_27 = site('RaftRevisions.tla', 151, 27, 'DOMAIN f');
+const $RaftRevisions_151_27b = site('RaftRevisions.tla', 151, 27, 'DOMAIN f \\ gone');
 const $111_18 = site('raftkvs.tla', 111, 18, 'to \\in known.old');
 const $111_25 = site('raftkvs.tla', 111, 25, 'known.old');
-const $RaftOperations_151_14 = site('RaftOperations.tla', 151, 14, 'fault # NoValue');
+const $RaftRevisions_151_47 = site('RaftRevisions.tla', 151, 47, 'f[key]');
 const $111_38 = site('raftkvs.tla', 111, 38, 'members[srvId].index');
 const $111_38b = site('raftkvs.tla', 111, 38, 'members[srvId].index = 0');
-const $RaftTypes_165_8 = site('RaftTypes.tla', 165, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_165_16 = site('RaftTypes.tla', 165, 16, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftRevisions_152_9 = site('RaftRevisions.tla', 152, 9, 'Len(keys)');
+const $RaftRevisions_152_9b = site('RaftRevisions.tla', 152, 9, 'Len(keys) * ChangeWeight');
+const $RaftRevisions_152_9c = site('RaftRevisions.tla', 152, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
+const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'fault # NoValue');
 const $111_66 = site('raftkvs.tla', 111, 66, 'plain.mtype');
 const $111_66b = site('raftkvs.tla', 111, 66, 'plain.mtype = AppendEntriesResponse');
-const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'weight > MaxResult');
-const $RaftOperations_153_13 = site('RaftOperations.tla', 153, 13, 'performed[1]');
-const $RaftOperations_153_27 = site('RaftOperations.tla', 153, 27, 'performed[2]');
-const $RaftOperations_153_57 = site('RaftOperations.tla', 153, 57, 'PairWeight * cost');
-const $RaftTypes_167_8 = site('RaftTypes.tla', 167, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftTypes_167_16 = site('RaftTypes.tla', 167, 16, '{RequestVoteResponse}');
+const $RaftRevisions_152_37 = site('RaftRevisions.tla', 152, 37, 'xsm.history');
+const $RaftRevisions_152_37b = site('RaftRevisions.tla', 152, 37, 'xsm.history.room');
+const $RaftOperations_153_14 = site('RaftOperations.tla', 153, 14, 'weight > MaxResult');
+const $RaftTypes_168_3 = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3b = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3c = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3d = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3e = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3f = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3g = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_3h = site('RaftTypes.tla', 168, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_168_11 = site('RaftTypes.tla', 168, 11, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftRevisions_153_11 = site('RaftRevisions.tla', 153, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
+const $RaftOperations_154_13 = site('RaftOperations.tla', 154, 13, 'performed[1]');
+const $RaftOperations_154_27 = site('RaftOperations.tla', 154, 27, 'performed[2]');
+const $RaftOperations_154_57 = site('RaftOperations.tla', 154, 57, 'PairWeight * cost');
+const $RaftTypes_170_8 = site('RaftTypes.tla', 170, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftRevisions_154_43 = site('RaftRevisions.tla', 154, 43, '[row \\in {r \\in DOMAIN @ : r[2] \\notin gone} |-> TRUE]');
+const $RaftRevisions_154_52 = site('RaftRevisions.tla', 154, 52, '{r \\in DOMAIN @ : r[2] \\notin gone}');
 const $120_7 = site('raftkvs.tla', 120, 7, 'term > currentTerm[srvId]');
-const $RaftOperations_158_8 = site('RaftOperations.tla', 158, 8, 'op.op');
-const $RaftOperations_158_8b = site('RaftOperations.tla', 158, 8, 'op.op = "put"');
-const $RaftOperations_158_25 = site('RaftOperations.tla', 158, 25, 'op.key');
-const $RaftOperations_158_25b = site('RaftOperations.tla', 158, 25, 'op.key \\in DOMAIN data');
+const $RaftRevisions_154_59 = site('RaftRevisions.tla', 154, 59, 'DOMAIN @');
+const $RaftRevisions_154_70 = site('RaftRevisions.tla', 154, 70, 'r[2]');
+const $RaftRevisions_154_70b = site('RaftRevisions.tla', 154, 70, 'r[2] \\notin gone');
 const $121_9 = site('raftkvs.tla', 121, 9, 'state[srvId] = Leader');
-const $RaftOperations_158_36 = site('RaftOperations.tla', 158, 36, 'DOMAIN data');
-const $RaftTypes_168_8 = site('RaftTypes.tla', 168, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftOperations_158_51 = site('RaftOperations.tla', 158, 51, 'Len(op.value)');
-const $RaftTypes_168_16 = site('RaftTypes.tla', 168, 16, '{RequestVoteResponse}');
-const $RaftOperations_158_51b = site('RaftOperations.tla', 158, 51, 'Len(op.value) > Len(data[op.key])');
-const $RaftOperations_158_55 = site('RaftOperations.tla', 158, 55, 'op.value');
-const $RaftOperations_158_67 = site('RaftOperations.tla', 158, 67, 'Len(data[op.key])');
-const $RaftOperations_158_71 = site('RaftOperations.tla', 158, 71, 'data[op.key]');
-const $RaftOperations_158_76 = site('RaftOperations.tla', 158, 76, 'op.key');
 const $RaftOperations_159_8 = site('RaftOperations.tla', 159, 8, 'op.op');
-const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "txn"');
-const $RaftOperations_159_36 = site('RaftOperations.tla', 159, 36, 'op.success');
-const $RaftOperations_159_36b = site('RaftOperations.tla', 159, 36, 'op.success \\o op.failure');
-const $RaftOperations_159_50 = site('RaftOperations.tla', 159, 50, 'op.failure');
-const $RaftOperations_159_64 = site('RaftOperations.tla', 159, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
-const $RaftOperations_159_73 = site('RaftOperations.tla', 159, 73, '1..Len(ops)');
-const $RaftOperations_159_76 = site('RaftOperations.tla', 159, 76, 'Len(ops)');
-const $RaftOperations_159_95 = site('RaftOperations.tla', 159, 95, 'ops[n]');
+const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "put"');
+const $RaftOperations_159_25 = site('RaftOperations.tla', 159, 25, 'op.key');
+const $RaftOperations_159_25b = site('RaftOperations.tla', 159, 25, 'op.key \\in DOMAIN data');
+const $RaftOperations_159_36 = site('RaftOperations.tla', 159, 36, 'DOMAIN data');
+const $RaftRevisions_155_35 = site('RaftRevisions.tla', 155, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
+const $RaftOperations_159_51 = site('RaftOperations.tla', 159, 51, 'Len(op.value)');
+const $RaftOperations_159_51b = site('RaftOperations.tla', 159, 51, 'Len(op.value) > Len(data[op.key])');
+const $RaftOperations_159_55 = site('RaftOperations.tla', 159, 55, 'op.value');
+const $RaftOperations_159_67 = site('RaftOperations.tla', 159, 67, 'Len(data[op.key])');
+const $RaftOperations_159_71 = site('RaftOperations.tla', 159, 71, 'data[op.key]');
+const $RaftOperations_159_76 = site('RaftOperations.tla', 159, 76, 'op.key');
+const $RaftRevisions_155_73 = site('RaftRevisions.tla', 155, 73, 'xsm.history');
+const $RaftRevisions_155_73b = site('RaftRevisions.tla', 155, 73, 'xsm.history.next');
+const $RaftOperations_160_8 = site('RaftOperations.tla', 160, 8, 'op.op');
+const $RaftOperations_160_8b = site('RaftOperations.tla', 160, 8, 'op.op = "txn"');
+const $RaftRevisions_155_102 = site('RaftRevisions.tla', 155, 102, 'revision + 1');
+const $RaftTypes_172_8 = site('RaftTypes.tla', 172, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftTypes_172_16 = site('RaftTypes.tla', 172, 16, '{RequestVoteResponse}');
+const $RaftOperations_160_36 = site('RaftOperations.tla', 160, 36, 'op.success');
+const $RaftOperations_160_36b = site('RaftOperations.tla', 160, 36, 'op.success \\o op.failure');
+const $RaftOperations_160_50 = site('RaftOperations.tla', 160, 50, 'op.failure');
+const $RaftOperations_160_64 = site('RaftOperations.tla', 160, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
+const $RaftOperations_160_73 = site('RaftOperations.tla', 160, 73, '1..Len(ops)');
 const $124_42 = site('raftkvs.tla', 124, 42, 'matchIndex[srvId][srvId]');
-const $RaftTypes_170_8 = site('RaftTypes.tla', 170, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
-const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{PreVoteResponse}');
-const $RaftOperations_160_17 = site('RaftOperations.tla', 160, 17, 'op.op');
-const $RaftOperations_160_17b = site('RaftOperations.tla', 160, 17, 'op.op = "grant"');
+const $RaftOperations_160_76 = site('RaftOperations.tla', 160, 76, 'Len(ops)');
+const $RaftOperations_160_95 = site('RaftOperations.tla', 160, 95, 'ops[n]');
 const $125_13 = site('raftkvs.tla', 125, 13, 'written < LastIndex(xlog)');
-const $RaftTypes_171_8 = site('RaftTypes.tla', 171, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
-const $RaftTypes_171_16 = site('RaftTypes.tla', 171, 16, '{PreVoteResponse}');
+const $RaftOperations_161_17 = site('RaftOperations.tla', 161, 17, 'op.op');
+const $RaftOperations_161_17b = site('RaftOperations.tla', 161, 17, 'op.op = "grant"');
+const $RaftTypes_173_8 = site('RaftTypes.tla', 173, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{RequestVoteResponse}');
 const $128_18 = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
 const $128_18b = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
 const $128_18c = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $RaftTypes_175_8 = site('RaftTypes.tla', 175, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $128_31 = site('raftkvs.tla', 128, 31, '{reads[k] : k \\in 1..Len(reads)}');
 const $128_32 = site('raftkvs.tla', 128, 32, 'reads[k]');
+const $RaftTypes_175_16 = site('RaftTypes.tla', 175, 16, '{PreVoteResponse}');
 const $128_49 = site('raftkvs.tla', 128, 49, '1..Len(reads)');
 const $128_52 = site('raftkvs.tla', 128, 52, 'Len(reads)');
 const $128_69 = site('raftkvs.tla', 128, 69, '{asked[k] : k \\in 1..Len(asked)}');
 const $128_70 = site('raftkvs.tla', 128, 70, 'asked[k]');
 const $128_87 = site('raftkvs.tla', 128, 87, '1..Len(asked)');
 const $128_90 = site('raftkvs.tla', 128, 90, 'Len(asked)');
-const $RaftTypes_173_8 = site('RaftTypes.tla', 173, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
-const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{TimeoutNowRequest}');
 const $129_31 = site('raftkvs.tla', 129, 31, '{watchers[c] : c \\in DOMAIN watchers}');
 const $129_32 = site('raftkvs.tla', 129, 32, 'watchers[c]');
+const $RaftTypes_176_8 = site('RaftTypes.tla', 176, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $129_52 = site('raftkvs.tla', 129, 52, 'DOMAIN watchers');
-const $RaftTypes_174_8 = site('RaftTypes.tla', 174, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
-const $RaftTypes_174_16 = site('RaftTypes.tla', 174, 16, '{TimeoutNowRequest}');
-const $RaftTypes_177_3 = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_3b = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_3c = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_3d = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_3e = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_3f = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_177_11 = site('RaftTypes.tla', 177, 11, '{AppendEntriesRequest}');
-const $RaftTypes_178_53 = site('RaftTypes.tla', 178, 53, 'Seq(LogEntry)');
-const $RaftTypes_179_8 = site('RaftTypes.tla', 179, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_179_16 = site('RaftTypes.tla', 179, 16, '{AppendEntriesRequest}');
+const $RaftTypes_176_16 = site('RaftTypes.tla', 176, 16, '{PreVoteResponse}');
+const $RaftTypes_178_8 = site('RaftTypes.tla', 178, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_178_16 = site('RaftTypes.tla', 178, 16, '{TimeoutNowRequest}');
+const $RaftTypes_179_8 = site('RaftTypes.tla', 179, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_179_16 = site('RaftTypes.tla', 179, 16, '{TimeoutNowRequest}');
+const $RaftTypes_182_3 = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_3b = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_3c = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_3d = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_3e = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_3f = site('RaftTypes.tla', 182, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_182_11 = site('RaftTypes.tla', 182, 11, '{AppendEntriesRequest}');
 const $142_10 = site('raftkvs.tla', 142, 10, 'state[srvId] # Leader');
 const $143_7 = site('raftkvs.tla', 143, 7, 'state[srvId] = Candidate');
-const $RaftTypes_180_58 = site('RaftTypes.tla', 180, 58, 'Seq(LogEntry)');
+const $RaftTypes_183_53 = site('RaftTypes.tla', 183, 53, 'Seq(LogEntry)');
 const $144_7 = site('raftkvs.tla', 144, 7, 'leader[srvId] # source');
-const $RaftTypes_182_8 = site('RaftTypes.tla', 182, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftTypes_182_16 = site('RaftTypes.tla', 182, 16, '{AppendEntriesResponse}');
+const $RaftTypes_184_8 = site('RaftTypes.tla', 184, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_184_16 = site('RaftTypes.tla', 184, 16, '{AppendEntriesRequest}');
 const $ModelProperties_177_36 = site('ModelProperties.tla', 177, 36, 'key \\in xsmDomain');
+const $RaftTypes_185_58 = site('RaftTypes.tla', 185, 58, 'Seq(LogEntry)');
 const $ModelProperties_177_59 = site('ModelProperties.tla', 177, 59, 'xsm.data');
 const $ModelProperties_177_59b = site('ModelProperties.tla', 177, 59, 'xsm.data[key]');
-const $RaftTypes_184_8 = site('RaftTypes.tla', 184, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftTypes_184_16 = site('RaftTypes.tla', 184, 16, '{AppendEntriesResponse}');
+const $RaftTypes_187_8 = site('RaftTypes.tla', 187, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_187_16 = site('RaftTypes.tla', 187, 16, '{AppendEntriesResponse}');
 const $150_51 = site('raftkvs.tla', 150, 51, 'currentTerm[srvId] + 1');
-const $RaftTypes_186_8 = site('RaftTypes.tla', 186, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftTypes_186_16 = site('RaftTypes.tla', 186, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftTypes_187_8 = site('RaftTypes.tla', 187, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftTypes_187_16 = site('RaftTypes.tla', 187, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftTypes_191_3 = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_191_3b = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_191_3c = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_191_3d = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_191_11 = site('RaftTypes.tla', 191, 11, '{InstallSnapshotRequest}');
+const $RaftTypes_189_8 = site('RaftTypes.tla', 189, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_189_16 = site('RaftTypes.tla', 189, 16, '{AppendEntriesResponse}');
+const $RaftTypes_191_8 = site('RaftTypes.tla', 191, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_191_16 = site('RaftTypes.tla', 191, 16, '{ReadIndexRequest, ReadIndexResponse}');
+const $RaftTypes_192_8 = site('RaftTypes.tla', 192, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_192_16 = site('RaftTypes.tla', 192, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $159_9 = site('raftkvs.tla', 159, 9, 'SendPulses');
 const $159_23 = site('raftkvs.tla', 159, 23, 'quorumTimeout');
 const $160_9 = site('raftkvs.tla', 160, 9, 'netLen[srvId] = 0');
 const $161_34 = site('raftkvs.tla', 161, 34, 'heard[srvId] \\cup {srvId}');
-const $RaftTypes_193_8 = site('RaftTypes.tla', 193, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_193_16 = site('RaftTypes.tla', 193, 16, '{InstallSnapshotRequest}');
-const $RaftTypes_196_8 = site('RaftTypes.tla', 196, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_196_16 = site('RaftTypes.tla', 196, 16, '{InstallSnapshotResponse}');
-const $RaftTypes_198_8 = site('RaftTypes.tla', 198, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_198_16 = site('RaftTypes.tla', 198, 16, '{InstallSnapshotResponse}');
+const $RaftTypes_196_3 = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_196_3b = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_196_3c = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_196_3d = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_196_11 = site('RaftTypes.tla', 196, 11, '{InstallSnapshotRequest}');
+const $RaftTypes_198_8 = site('RaftTypes.tla', 198, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_198_16 = site('RaftTypes.tla', 198, 16, '{InstallSnapshotRequest}');
+const $RaftTypes_201_8 = site('RaftTypes.tla', 201, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_201_16 = site('RaftTypes.tla', 201, 16, '{InstallSnapshotResponse}');
 const $172_11 = site('raftkvs.tla', 172, 11, 'commitIndex[srvId] = last');
 const $172_40 = site('raftkvs.tla', 172, 40, 'sought # last');
-const $RaftTypes_202_3 = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
-const $RaftTypes_202_3b = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_202_3c = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_202_3d = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_202_11 = site('RaftTypes.tla', 202, 11, '{JoinRequest}');
-const $RaftTypes_203_8 = site('RaftTypes.tla', 203, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_203_16 = site('RaftTypes.tla', 203, 16, '{JoinRequest}');
-const $RaftTypes_204_8 = site('RaftTypes.tla', 204, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_204_16 = site('RaftTypes.tla', 204, 16, '{JoinResponse}');
+const $RaftTypes_203_8 = site('RaftTypes.tla', 203, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_203_16 = site('RaftTypes.tla', 203, 16, '{InstallSnapshotResponse}');
 const $180_8 = site('raftkvs.tla', 180, 8, 'isHandingOver[srvId]');
-const $RaftTypes_205_8 = site('RaftTypes.tla', 205, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_205_16 = site('RaftTypes.tla', 205, 16, '{JoinResponse}');
+const $RaftTypes_207_3 = site('RaftTypes.tla', 207, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
+const $RaftTypes_207_3b = site('RaftTypes.tla', 207, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_207_3c = site('RaftTypes.tla', 207, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_207_3d = site('RaftTypes.tla', 207, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_207_11 = site('RaftTypes.tla', 207, 11, '{JoinRequest}');
+const $RaftTypes_208_8 = site('RaftTypes.tla', 208, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_208_16 = site('RaftTypes.tla', 208, 16, '{JoinRequest}');
 const $182_12 = site('raftkvs.tla', 182, 12, 'm.msuccess');
 const $182_26 = site('raftkvs.tla', 182, 26, 'm.mmatchIndex');
 const $182_26b = site('raftkvs.tla', 182, 26, 'm.mmatchIndex = last');
 const $182_50 = site('raftkvs.tla', 182, 50, 'commitIndex[srvId] = last');
 const $182_79 = site('raftkvs.tla', 182, 79, 'successor \\in {Nil, j}');
+const $RaftTypes_209_8 = site('RaftTypes.tla', 209, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_209_16 = site('RaftTypes.tla', 209, 16, '{JoinResponse}');
 const $182_93 = site('raftkvs.tla', 182, 93, '{Nil, j}');
 const $183_12 = site('raftkvs.tla', 183, 12, 'config.index');
 const $183_12b = site('raftkvs.tla', 183, 12, 'config.index > 0');
@@ -21225,61 +21758,63 @@ const $183_32 = site('raftkvs.tla', 183, 32, 'j \\in config.voters');
 const $183_38 = site('raftkvs.tla', 183, 38, 'config.voters');
 const $183_55 = site('raftkvs.tla', 183, 55, 'LearnerOf(m) = Unknown');
 const $184_12 = site('raftkvs.tla', 184, 12, 'AnnouncedLevel(versions, j, FirstLevel) >= HandOverLevel');
-const $RaftTypes_211_3 = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
-const $RaftTypes_211_3b = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $RaftTypes_210_8 = site('RaftTypes.tla', 210, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_210_16 = site('RaftTypes.tla', 210, 16, '{JoinResponse}');
 const $186_29 = site('raftkvs.tla', 186, 29, 'm.mterm');
-const $RaftTypes_212_8 = site('RaftTypes.tla', 212, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $191_45 = site('raftkvs.tla', 191, 45, 'm.mterm');
 const $191_45b = site('raftkvs.tla', 191, 45, 'm.mterm + 1');
-const $RaftTypes_215_3 = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_215_3b = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_215_13 = site('RaftTypes.tla', 215, 13, '{ClientPutRequest, ClientGetRequest}');
-const $RaftTypes_216_18 = site('RaftTypes.tla', 216, 18, '{ClientCommandRequest}');
-const $RaftTypes_216_42 = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand');
-const $RaftTypes_216_42b = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand \\cup ChangeRequest');
+const $RaftTypes_216_3 = site('RaftTypes.tla', 216, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
+const $RaftTypes_216_3b = site('RaftTypes.tla', 216, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $RaftTypes_217_8 = site('RaftTypes.tla', 217, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $195_41 = site('raftkvs.tla', 195, 41, 'srvId \\in config.leaving');
 const $195_51 = site('raftkvs.tla', 195, 51, 'config.leaving');
 const $195_69 = site('raftkvs.tla', 195, 69, 'commitIndex[srvId] < config.index');
-const $RaftTypes_217_18 = site('RaftTypes.tla', 217, 18, '{ClientPutRequest, ClientCommandRequest}');
 const $195_90 = site('raftkvs.tla', 195, 90, 'config.index');
+const $RaftTypes_220_3 = site('RaftTypes.tla', 220, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_220_3b = site('RaftTypes.tla', 220, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_220_13 = site('RaftTypes.tla', 220, 13, '{ClientPutRequest, ClientGetRequest}');
 const $197_11 = site('raftkvs.tla', 197, 11, 'LastIndex(log[srvId]) > 0');
-const $RaftTypes_219_17 = site('RaftTypes.tla', 219, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
-const $RaftTypes_222_3 = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_222_3b = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_222_3c = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_223_8 = site('RaftTypes.tla', 223, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
+const $RaftTypes_221_18 = site('RaftTypes.tla', 221, 18, '{ClientCommandRequest}');
+const $RaftTypes_221_42 = site('RaftTypes.tla', 221, 42, 'Version2Command \\cup RevisionsCommand');
+const $RaftTypes_221_42b = site('RaftTypes.tla', 221, 42, 'Version2Command \\cup RevisionsCommand \\cup ChangeRequest');
 const $199_9 = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters');
 const $199_9b = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters = {srvId}');
+const $RaftTypes_222_18 = site('RaftTypes.tla', 222, 18, '{ClientPutRequest, ClientCommandRequest}');
 const $199_23 = site('raftkvs.tla', 199, 23, 'config.voters');
 const $199_39 = site('raftkvs.tla', 199, 39, '{srvId}');
 const $199_56 = site('raftkvs.tla', 199, 56, 'foundingTimeout');
-const $RaftTypes_224_8 = site('RaftTypes.tla', 224, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $199_75 = site('raftkvs.tla', 199, 75, 'origins[srvId] = <<>>');
-const $RaftTypes_224_81 = site('RaftTypes.tla', 224, 81, 'Seq(STRING \\X STRING)');
-const $RaftTypes_224_85 = site('RaftTypes.tla', 224, 85, 'STRING \\X STRING');
-const $RaftTypes_225_8 = site('RaftTypes.tla', 225, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, res...');
-const $RaftTypes_225_83 = site('RaftTypes.tla', 225, 83, 'Seq(AnyResult)');
-const $RaftTypes_228_3 = site('RaftTypes.tla', 228, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_228_3b = site('RaftTypes.tla', 228, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_228_70 = site('RaftTypes.tla', 228, 70, 'ServerId \\cup {Nil}');
-const $RaftTypes_229_8 = site('RaftTypes.tla', 229, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_229_75 = site('RaftTypes.tla', 229, 75, 'ServerId \\cup {Nil}');
-const $RaftTypes_230_31 = site('RaftTypes.tla', 230, 31, 'Seq(STRING)');
-const $RaftTypes_234_3 = site('RaftTypes.tla', 234, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
-const $RaftTypes_234_16 = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage');
-const $RaftTypes_234_16b = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
-const $RaftTypes_234_16c = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_234_16d = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_235_9 = site('RaftTypes.tla', 235, 9, 'message.msource');
-const $RaftTypes_235_9b = site('RaftTypes.tla', 235, 9, 'message.msource # message.mdest');
-const $RaftTypes_235_27 = site('RaftTypes.tla', 235, 27, 'message.mdest');
-const $RaftTypes_235_44 = site('RaftTypes.tla', 235, 44, 'message.mtype');
-const $RaftTypes_235_44b = site('RaftTypes.tla', 235, 44, 'message.mtype = RequestVoteResponse');
-const $RaftTypes_236_9 = site('RaftTypes.tla', 236, 9, 'message.msource');
-const $RaftTypes_236_9b = site('RaftTypes.tla', 236, 9, 'message.msource # ClusterClient');
-const $RaftTypes_239_3 = site('RaftTypes.tla', 239, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
-const $RaftTypes_239_14 = site('RaftTypes.tla', 239, 14, '{ClientPutResponse, ClientGetResponse}');
-const $RaftTypes_240_19 = site('RaftTypes.tla', 240, 19, '{ClientCommandResponse}');
+const $RaftTypes_224_17 = site('RaftTypes.tla', 224, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
+const $RaftTypes_227_3 = site('RaftTypes.tla', 227, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_227_3b = site('RaftTypes.tla', 227, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_227_3c = site('RaftTypes.tla', 227, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_228_8 = site('RaftTypes.tla', 228, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
+const $RaftTypes_229_8 = site('RaftTypes.tla', 229, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
+const $RaftTypes_229_81 = site('RaftTypes.tla', 229, 81, 'Seq(STRING \\X STRING)');
+const $RaftTypes_229_85 = site('RaftTypes.tla', 229, 85, 'STRING \\X STRING');
+const $RaftTypes_230_8 = site('RaftTypes.tla', 230, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, res...');
+const $RaftTypes_230_83 = site('RaftTypes.tla', 230, 83, 'Seq(AnyResult)');
+const $RaftTypes_233_3 = site('RaftTypes.tla', 233, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_233_3b = site('RaftTypes.tla', 233, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_233_70 = site('RaftTypes.tla', 233, 70, 'ServerId \\cup {Nil}');
+const $RaftTypes_234_8 = site('RaftTypes.tla', 234, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_234_75 = site('RaftTypes.tla', 234, 75, 'ServerId \\cup {Nil}');
+const $RaftTypes_235_31 = site('RaftTypes.tla', 235, 31, 'Seq(STRING)');
+const $RaftTypes_239_3 = site('RaftTypes.tla', 239, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
+const $RaftTypes_239_16 = site('RaftTypes.tla', 239, 16, 'ElectionMessage \\cup ReplicationMessage');
+const $RaftTypes_239_16b = site('RaftTypes.tla', 239, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
+const $RaftTypes_239_16c = site('RaftTypes.tla', 239, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_239_16d = site('RaftTypes.tla', 239, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_240_9 = site('RaftTypes.tla', 240, 9, 'message.msource');
+const $RaftTypes_240_9b = site('RaftTypes.tla', 240, 9, 'message.msource # message.mdest');
+const $RaftTypes_240_27 = site('RaftTypes.tla', 240, 27, 'message.mdest');
+const $RaftTypes_240_44 = site('RaftTypes.tla', 240, 44, 'message.mtype');
+const $RaftTypes_240_44b = site('RaftTypes.tla', 240, 44, 'message.mtype = RequestVoteResponse');
+const $RaftTypes_241_9 = site('RaftTypes.tla', 241, 9, 'message.msource');
+const $RaftTypes_241_9b = site('RaftTypes.tla', 241, 9, 'message.msource # ClusterClient');
+const $RaftTypes_244_3 = site('RaftTypes.tla', 244, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $RaftTypes_244_14 = site('RaftTypes.tla', 244, 14, '{ClientPutResponse, ClientGetResponse}');
+const $RaftTypes_245_19 = site('RaftTypes.tla', 245, 19, '{ClientCommandResponse}');
 const $220_9 = site('raftkvs.tla', 220, 9, 'state[srvId] = Leader');
 const $221_11 = site('raftkvs.tla', 221, 11, 'isHandingOver[srvId]');
 const $224_11 = site('raftkvs.tla', 224, 11, 'nomination[srvId] = currentTerm[srvId] + 1');

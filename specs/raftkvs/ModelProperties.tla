@@ -120,7 +120,7 @@ RevisionsWait ==
 
 \* The revisions that changed a key. The models of watches trim no history.
 RevisionsOf(key, xsm) ==
-  {xsm.history.changes[n].revision : n \in {m \in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key = key}}
+  {xsm.history.changes[n].revision : n \in {m \in DOMAIN xsm.history.changes : xsm.history.changes[m].key = key}}
 
 \* Watches start at revision 2. An answer has every change of its key up to its own revision.
 WatchAnswersOK ==

@@ -12,12 +12,26 @@ MaxAnswer == 1048576
 \* Results outlast this weight of other clients' results.
 KeptResults(xsm) == xsm.history.room \div 4
 
-\* Returns <<the state machine, the results, their weight>>.
+\* This operation succeeds, whichever puts precede it, and its result is only a revision.
+IsPlainPut(op, xsm) ==
+  op.op = "put" /\ ~op.keepsValue /\ ~op.keepsLease /\ ~op.withPairs /\ (op.lease = NoLease \/ HasLease(xsm, op.lease))
+
+\* The position, up to `last`, at which the plain puts after position n end.
+RECURSIVE EndOfPuts(_, _, _, _)
+EndOfPuts(ops, xsm, n, last) == IF n < last /\ IsPlainPut(ops[n + 1], xsm) THEN EndOfPuts(ops, xsm, n + 1, last) ELSE n
+
+\* Returns <<the state machine, the results, their weight>>. Plain puts in a row share one update of the history.
 RECURSIVE ExecutedFrom(_, _, _, _, _)
 ExecutedFrom(ops, xsm, results, weight, lastSize) ==
   IF Len(results) = Len(ops) \/ weight >= MaxAnswer \/ xsm.history.size >= lastSize THEN <<xsm, results, weight>>
-  ELSE LET next == Executed(ops[Len(results) + 1], xsm)
-       IN ExecutedFrom(ops, next[1], Append(results, next[2]), weight + next[3], lastSize)
+  ELSE LET done == Len(results)
+           last == EndOfPuts(ops, xsm, done, Lesser(Len(ops), done + (MaxAnswer - weight) \div PairWeight))
+       IN IF last > done
+          THEN LET after == StoredAll(xsm, SubSeq(ops, done + 1, last), xsm.revision + 1, lastSize)
+                   new   == [n \in 1..(after.revision - xsm.revision) |-> DoneAt(xsm.revision + n)]
+               IN ExecutedFrom(ops, after, results \o new, weight + PairWeight * Len(new), lastSize)
+          ELSE LET next == Executed(ops[done + 1], xsm)
+               IN ExecutedFrom(ops, next[1], Append(results, next[2]), weight + next[3], lastSize)
 
 ExecutedAll(ops, xsm) == ExecutedFrom(ops, xsm, <<>>, 0, xsm.history.size + MaxAnswer)
 

@@ -21,7 +21,8 @@ PairWeight == 150
 
 (* Results. Each has the store's revision after its operation. *)
 
-Succeeded(xsm)     == [kind |-> "done", revision |-> xsm.revision]
+DoneAt(revision)   == [kind |-> "done", revision |-> revision]
+Succeeded(xsm)     == DoneAt(xsm.revision)
 Failed(xsm, cause) == [kind |-> "error", revision |-> xsm.revision, error |-> cause]
 
 Found(xsm, count, pairs, more) ==
@@ -110,7 +111,7 @@ RECURSIVE Performed(_, _, _), PerformedAll(_, _, _, _)
 Performed(op, start, xsm) ==
   CASE op.op = "put" ->
          LET before == PairAt(xsm, op.key)
-             after  == Stored(xsm, before, op.key, IF op.keepsValue THEN before.value ELSE op.value,
+             after  == Stored(xsm, op.key, IF op.keepsValue THEN before.value ELSE op.value,
                               IF op.keepsLease THEN before.lease ELSE op.lease, start.revision + 1)
          IN <<after, IF op.withPairs THEN FoundPair(after, before) ELSE Succeeded(after)>>
     [] op.op = "get" -> <<xsm, FoundPair(xsm, PairAt(xsm, op.key))>>

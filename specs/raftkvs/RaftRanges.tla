@@ -28,7 +28,8 @@ PairsAt(xsm, keys) == [n \in 1..Len(keys) |-> PairAt(xsm, keys[n])]
 ChangesIn(history, range, first, last) ==
   LET skipped == PositionOf(history, first) - 1
       all     == [n \in 1..(PositionOf(history, last + 1) - 1 - skipped) |-> history.changes[skipped + n]]
-  IN SelectSeq(all, LAMBDA change : IsInRange(change.pair.key, range))
+      rows    == SelectSeq(all, LAMBDA row : IsInRange(row.key, range))
+  IN [n \in 1..Len(rows) |-> ChangeOf(rows[n])]
 
 (* Tests compare a field of a pair with an operand. *)
 

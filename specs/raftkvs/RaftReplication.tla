@@ -16,11 +16,13 @@ IsPending(request, xlog, committed, term) ==
   \E k \in (committed + 1)..LastIndex(xlog) :
     EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-> request.mcmd]
 
-\* This command takes long to apply, and checking IsPending costs less than logging a retry of it.
+\* This command may take long to apply, and checking IsPending costs less than logging a retry of it.
 IsLong(cmd) ==
   LET IsLongWrite(write) == Len(write.value) >= 10000
-  IN IF cmd.type # Batch THEN IsLongWrite(cmd)
-     ELSE Len(cmd.ops) > 1 \/ cmd.ops[1].op = "txn" \/ (cmd.ops[1].op = "put" /\ IsLongWrite(cmd.ops[1]))
+      IsLongOp(op) == CASE op.op = "put" -> IsLongWrite(op)
+                        [] op.op = "delete" -> op.end # <<>>
+                        [] OTHER -> op.op \notin {"get", "grant", "renew"}
+  IN IF cmd.type = Batch THEN Len(cmd.ops) > 1 \/ IsLongOp(cmd.ops[1]) ELSE cmd.type = Expire \/ IsLongWrite(cmd)
 
 \* The last index up to `last` that one step should apply after index `from`. The step ends with the first long entry,
 \* because the server answers no message meanwhile.

@@ -49,23 +49,21 @@ PairAt(xsm, key) ==
   ELSE LET created == IF key \in DOMAIN xsm.created THEN xsm.created[key] ELSE 1
        IN Pair(key, xsm.data[key], created, created, 1, NoLease)
 
-(* The history. A change has the pair before and after it. Its offset is the weight of all earlier changes. *)
+(* The history. A change has the pair before and after it. Its offset is the weight of all earlier changes. The history
+   keeps it as one flat row, which takes less than half the memory. *)
 
-\* Drops the first changes until the others fit.
-RECURSIVE Trimmed(_)
-Trimmed(history) ==
-  IF history.first = history.next THEN history
-  ELSE LET change == history.changes[history.first]
-       IN IF history.size - change.offset <= history.room THEN history
-          ELSE Trimmed([history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @ + 1,
-                                       !.oldest = change.revision + 1])
+RowOf(offset, before, key, value, lease, revision, version) ==
+  [offset |-> offset, revision |-> revision, key |-> key, value |-> value, lease |-> lease, version |-> version,
+   created |-> IF before.version = 0 THEN revision ELSE before.created,
+   oldValue |-> before.value, oldLease |-> before.lease, oldRevision |-> before.modified, oldVersion |-> before.version]
 
-WithRoom(xsm, room) == [xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]
+ChangeOf(row) ==
+  [offset |-> row.offset, revision |-> row.revision,
+   before |-> IF row.oldVersion = 0 THEN NoPair
+              ELSE Pair(row.key, row.oldValue, row.created, row.oldRevision, row.oldVersion, row.oldLease),
+   pair |-> Pair(row.key, row.value, IF row.version = 0 THEN 0 ELSE row.created, row.revision, row.version, row.lease)]
 
-WithChange(history, before, pair) ==
-  LET change == [offset |-> history.size, revision |-> pair.modified, before |-> before, pair |-> pair]
-      weight == ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)
-  IN Trimmed([history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @ + 1, !.size = @ + weight])
+OffsetAfter(row) == row.offset + ChangeWeight + Len(row.key) + Len(row.value) + Len(row.oldValue)
 
 \* The first position in low..high-1 whose change has at least `bound` in a field that grows, or else `high`.
 RECURSIVE Search(_, _, _, _, _)
@@ -78,23 +76,62 @@ Search(changes, field, bound, low, high) ==
 \* The position of the first change of this revision or a later one.
 PositionOf(history, revision) == Search(history.changes, "revision", revision, history.first, history.next)
 
+\* A full history gives up a little more than it must, so that most writes trim nothing.
+RoomAfterTrimming(room) == room - room \div 1024
+
+Trimmed(history) ==
+  LET rows == history.changes
+  IN IF history.first = history.next \/ history.size - rows[history.first].offset <= history.room THEN history
+     ELSE LET least == history.size - RoomAfterTrimming(history.room)
+              first == Search(rows, "offset", least, history.first + 1, history.next)
+          IN [history EXCEPT !.changes = [n \in first..(history.next - 1) |-> rows[n]], !.first = first,
+                             !.oldest = rows[first - 1].revision + 1]
+
+WithRoom(xsm, room) == [xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]
+
+\* Appends a sequence of rows that is not empty.
+WithRows(history, rows) ==
+  LET last == history.next - 1
+  IN Trimmed([history EXCEPT !.changes = @ @@ [n \in (last + 1)..(last + Len(rows)) |-> rows[n - last]],
+                             !.next = @ + Len(rows), !.size = OffsetAfter(rows[Len(rows)])])
+
 (* Writes. All changes of a transaction get the same `revision`. *)
 
 \* Moves a key from one lease to another.
 Reattached(leases, key, from, to) ==
   LET detached == IF from = NoLease THEN leases ELSE [leases EXCEPT !.attached = WithoutKey(@, <<from, key>>)]
-  IN IF from = to THEN leases
-     ELSE IF to = NoLease THEN detached ELSE [detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]
+  IN IF to = NoLease THEN detached ELSE [detached EXCEPT !.attached = (<<to, key>> :> TRUE) @@ @]
 
-\* Stores a value under a key whose pair is `before`.
-Stored(xsm, before, key, value, lease, revision) ==
-  LET created == IF before.version = 0 THEN revision ELSE before.created
-      pair    == Pair(key, value, created, revision, before.version + 1, lease)
-      after   == [xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @,
-                             !.history = WithChange(@, before, pair)]
-      last    == [created |-> created, modified |-> revision, version |-> pair.version, lease |-> lease]
-  IN IF before.version = 0 /\ lease = NoLease THEN [after EXCEPT !.created = (key :> revision) @@ @]
-     ELSE [after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@, key, before.lease, lease)]
+\* The four tables of a state machine, after the put that a row describes.
+TablesAfter(tables, row) ==
+  LET isNew == row.version = 1 /\ row.lease = NoLease
+  IN [data    |-> (row.key :> row.value) @@ tables.data,
+      created |-> IF isNew THEN (row.key :> row.revision) @@ tables.created ELSE tables.created,
+      updated |-> IF isNew THEN tables.updated
+                  ELSE (row.key :> [created |-> row.created, modified |-> row.revision, version |-> row.version,
+                                    lease |-> row.lease]) @@ tables.updated,
+      leases  |-> IF row.oldLease = row.lease THEN tables.leases
+                  ELSE Reattached(tables.leases, row.key, row.oldLease, row.lease)]
+
+\* Returns <<the tables, the rows>>.
+RECURSIVE StoredFrom(_, _, _, _, _, _)
+StoredFrom(tables, puts, rows, revision, offset, lastSize) ==
+  LET put    == puts[Len(rows) + 1]
+      before == PairAt(tables, put.key)
+      row    == RowOf(offset, before, put.key, put.value, put.lease, revision, before.version + 1)
+      after  == TablesAfter(tables, row)
+      size   == OffsetAfter(row)
+  IN IF size >= lastSize \/ Len(rows) + 1 = Len(puts) THEN <<after, Append(rows, row)>>
+     ELSE StoredFrom(after, puts, Append(rows, row), revision + 1, size, lastSize)
+
+\* Stores a sequence of [key, value, lease]. The first gets `revision`, and each further one the next. It ends with the
+\* one at which the history's size reaches `lastSize`.
+StoredAll(xsm, puts, revision, lastSize) ==
+  LET stored == StoredFrom(xsm, puts, <<>>, revision, xsm.history.size, lastSize)
+  IN [revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm.history, stored[2])] @@ stored[1] @@ xsm
+
+Stored(xsm, key, value, lease, revision) ==
+  StoredAll(xsm, <<[key |-> key, value |-> value, lease |-> lease]>>, revision, 0)
 
 \* Deletes a sequence of existing keys, from position n on.
 RECURSIVE DeletedFrom(_, _, _, _)
@@ -102,9 +139,10 @@ DeletedFrom(xsm, keys, n, revision) ==
   IF n > Len(keys) THEN xsm
   ELSE LET key    == keys[n]
            before == PairAt(xsm, key)
+           row    == RowOf(xsm.history.size, before, key, NoValue, NoLease, revision, 0)
            after  == [xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.created = WithoutKey(@, key),
                                  !.updated = WithoutKey(@, key), !.leases = Reattached(@, key, before.lease, NoLease),
-                                 !.history = WithChange(@, before, Pair(key, NoValue, 0, revision, 0, NoLease))]
+                                 !.history = WithRows(@, <<row>>)]
        IN DeletedFrom(after, keys, n + 1, revision)
 
 \* If the history cannot hold that many changes, the keys go all at once.

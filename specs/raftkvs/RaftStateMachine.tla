@@ -64,7 +64,7 @@ AfterBatch(xentry, xsm) ==
   IN IF IsKeyed(cmd) /\ result.kind # "error" THEN AfterRequest(xentry, after, ok) ELSE InSession(xentry, after, TRUE)
 
 WithValue(xsm, key, value) ==
-  IF HasRevisions(xsm) THEN Stored(xsm, PairAt(xsm, key), key, value, NoLease, xsm.revision + 1)
+  IF HasRevisions(xsm) THEN Stored(xsm, key, value, NoLease, xsm.revision + 1)
   ELSE [xsm EXCEPT !.data = (key :> value) @@ @]
 
 WithoutValue(xsm, key) ==

@@ -141,10 +141,15 @@ ResultTable  == FiniteMap(ClientId, [size: Nat, results: Seq(AnyResult)])
 
 ReceiptsPart == [count: Nat, recent: ReceiptTable, earlier: ReceiptTable]
 
+HistoryRow ==
+  [offset: Nat, revision: Nat, key: STRING, value: STRING, lease: STRING, version: Nat, created: Nat,
+   oldValue: STRING, oldLease: STRING, oldRevision: Nat, oldVersion: Nat]
+
 StorePart ==
   [revision: Nat, created: FiniteMap(STRING, Nat),
    updated: FiniteMap(STRING, [created: Nat, modified: Nat, version: Nat, lease: STRING]),
-   history: [changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat, compacted: Int],
+   history: [changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat,
+             compacted: Int],
    leases: [stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: Nat]),
             renewals: FiniteMap(Nat, LeaseId), attached: FiniteMap(LeaseId \X STRING, {TRUE})],
    results: [size: Nat, recent: ResultTable, earlier: ResultTable]]

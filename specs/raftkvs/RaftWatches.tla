@@ -30,7 +30,7 @@ QuietUpTo(request, revision) == [request EXCEPT !.mcmd.start = Greater(@, revisi
 \* `watchers` maps clients to held requests, whose ranges have no changes up to revision `watched`. These are due now.
 DueWatchers(watchers, watched, xsm) ==
   LET history    == xsm.history
-      changed    == {history.changes[n].pair.key : n \in PositionOf(history, watched + 1)..(history.next - 1)}
+      changed    == {history.changes[n].key : n \in PositionOf(history, watched + 1)..(history.next - 1)}
       IsDue(cmd) == /\ cmd.start <= xsm.revision
                     /\ \/ watched + 1 < history.oldest
                        \/ xsm.revision - cmd.start >= MaxWatchLag

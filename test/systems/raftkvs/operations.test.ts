@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import { toValue } from '../../../runtime/index.ts';
+import type { Plain } from '../../../runtime/index.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { ResultOf } from '../../../systems/raftkvs/protocol/operations.ts';
 import { TestCluster } from './cluster.ts';
@@ -93,9 +94,44 @@ it('small requests that share a batch do not flush the history of a waiting watc
   await watch.return();
 });
 
+it('puts in a row have the effect of single ones, and leave a full history nearly full', () => {
+  const { operators: spec } = model();
+  const room = 2_000_000;
+  const after = (withPairs: boolean) => {
+    const ops = Array.from({ length: 1_000 }, (_, n) => ({
+      ...plainPut(`k${(n * n) % 97}`, `v${n}`),
+      withPairs,
+    }));
+    let machine = spec.WithRoom(spec.WithRevisions(spec.EmptyStateMachine()), room);
+    for (let round = 0; round < 5; round += 1) [machine] = spec.ExecutedAll(ops, machine) as [Plain];
+    const { history, ...tables } = machine as {
+      history: { changes: Map<number, { offset: number; revision: number }>; size: number; oldest: number };
+    };
+    const rows = [...history.changes.values()];
+    const free = room - (history.size - (rows[0]?.offset ?? 0));
+    expect([free >= 0, free < room / 1024 + 520, history.oldest]).toEqual([true, true, rows[0]?.revision]);
+    return { tables, rows: rows.slice(-3_900) };
+  };
+  expect(after(false)).toEqual(after(true));
+});
+
 it('a step of applying ends with the first entry that packs several operations', () => {
   const entryOf = (count: number) => ({ cmd: { type: 'batch', ops: Array(count).fill(plainPut('k', 'v')) } });
   const log = toValue({ index: 10, entries: [1, 1, 2, 2, 1, 1].map(entryOf) });
   const ends = [10, 13, 14, 16].map((from) => model().operators.Affordable(log, from, 16));
   expect(ends).toEqual([13, 14, 16, 16]);
+});
+
+it('a step of applying also ends with an entry that may delete many keys', () => {
+  const batch = (op: Plain) => ({ type: 'batch', ops: [op] });
+  const commands = [
+    batch({ op: 'delete', end: [] }),
+    batch({ op: 'renew' }),
+    batch({ op: 'delete', end: [''] }),
+    batch({ op: 'revoke' }),
+    { type: 'expire', value: '' },
+    { type: 'put', value: '' },
+  ];
+  const log = toValue({ index: 0, entries: commands.map((cmd) => ({ cmd })) });
+  expect([0, 3, 4].map((from) => model().operators.Affordable(log, from, 6))).toEqual([3, 4, 5]);
 });

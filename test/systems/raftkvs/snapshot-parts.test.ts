@@ -27,10 +27,19 @@ function table(keyOf: (n: number) => Value, row: Plain, count = 12): Value {
 it('each table of a snapshot can be cut into parts, which add up to the state machine', () => {
   const long = 'x'.repeat(100_000);
   const [named, numbered] = [(n: number): Value => long + n, (n: number): Value => 100 + n];
-  const pair = { key: long, value: '', created: 1, modified: 1, version: 1, lease: '' };
+  const old = { oldValue: '', oldLease: '', oldRevision: 1, oldVersion: 1 };
   const results = table(numbered, { size: 1, results: [{ kind: 'leases', revision: 1, ids: [long] }] });
   const receipts = table(named, { digest: 'd', ok: true });
-  const changes = table(numbered, { offset: 0, revision: 2, before: { ...pair, key: '' }, pair });
+  const changes = table(numbered, {
+    offset: 0,
+    revision: 2,
+    key: long,
+    value: '',
+    lease: '',
+    version: 2,
+    created: 1,
+    ...old,
+  });
   const whole = toValue({
     data: table(named, 'v'),
     sessions: table(numbered, { session: 1, idx: 1, ok: true, nonce: 1 }, 6_000),
