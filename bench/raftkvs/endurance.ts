@@ -19,6 +19,8 @@ interface Stage {
 export interface Endurance {
   readonly stages: readonly Stage[];
   readonly restartMilliseconds: number;
+  /** The memory of that follower at the end of its restart. */
+  readonly restartMegabytes: number;
 }
 
 function memoryMegabytes(pid: number): number {
@@ -33,16 +35,17 @@ function diskMegabytes(directory: string): number {
 }
 
 /** Kills a follower, and measures from its start until it has applied everything. */
-async function restartMilliseconds({ servers }: OurCluster): Promise<number> {
+async function restartFollower({ servers }: OurCluster): Promise<Omit<Endurance, 'stages'>> {
   const leader = await servers.leader();
   const follower = (leader.id % 3) + 1;
   await servers.stopServer(follower, 'SIGKILL');
   const begin = performance.now();
   servers.startServer(follower);
-  return await servers.waitFor('the restart', 60_000, async () => {
+  const restartMilliseconds = await servers.waitFor('the restart', 60_000, async () => {
     const applied = (await servers.status(follower))?.commitIndex ?? 0;
     return applied >= leader.commitIndex ? performance.now() - begin : undefined;
   });
+  return { restartMilliseconds, restartMegabytes: memoryMegabytes(servers.pid(follower)) };
 }
 
 /** Puts the same keys again and again, and watches the servers' memory and disks. */
@@ -63,7 +66,7 @@ export async function endurance(total: number, keyCount: number, valueBytes: num
       });
       process.stderr.write(`${JSON.stringify(results.at(-1))}\n`);
     }
-    return { stages: results, restartMilliseconds: await restartMilliseconds(cluster) };
+    return { stages: results, ...(await restartFollower(cluster)) };
   } finally {
     await cluster.stop();
   }
@@ -75,6 +78,6 @@ export function enduranceText(result: Endurance): string {
       figure.toFixed(0),
     ),
   );
-  const restart = `A killed follower has applied everything ${result.restartMilliseconds.toFixed(0)} ms after its start.`;
+  const restart = `A killed follower has applied everything ${result.restartMilliseconds.toFixed(0)} ms after its start, with ${result.restartMegabytes.toFixed(0)} MB.`;
   return `${table(['puts so far', 'puts/s', 'memory MB', 'disk MB'], cells)}\n${restart}\n`;
 }

@@ -3,7 +3,7 @@ import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts'
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
 import { unknownFault } from '../option-faults.ts';
-import { openNodeStorage } from '../resources/durable/level-storage.ts';
+import { openLevelStorage } from '../resources/durable/level-storage.ts';
 import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
@@ -78,7 +78,7 @@ export async function openNode<Self extends Plain = string>(
     directory === undefined
       ? options.storage
       : await ownedStorage(
-          await (environment.simulation?.openStorage(directory) ?? openNodeStorage(directory)),
+          await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory)),
           directory,
           ids,
         );

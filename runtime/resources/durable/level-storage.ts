@@ -244,29 +244,19 @@ function inKeyOrder(entries: StoredEntry[]): StoredEntry[] {
  * - STORAGE_CORRUPT if stored data is missing or damaged;
  * - STORAGE_IDENTITY_MISMATCH if it has a different owner.
  */
-export function openLevelStorage(
+export async function openLevelStorage(
   directory: string,
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
-  return open(directory, options, {});
-}
-
-/**
- * The same for a node, whose instances may outgrow its memory. LevelDB maps each open table, and would keep up to 2 GB
- * resident. These are its smallest limits: 64 tables of 1 MB.
- */
-export function openNodeStorage(directory: string): Promise<LevelStorage> {
-  return open(directory, {}, { maxOpenFiles: 74, maxFileSize: 2 ** 20 });
-}
-
-async function open(directory: string, options: LevelStorageOptions, limits: object): Promise<LevelStorage> {
   await prepareDirectory(directory);
   const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();
   const database: Database = new LevelDatabase(directory, {
     keyEncoding: 'utf8',
     valueEncoding: 'view',
-    ...limits,
+    // LevelDB maps each open table, and would keep up to 2 GB resident. These are its smallest limits: 64 tables of 1 MB.
+    maxOpenFiles: 74,
+    maxFileSize: 2 ** 20,
   });
   try {
     await database.open();

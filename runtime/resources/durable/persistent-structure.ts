@@ -64,17 +64,27 @@ export class PersistentStructure extends DurableVariable implements DurableParti
   }
 }
 
+class TrustingStructure extends PersistentStructure {
+  override preCommit(): boolean {
+    return true;
+  }
+}
+
 /**
  * Opens a persistent structure with its last durable value, or `initial` if there is none. Rejects with STORAGE_CORRUPT
  * if the stored value is damaged.
  * @param name Any string that is unique among the domain's open structures.
+ * @param options With `checksWrites: false`, a write takes no time in its section, however much it changes. A value that
+ * cannot be encoded then fails the whole store instead of that section.
  */
 export function newPersistentStructure(
   name: string,
   domain: DurableDomain,
   initial: Plain,
+  options: { readonly checksWrites?: boolean } = {},
 ): Promise<PersistentStructure> {
-  return openStructure(name, domain, initial, (...parts) => new PersistentStructure(...parts));
+  const Structure = options.checksWrites === false ? TrustingStructure : PersistentStructure;
+  return openStructure(name, domain, initial, (...parts) => new Structure(...parts));
 }
 
 /** Reads the stored value, and passes `create` the arguments of the constructor. */

@@ -1,5 +1,6 @@
 import { emptyTuple, isFunctionLike, isSet, sameValue } from '../../tla/index.ts';
 import type { TlaFunctionLike, Value } from '../../tla/index.ts';
+import { TlaRecord } from '../../tla/functions/record.ts';
 import { changesBetween } from '../../tla/functions/function-changes.ts';
 import type { NextChange } from '../../tla/functions/function-changes.ts';
 
@@ -87,14 +88,15 @@ export class StructureChanges {
       const { key, before, after } = change;
       const { path } = frame;
       if (after === undefined) return { path, key, value: undefined, bytes: bytesPerValue, before };
-      const holder = storedByElement(after);
+      const bytes = bytesOf(after);
+      const holder = storedByElement(after, bytes);
       if (holder !== undefined) {
         const old = before !== undefined && isFunctionLike(before) ? before.evaluated() : undefined;
         this.frames.push({ path: [...path, key], next: changesBetween(old ?? emptyTuple, holder) });
         if (old === undefined && this.inOrder)
           return { path, key, value: emptyTuple, bytes: bytesPerValue, before };
       } else if (before === undefined || !sameValue(before, after)) {
-        return { path, key, value: after, bytes: bytesOf(after), before };
+        return { path, key, value: after, bytes, before };
       }
     }
     return undefined;
@@ -116,15 +118,16 @@ export function growthBy(edit: Edit): number {
 }
 
 /** The function, if its elements are stored one by one. */
-function storedByElement(value: Value): TlaFunctionLike | undefined {
+function storedByElement(value: Value, bytes = bytesOf(value)): TlaFunctionLike | undefined {
   if (!isFunctionLike(value) || value.size === Infinity) return undefined;
-  return bytesOf(value) > largestWholeBytes ? value.evaluated() : undefined;
+  return bytes > largestWholeBytes ? value.evaluated() : undefined;
 }
 
 /** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
 function bytesOf(value: Value): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
   if (typeof value !== 'object') return bytesPerValue;
+  if (value instanceof TlaRecord) return bytesOfRecord(value);
   if (isSet(value)) return bytesPerValue * (1 + Math.min(value.size, 1 << 20));
   if (!isFunctionLike(value)) return bytesPerValue;
   const { size } = value;
@@ -134,5 +137,13 @@ function bytesOf(value: Value): number {
   for (let position = 0; position < size && bytes <= largestWholeBytes; position += 1) {
     bytes += bytesOf(elements.keyAt(position)) + bytesOf(elements.valueAt(position));
   }
+  return bytes;
+}
+
+/** The same estimate without calls of methods. Most rows of large tables are records. */
+function bytesOfRecord({ shape, fields }: TlaRecord): number {
+  let bytes = bytesPerValue * (1 + fields.length);
+  for (let position = 0; position < fields.length && bytes <= largestWholeBytes; position += 1)
+    bytes += bytesPerValue + (shape.names[position] as string).length + bytesOf(fields[position] as Value);
   return bytes;
 }

@@ -1,6 +1,7 @@
 import { compare, isFunctionLike, TlaFunction, ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { ARRAY_LIMIT, canonicalFunction } from '../../tla/functions/function.ts';
+import { treeFromSorted } from '../../tla/sorted-tree.ts';
 import { rootKey } from './structure-changes.ts';
 import type { Path } from './structure-changes.ts';
 
@@ -80,10 +81,9 @@ export class DraftFunction {
       add(key, this.contents[position]);
     }
     for (const { key, content } of others.slice(next)) add(key, content);
-    const result = canonicalFunction(keys, values);
+    if (keys.length <= ARRAY_LIMIT) return canonicalFunction(keys, values);
     // Build the tree now, so that the first section to update a large function is not delayed.
-    if (result instanceof TlaFunction && result.size > ARRAY_LIMIT) void result.tree;
-    return result;
+    return TlaFunction.ofTree(treeFromSorted(keys, values));
   }
 
   /** Moves to a key in the sorted array, and returns false if it is absent. Gallops forward from the last lookup. */

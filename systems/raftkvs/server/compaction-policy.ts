@@ -14,6 +14,11 @@ const patienceMilliseconds = 5_000;
  */
 const mostNewKeys = 1_000;
 
+/** A server stores no entries while it writes a large snapshot. With different limits, a majority seldom waits at once. */
+export function staggered(budget: MemoryBudget, server: number): MemoryBudget {
+  return { ...budget, logBytes: budget.logBytes * (1 - ((server - 1) % 5) / 16) };
+}
+
 interface Progress {
   /** The follower needs the entries after this index. */
   readonly index: number;

@@ -4,18 +4,16 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 const garbageBytes = 24 * 1024 * 1024;
 const leastGrowthPercent = 10;
 /** Garbage may also fill a heap up to this size. */
-const smallHeapBytes = 300 * 1024 * 1024;
+const smallHeapBytes = 200 * 1024 * 1024;
 const reviewMilliseconds = 250;
 
 /**
- * Makes V8 optimise a server's code sooner, and spend less time on it. A request passes through hundreds of small
- * functions, which otherwise take tens of thousands of requests to become fast. Later versions of V8 have a compiler
- * tier for that, and not these flags.
+ * Makes V8 optimise a server's code sooner. A request passes through hundreds of small functions, which otherwise take
+ * tens of thousands of requests to become fast. Later versions of V8 have a compiler tier for that, and not these flags.
  */
 export function tuneEngine(): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--interrupt-budget=15000');
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
   // The kernel's loops see a dozen classes of resources. Beyond this count, each access searches a global cache.
   setFlagsFromString('--max-valid-polymorphic-map-count=16');
   // Few young objects survive, so waking other threads to collect them costs more than it saves.

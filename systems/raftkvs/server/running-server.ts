@@ -23,7 +23,7 @@ import {
 } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { BulkTimer } from './bulk-timer.ts';
-import { CompactionPolicy } from './compaction-policy.ts';
+import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
 import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
@@ -133,7 +133,7 @@ export class Server implements RunningServer {
     });
     const compaction = new CompactionPolicy(
       config.snapshotEntries ?? defaultSnapshotEntries,
-      budget,
+      staggered(budget, id),
       environment.clock,
     );
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);

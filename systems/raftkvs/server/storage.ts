@@ -114,7 +114,8 @@ async function recover(
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
     newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
-    newPersistentStructure('snapshot', store, emptySnapshot(numServers)),
+    // All its contents have been in the log or in a message. Checking them would hold up the heartbeats.
+    newPersistentStructure('snapshot', store, emptySnapshot(numServers), { checksWrites: false }),
     newPersistentValue('cluster', store, ''),
     // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
     newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),

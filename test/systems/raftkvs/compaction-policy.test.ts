@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeRecordFromObject, makeTuple, makeTupleFrom } from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
-import { CompactionPolicy } from '../../../systems/raftkvs/server/compaction-policy.ts';
+import { CompactionPolicy, staggered } from '../../../systems/raftkvs/server/compaction-policy.ts';
 import { memoryBudget } from '../../../systems/raftkvs/server/memory.ts';
 import { ManualClock } from '../../../runtime/testing/index.ts';
 
@@ -30,6 +30,15 @@ it('compaction cuts a log of a few large entries by size', () => {
   const policy = new Policy(1_000, memoryBudget(2 ** 32), new ManualClock());
   const value = 'x'.repeat(1024 * 1024);
   expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);
+});
+
+it('five servers take their large snapshots at different lengths of the log', () => {
+  const value = 'x'.repeat(1024 * 1024);
+  const lengths = [1, 2, 3, 4, 5].map((server) => {
+    const policy = new Policy(1_000, staggered(memoryBudget(2 ** 32), server), new ManualClock());
+    return Array.from({ length: 40 }).findIndex((_, length) => policy.upTo(0, length, value) !== undefined);
+  });
+  expect(lengths).toEqual([32, 30, 28, 26, 24]);
 });
 
 it('the log is held for a follower only while it makes progress', () => {

@@ -173,6 +173,16 @@ describe('a persistent structure', () => {
     expect(structure.value).toBe('initial');
   });
 
+  it('leaves that check to the batch with checksWrites: false', async () => {
+    const storage = newMemoryStorage();
+    const structure = await newPersistentStructure('snapshot', { storage }, 0, { checksWrites: false });
+    const harness = new Harness({ storage });
+    const attempt = harness.attempt();
+    structure.write(attempt, powerSet(interval(1, 40)));
+    attempt.commitNow();
+    await expect(harness.domain.sync()).rejects.toThrow(TlaCodecError);
+  });
+
   it('needs no sync for an equal value', async () => {
     const { harness, run } = await open(newMemoryStorage());
     run(database(100));
