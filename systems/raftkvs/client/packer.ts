@@ -7,7 +7,7 @@ import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import { longestQueue } from './request-pool.ts';
 
 /** Several smaller packs are faster than one: the client handles one answer while the leader computes the next. */
-const mostOperations = 32;
+const mostOperations = 64;
 /** A longer request gains nothing from company. */
 const mostCharacters = 64 * 1024;
 

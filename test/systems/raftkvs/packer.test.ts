@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/index.ts';
 import { Packer } from '../../../systems/raftkvs/client/packer.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import type { Transaction } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Answer, Failure, Request } from '../../../systems/raftkvs/protocol/requests.ts';
 import { TestCluster, until } from './cluster.ts';
 
@@ -33,8 +34,20 @@ describe('a packer', () => {
   it('keeps reads, long values and keyed writes apart, and bounds a pack', async () => {
     const others = [put('long', 'x'.repeat(70_000)), { ...put('keyed'), idempotencyKey: 'k' }];
     const gets = ['a', 'b'].map((key) => ({ type: 'get', key }) as const);
-    const many = Array.from({ length: 34 }, () => put('a'));
-    expect((await packed([...gets, ...others, ...many])).sent.join()).toBe('put,put,batch32,batch2,query2');
+    const many = Array.from({ length: 66 }, () => put('a'));
+    expect((await packed([...gets, ...others, ...many])).sent.join()).toBe('put,put,batch64,batch2,query2');
+  });
+
+  it('sends a transaction with many short parts alone, because a pack of them would outgrow a message', async () => {
+    const around = (inner: readonly Transaction[]): Transaction => ({
+      op: 'txn',
+      compare: [],
+      success: inner,
+      failure: [],
+    });
+    const wide = (inner: Transaction): Transaction => around(Array<Transaction>(60).fill(inner));
+    const request = { type: 'batch', key: '', ops: [wide(wide(around([])))] } as const;
+    expect((await packed([...three, request, request])).sent.join()).toBe('batch1,batch1,batch3');
   });
 
   it('packs renewals apart from other writes, and sends them first', async () => {
