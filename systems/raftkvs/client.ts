@@ -78,6 +78,7 @@ async function main(values: FlagValues): Promise<number> {
     throw new FlagError('give a command or -f FILE, not both');
   if (verb === undefined && values.text('idempotency-key') !== undefined)
     throw new FlagError('--idempotency-key needs a command on the command line');
+  const lasting = lastingCommandOf(values);
   const id = values.text('client-id') === undefined ? undefined : idFlag(values, 'client-id', '-clientId ID');
   const servers = serversOf(values);
   const config =
@@ -88,7 +89,6 @@ async function main(values: FlagValues): Promise<number> {
     throw new FlagError(`-clientId ${id}: the configuration has ${clientsInWords(config)}`);
   }
   const giveUp = durationFlag(values, 'give-up') ?? (verb === undefined ? undefined : oneShotMilliseconds);
-  const lasting = lastingCommandOf(values);
   const command = verb === undefined || lasting !== undefined ? undefined : await commandOf(values);
   const store = await connect(servers === undefined ? config : { servers }, {
     ...(await credentialsOf(values, config)),

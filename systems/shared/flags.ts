@@ -28,6 +28,8 @@ export interface FlagValues {
   /** The positional arguments before `--`, and those after it. */
   readonly words: readonly string[];
   readonly literalWords: readonly string[];
+  /** True if there is a `--`, even as the last argument. */
+  readonly hasSeparator: boolean;
 }
 
 /**
@@ -68,6 +70,7 @@ export function parseFlags(argv: readonly string[], flags: readonly Flag[], take
     isSet: (name) => values[name] === true,
     words: positionals.map((word) => word.replace('\0', '')),
     literalWords: argv.slice(end + 1),
+    hasSeparator: end < argv.length,
   };
 }
 

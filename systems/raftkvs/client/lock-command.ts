@@ -35,11 +35,10 @@ const noticeMilliseconds = 1_000;
 
 /** Throws FlagError. */
 export function readLock([name = '', ...command]: readonly string[], values: FlagValues): LockCommand {
-  // In `lock $name -- make all`, an empty variable must not turn the program into the name.
-  const lacksName = values.words.length === 1 && command.length > 0;
-  // In `lock NAME git checkout -- FILE`, the program would lose its `--`.
-  const isSplit = values.words.length > 2 && values.literalWords.length > 0;
-  if (name === '' || lacksName || isSplit || command[0] === '')
+  // Without `--`, this client would take the program's flags. In `lock $name -- "$@"`, an empty variable must neither turn
+  // the program into the name, nor hold the lock for ever.
+  const { words, hasSeparator } = values;
+  if (words.length !== 2 || name === '' || (hasSeparator && (command[0] ?? '') === ''))
     throw new FlagError('expected lock NAME, or lock NAME -- PROGRAM...');
   const ttl = values.text('ttl') ?? String(defaultLockTtlSeconds);
   const ttlSeconds = millisecondsOf(ttl) / 1000;

@@ -84,3 +84,21 @@ export function strayOptionWarner(
     }
   };
 }
+
+const connectOptions = ['clientIds', 'concurrentRequests', 'requestTimeoutMilliseconds', 'tls', 'token'];
+
+/** Warns of each option of `connect` that is misspelt, or stands beside `servers`. Other fields have always been allowed. */
+export function warnOfConnectOptions(
+  cluster: object | string,
+  options: object,
+  environment: Environment,
+): void {
+  const misplaced = typeof cluster === 'string' || 'numServers' in cluster ? [] : Object.keys(cluster);
+  for (const name of [...misplaced, ...Object.keys(options).filter((own) => !connectOptions.includes(own))]) {
+    const meant = /timeout/iu.test(name) ? 'requestTimeoutMilliseconds' : nearestWord(name, connectOptions);
+    if (meant !== undefined)
+      environment.warn?.(
+        badRequest(`connect ignores the option \`${name}\`: write connect(cluster, { ${meant} })`),
+      );
+  }
+}

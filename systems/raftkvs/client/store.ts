@@ -111,7 +111,10 @@ export function storeOf(client: RaftkvsClient, host: LockHost): RaftkvsStore {
     read: (keys, options) => read(operations, keys, options),
     transaction: (transaction, options) => transact(operations, transaction, options),
     watch: (keys, options) => startWatch(feed, keys, options),
-    lease: (ttlSeconds) => grantLease(host, ttlSeconds),
+    lease: (ttlSeconds, options?: unknown) =>
+      typeof options === 'object' && options !== null
+        ? Promise.reject(badRequest('lease takes no options: it renews the lease until revoke() or close()'))
+        : grantLease(host, ttlSeconds),
     lock: (name, options) => acquireLock(host, name, options),
   };
 }

@@ -1,6 +1,5 @@
 /** `If-Match` and `If-None-Match`, as in RFC 9110, 13.1. The entity tag of a key is the revision of its last write. */
 import type { IncomingMessage } from 'node:http';
-import { showValue } from '../../shared/text.ts';
 import { Problem } from './problems.ts';
 
 /** The revisions of a key at which a request may go ahead. */
@@ -64,7 +63,7 @@ function matching(name: 'If-Match' | 'If-None-Match', header: string): Condition
   const tags = [...header.matchAll(/[\t ,]*(W\/)?"([!#-~\x80-\xff]*)"[\t ]*(?=,|$)/guy)];
   const end = tags.reduce((length, [whole]) => length + whole.length, 0);
   if (/[^\t ,]/u.test(header.slice(end))) {
-    const message = `the header ${name} is ${showValue(header)}, but must be * or ETags with their quotes, such as "7", "9"`;
+    const message = `the header ${name} must be * or ETags with their quotes, such as "7", "9", but is: ${header.slice(0, 80)}`;
     throw new Problem('RAFTKVS_BAD_REQUEST', message);
   }
   if (tags.length > mostTags)

@@ -15,9 +15,16 @@ export function permits(role: Role | undefined, operation: string): boolean {
   return role !== undefined && roles.indexOf(role) >= roles.indexOf(roleNeeded(operation));
 }
 
+/** The commands that users do not know by their names. */
+const operationsInWords: ReadonlyMap<string, string> = new Map([
+  ['server', 'a change of membership'],
+  ['batch', 'a write, a lease or a lock'],
+  ['query', 'a read'],
+]);
+
 /** @param caller Such as `the token "backups"`. */
 export function forbidden(caller: string, role: Role | undefined, operation: string): RaftkvsError {
-  const what = operation === 'server' ? 'a change of membership' : operation;
+  const what = operationsInWords.get(operation) ?? operation;
   const has = role === undefined ? 'has none' : `has the role ${role}`;
   return new RaftkvsError(
     'RAFTKVS_FORBIDDEN',

@@ -181,7 +181,7 @@ describe('the HTTP API', () => {
       'If-None-Match is not supported',
       { 'if-none-match': '*' },
     ],
-    ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-match': '7' }],
+    ['PUT /v1/keys/k', { value: '1' }, 'but is: 7', { 'if-match': '7' }],
     ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-none-match': '"7", *' }],
     ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-none-match': '"7" "8"' }],
     ['PUT /v1/keys/k', { value: '1' }, 'may list 64 ETags', { 'if-match': '"7",'.repeat(65) }],

@@ -236,6 +236,7 @@ describe('a role', () => {
     const lowered = { importer: { ...access.tokens.importer, role: 'read' } };
     change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: lowered } }));
     await expect(client.put('own', 'z')).rejects.toThrow('put needs the role write');
+    await expect(client.lock('own')).rejects.toThrow('a lease or a lock needs the role write');
     const watching = (await client.watch('own')).next().catch((error: unknown) => error);
     change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: {} } }));
     expect(await watching).toMatchObject({ code: 'RAFTKVS_UNAUTHENTICATED' });

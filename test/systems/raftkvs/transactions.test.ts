@@ -205,6 +205,22 @@ it('the older methods accept other fields, and warn once of those that look like
   ]);
 });
 
+it('connect warns of options that are misplaced or misspelt, and lease refuses any', async () => {
+  const warnings: string[] = [];
+  const environment = { ...nodeEnvironment(), warn: ({ message }: Error) => void warnings.push(message) };
+  const options = { environment, requestTimeout: 1, clientId: 1, owner: 'ada' };
+  const place = { servers: [cluster.config.servers.get(1)?.mailboxAddr ?? ''], token: 't' };
+  const client = await cluster.connect(options, place);
+  expect(warnings).toEqual([
+    'connect ignores the option `token`: write connect(cluster, { token })',
+    'connect ignores the option `requestTimeout`: write connect(cluster, { requestTimeoutMilliseconds })',
+    'connect ignores the option `clientId`: write connect(cluster, { clientIds })',
+  ]);
+  await expect(
+    Reflect.apply(client.lease.bind(client), client, [5, { keepAlive: false }]),
+  ).rejects.toMatchObject(coded('BAD_REQUEST'));
+});
+
 it('each option of the newer methods refuses values of other types', async () => {
   const circular: unknown[] = [];
   circular.push(circular);
