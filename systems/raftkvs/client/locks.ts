@@ -58,6 +58,9 @@ export interface LockHost extends LeaseHost {
 
 export const defaultLockTtlSeconds = 10;
 
+/** The time after `waitMilliseconds` in which the cluster can still show that the lock is free. */
+const lastLookMilliseconds = 1_000;
+
 /** A failed attempt waits this long for the removal of its key and its lease. They expire if no server answers. */
 export const cleanUpMilliseconds = 1_000;
 
@@ -126,26 +129,27 @@ class Contender implements Lock {
   }
 
   async acquire(value: string, waitMilliseconds: number): Promise<void> {
-    const patience = new AbortController();
+    const [patience, overdue] = [new AbortController(), new AbortController()];
     const giveUp = (): void => {
       const state = waitMilliseconds === 0 ? 'taken' : `still taken after ${showDuration(waitMilliseconds)}`;
       patience.abort(
         new RaftkvsError('RAFTKVS_LOCK_TAKEN', `the lock ${showStored(this.#name)} is ${state}`),
       );
+      timer = clock.setTimer(lastLookMilliseconds, () => overdue.abort(patience.signal.reason));
     };
     const { clock } = this.#host.environment;
-    const timer = waitMilliseconds === Infinity ? undefined : clock.setTimer(waitMilliseconds, giveUp);
+    let timer = waitMilliseconds === Infinity ? undefined : clock.setTimer(waitMilliseconds, giveUp);
     const unsubscribe = onAbort(this.#loss.signal, (reason) => patience.abort(reason));
     try {
-      await this.#queueUp(value, patience.signal);
+      await this.#queueUp(value, patience.signal, overdue.signal);
     } finally {
       timer?.cancel();
       unsubscribe();
     }
   }
 
-  /** `patience` ends the wait for another contender, but not the wait for an answer. */
-  async #queueUp(value: string, patience: AbortSignal): Promise<void> {
+  /** `patience` ends the wait for another contender. `overdue` ends the wait for an answer, once a contender was ahead. */
+  async #queueUp(value: string, patience: AbortSignal, overdue: AbortSignal): Promise<void> {
     const queue = wholeRange(prefixRange(`${this.#name}/`));
     // A repeat after an answer in doubt finds the key, and keeps its place.
     const entry = await this.#ifCreatedAt(0, patience, [
@@ -165,11 +169,12 @@ class Contender implements Lock {
       limit: 1,
       shows: 'keys',
     } as const;
-    for (;;) {
+    for (let wasTaken = false; ; wasTaken = true) {
       // An event may be late, so only a read that begins after the wait can show that the lock is taken.
       const isLastLook = patience.aborted;
       // Nobody may be ahead because this key is gone too, so one transaction looks at both.
-      const { ok, results, revision } = await this.#ifCreatedAt(this.revision, patience, [justAhead]);
+      const look = this.#ifCreatedAt(this.revision, patience, [justAhead]);
+      const { ok, results, revision } = await unlessAborted(wasTaken ? overdue : undefined, look);
       if (!ok) this.#lose('is lost: its key was deleted');
       this.signal.throwIfAborted();
       const [ahead] = (results[0] as ResultOf<'pairs'>).pairs;

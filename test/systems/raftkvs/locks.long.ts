@@ -277,6 +277,17 @@ scenario(
   },
 );
 
+scenario('a timed wait behind a holder ends as taken if the cluster falls silent', async (scene, world) => {
+  const client = scene.client('client');
+  await (
+    await scene.contend(scene.client('holder'))
+  ).lock;
+  const waiter = await scene.contend(client, { waitMilliseconds: 1_000, ttlSeconds: 60 });
+  await world.sleep(500);
+  await intercept(client, () => new Promise(() => undefined));
+  await expect(waiter.lock).rejects.toMatchObject({ code: 'RAFTKVS_LOCK_TAKEN' });
+});
+
 scenario('after waitMilliseconds, a request without an answer is not repeated', async (scene) => {
   const client = scene.client('client');
   await intercept(client, ({ op }, send) =>
