@@ -1,5 +1,6 @@
 import type { Environment } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
+import { sizeOfOperation } from '../protocol/operation-checks.ts';
 import { plainPut } from '../protocol/operations.ts';
 import type { Operation, Result } from '../protocol/operations.ts';
 import { charactersOf, isKeyed, isRenewal } from '../protocol/requests.ts';
@@ -54,7 +55,9 @@ export class Packer {
     const isUrgent = isRenewal(request);
     if (this.unanswered >= longestQueue && !isUrgent)
       return Promise.reject(new RaftkvsError('RAFTKVS_BUSY', `${longestQueue} requests are waiting already`));
-    const [operation, characters] = [this.operationOf(request), charactersOf(request)];
+    const operation = this.operationOf(request);
+    // A transaction may have thousands of parts without any text.
+    const characters = operation?.op === 'txn' ? sizeOfOperation(operation) : charactersOf(request);
     if (operation === undefined || characters > mostCharacters) return this.options.send(request);
     const isRead = request.type === 'get' || request.type === 'query';
     const pack = isRead ? this.reads : isUrgent ? this.renewals : this.writes;

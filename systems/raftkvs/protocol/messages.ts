@@ -6,16 +6,10 @@ import type { MessageToClient, MessageToServer } from '../../../generated/raftkv
 import { mostServers } from '../config/schema.ts';
 import { byteLengthOf, isStoredForm } from './bytes.ts';
 import { lowestGuest } from './node-ids.ts';
-import { faultOf, longestTtlSeconds, sizeOfOperation } from './operation-checks.ts';
+import { faultOf, longestTtlSeconds, partBytes, sizeOfOperation } from './operation-checks.ts';
 import { noLease } from './operations.ts';
 import type { Operation } from './operations.ts';
-import {
-  clientFrameLimitBytes,
-  hashCharacters,
-  isStorable,
-  partBytes,
-  requestLimitBytes,
-} from './requests.ts';
+import { clientFrameLimitBytes, hashCharacters, isStorable, requestLimitBytes } from './requests.ts';
 
 export function serverMessageSchema(numServers: number): Schema<MessageToServer> {
   return model({ NumServers: numServers }).schemas.MessageToServer;

@@ -4,7 +4,7 @@ import { RaftkvsError } from '../errors.ts';
 import { byteLengthOf, isStoredForm, showStored } from './bytes.ts';
 import { noLease } from './operations.ts';
 import type { Comparison, KeyOperation, KeyRange, Operation, Transaction } from './operations.ts';
-import { partBytes, requestLimitBytes } from './requests.ts';
+import { requestLimitBytes } from './requests.ts';
 
 export interface OperationFault {
   readonly cause: 'too many operations' | 'too deep' | 'too large' | 'duplicate key' | 'ttl' | 'malformed';
@@ -28,6 +28,9 @@ export const longestTtlSeconds = 9_000_000_000;
 
 /** Has room for a comparison and a put of the largest pairs of text, and fits into `clientFrameLimitBytes`. */
 export const operationLimitBytes = 2 * requestLimitBytes + 128 * 1024;
+
+/** Covers the names and numbers of an operation or a comparison. */
+export const partBytes = 160;
 
 /** Throws RAFTKVS_BAD_REQUEST if the operation has a fault. */
 export function checkOperation(operation: Operation): void {

@@ -82,9 +82,6 @@ export const frameLimitBytes = 256 * 1024 * 1024;
 /** Over TLS a server knows its clients from its peers. The largest request has a key and two values. */
 export const clientFrameLimitBytes = 4 * 1024 * 1024;
 
-/** Covers the names and numbers of an operation or a comparison. */
-export const partBytes = 160;
-
 export const longestIdempotencyKey = 255;
 
 /** Throws RAFTKVS_BAD_REQUEST if the request is malformed or cannot be stored. */
@@ -108,14 +105,14 @@ export function checkRequest(request: Request): void {
   checkSize(request.key, 'value' in request ? request.value : '');
 }
 
-/** The length of a request's keys and values, and `partBytes` for each operation and comparison. */
+/** The length of a request's keys and values. */
 export function charactersOf(request: Request): number {
   if ('ops' in request) return sumOf(request.ops);
   return request.key.length + ('value' in request ? request.value.length : 0);
 }
 
 function sumOf(parts: readonly (Operation | Comparison)[]): number {
-  let sum = partBytes * parts.length;
+  let sum = 0;
   for (const part of parts) {
     if ('compare' in part) sum += sumOf(part.compare) + sumOf(part.success) + sumOf(part.failure);
     if ('key' in part) sum += part.key.length;
