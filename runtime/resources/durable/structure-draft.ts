@@ -1,7 +1,6 @@
 import { compare, isFunctionLike, TlaFunction, ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { ARRAY_LIMIT, canonicalFunction } from '../../tla/functions/function.ts';
-import { treeFromSorted } from '../../tla/sorted-tree.ts';
 import { rootKey } from './structure-changes.ts';
 import type { Path } from './structure-changes.ts';
 
@@ -81,9 +80,11 @@ export class DraftFunction {
       add(key, this.contents[position]);
     }
     for (const { key, content } of others.slice(next)) add(key, content);
-    if (keys.length <= ARRAY_LIMIT) return canonicalFunction(keys, values);
-    // Build the tree now, so that the first section to update a large function is not delayed.
-    return TlaFunction.ofTree(treeFromSorted(keys, values));
+    const result = canonicalFunction(keys, values);
+    // Build the tree now, so that the first section to update a large function is not delayed. The arrays can go.
+    return result instanceof TlaFunction && result.size > ARRAY_LIMIT
+      ? TlaFunction.ofTree(result.tree)
+      : result;
   }
 
   /** Moves to a key in the sorted array, and returns false if it is absent. Gallops forward from the last lookup. */

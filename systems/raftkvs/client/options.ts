@@ -87,18 +87,27 @@ export function strayOptionWarner(
 
 const connectOptions = ['clientIds', 'concurrentRequests', 'requestTimeoutMilliseconds', 'tls', 'token'];
 
-/** Warns of each option of `connect` that is misspelt, or stands beside `servers`. Other fields have always been allowed. */
+/** Warns of each option of `connect` that is misspelt, or is in the first argument. Other fields are allowed. */
 export function warnOfConnectOptions(
   cluster: object | string,
   options: object,
   environment: Environment,
 ): void {
-  const misplaced = typeof cluster === 'string' || 'numServers' in cluster ? [] : Object.keys(cluster);
-  for (const name of [...misplaced, ...Object.keys(options).filter((own) => !connectOptions.includes(own))]) {
-    const meant = /timeout/iu.test(name) ? 'requestTimeoutMilliseconds' : nearestWord(name, connectOptions);
-    if (meant !== undefined)
-      environment.warn?.(
-        badRequest(`connect ignores the option \`${name}\`: write connect(cluster, { ${meant} })`),
-      );
+  const given = (fields: object): string[] =>
+    Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+  const first = typeof cluster === 'string' ? {} : cluster;
+  // A configuration has timeouts and a section `tls` of its own.
+  const isForeign = (name: string): boolean =>
+    !('numServers' in first) || (name !== 'tls' && connectOptions.includes(name));
+  const misplaced = given(first).filter((name) => isForeign(name) && !(name in options));
+  for (const name of [...misplaced, ...given(options).filter((own) => !connectOptions.includes(own))]) {
+    const meant = connectOptionLike(name);
+    const message = `connect ignores the option \`${name}\`: write connect(cluster, { ${meant} })`;
+    if (meant !== undefined) environment.warn?.(badRequest(message));
   }
+}
+
+function connectOptionLike(name: string): string | undefined {
+  if (['ca', 'cert', 'key'].includes(name)) return `tls: { ${name} }`;
+  return /timeout/iu.test(name) ? 'requestTimeoutMilliseconds' : nearestWord(name, connectOptions);
 }

@@ -209,12 +209,24 @@ it('connect warns of options that are misplaced or misspelt, and lease refuses a
   const warnings: string[] = [];
   const environment = { ...nodeEnvironment(), warn: ({ message }: Error) => void warnings.push(message) };
   const options = { environment, requestTimeout: 1, clientId: 1, owner: 'ada' };
-  const place = { servers: [cluster.config.servers.get(1)?.mailboxAddr ?? ''], token: 't' };
+  const place = {
+    servers: [cluster.config.servers.get(1)?.mailboxAddr ?? ''],
+    token: 't',
+    tls: undefined,
+    requestTimeoutMilliseconds: 1,
+  };
   const client = await cluster.connect(options, place);
+  const [config, flat] = [
+    { ...cluster.config, token: 't' },
+    { environment, clientIds: [], ca: 'ca.pem' },
+  ];
+  await cluster.connect(flat, config);
   expect(warnings).toEqual([
     'connect ignores the option `token`: write connect(cluster, { token })',
     'connect ignores the option `requestTimeout`: write connect(cluster, { requestTimeoutMilliseconds })',
     'connect ignores the option `clientId`: write connect(cluster, { clientIds })',
+    'connect ignores the option `token`: write connect(cluster, { token })',
+    'connect ignores the option `ca`: write connect(cluster, { tls: { ca } })',
   ]);
   await expect(
     Reflect.apply(client.lease.bind(client), client, [5, { keepAlive: false }]),
