@@ -93,7 +93,8 @@ describe('a durable archetype', () => {
 
   it('answers after the sync, and writes nothing for a section that changes nothing', async () => {
     const storage = rt.newMemoryStorage();
-    const node = await testNode({ storage });
+    // On a slow machine, a slice of the usual length may end between the calls, and so may its batch.
+    const node = await testNode({ storage, scheduler: { sliceMilliseconds: 10_000 } });
     const api = node.endpoint();
     void node.run(spec.newACounter, { durable: true, params: { api, step: 1, left: 9 } });
     storage.holdSyncs();
