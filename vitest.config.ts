@@ -21,6 +21,8 @@ const beyondCi = [
   'conformance/bindings',
   'editor/answers',
   'lint/architecture',
+  // CI runs this one on the newest Node.
+  'package/pack',
   'promises/runner',
   'simulation/resource-crashes',
   'specs/mutants/mutants',
@@ -28,6 +30,7 @@ const beyondCi = [
   'systems/raftkvs/etcd-fuzz',
   'systems/raftkvs/http-limits',
   'systems/raftkvs/mutants',
+  'systems/raftkvs/simulation',
   'systems/raftkvs/workload',
 ].map((name) => `test/${name}.long.ts`);
 
