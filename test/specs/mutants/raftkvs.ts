@@ -37,7 +37,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     defect: 'a put does not replace the value of a key',
     edits: [
       ['ELSE [xsm EXCEPT !.data = (key :> value) @@ @]', 'ELSE [xsm EXCEPT !.data = @ @@ (key :> value)]'],
-      ['!.data = (key :> value) @@ @,', '!.data = @ @@ (key :> value),'],
+      ['(row.key :> row.value) @@ tables.data', 'tables.data @@ (row.key :> row.value)'],
     ],
     model: 'MC_sessions.cfg',
     caughtBy: ['LastPutWins', 'ReadsOK'],
