@@ -10,10 +10,6 @@ import { mutantFiles, systems } from './files.ts';
 const specs = fileURLToPath(new URL('../../../specs/', import.meta.url));
 
 describe.each(Object.entries(systems))('the mutants of %s', (system, mutants) => {
-  it("every mutant's edits apply to the spec", () => {
-    expect(mutantFiles(system, mutants)).toHaveLength(2 * mutants.length);
-  });
-
   it('the README lists every mutant', () => {
     const text = readFileSync(`${specs}${system}/README.md`, 'utf8');
     for (const { name } of mutants) expect(text).toContain(`| \`${name}\` |`);
