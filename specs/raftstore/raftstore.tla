@@ -188,8 +188,7 @@ StoreOK == sm.revision = Len(ref.stores) /\ \A range \in Ranges : Read(range, 0)
 
 \* A change weighs at most this much here.
 Heaviest == ChangeWeight + 4
-IsBeyondHistory(start) ==
-  Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > RoomAfterTrimming(ref.room)
+IsBeyondHistory(start) == Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > ref.room
 
 PastOK == \A range \in Ranges, revision \in 1..(Len(ref.stores) + 1) :
   LET result == Read(range, revision)
