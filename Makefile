@@ -8,9 +8,7 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
-SPECS := $(foreach system,$(filter-out replication handover leaselock raftstore,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
-# This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
-PROTOCOL := runtime/protocols/replication.ts
+SPECS := $(shell find specs -name '*.tla' -not -path '*/mutants/*')
 
 # No target with a plain name is a file.
 .PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
@@ -25,7 +23,7 @@ $(MODULES): package.json package-lock.json
 	test -L node_modules || { npm ci --ignore-scripts && npm rebuild; }
 	@touch $(MODULES)
 
-$(DIST): $(MODULES) $(SOURCES) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) $(SPECS) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 
@@ -35,13 +33,8 @@ install: $(MODULES) ## Install the dependencies
 
 build: $(DIST) ## Compile everything to dist/
 
-generate: $(DIST) ## Regenerate generated/ and runtime/protocols/ from specs/
-	@for spec in $(SPECS); do \
-	  mkdir -p generated/$${spec%/*}; \
-	  node dist/cli/main.js compile specs/$$spec.tla -o generated/$$spec.ts; \
-	done
-	@node dist/cli/main.js compile specs/replication/replication.tla -o $(PROTOCOL)
-	@sed "s|'mpcal-ts/runtime/generated'|'../generated.ts'|" $(PROTOCOL) > $(PROTOCOL).new && mv $(PROTOCOL).new $(PROTOCOL)
+generate: $(MODULES) ## Regenerate generated/ and runtime/protocols/ from specs/, as the build does
+	npx tsx bundling/generate.ts
 
 playground: $(MODULES) ## Build site/, a static page that edits, checks and runs specs in the browser
 	npx tsx bundling/playground.ts site
@@ -60,7 +53,6 @@ clean: ## Remove the build output
 ### Run
 
 run: $(DIST) ## Start three raftkvs servers, put, get, kill the leader and a lock's holder; then a prompt
-	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts
 	@node dist/systems/raftkvs/demo.js
 
 run-counter: $(MODULES) ## Let three nodes add to a shared counter
@@ -77,6 +69,9 @@ run-orders: $(MODULES) ## Run an order service: ship an order, kill the server d
 
 ### Check a change
 
+quick: $(MODULES) ## Lint the changed files, and check the types and what is generated (BASE=commit, or all)
+	@bash .ci/quick $(BASE)
+
 format: $(MODULES) ## Format the code
 	npx prettier --write .
 
@@ -86,8 +81,7 @@ lint: $(MODULES) ## Check the architecture, the code, its format and the spellin
 	npx cspell --no-progress
 
 typecheck: $(MODULES) ## Check the types of everything, tests included
-	npx tsc -p tsconfig.json --noEmit
-	npx tsc -p web --noEmit
+	npm run --silent typecheck
 
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
@@ -112,6 +106,9 @@ mc: $(MODULES) ## Check the models of all systems, exhaustively
 	npx tsx test/specs/check-models.ts models
 
 check-mutants: check-spec-mutants $(if $(SYSTEM),,check-code-mutants) ## Check that every mutant of the specs and of the code is caught
+
+coverage: $(DIST) ## Find the branches of the runtime, validation and the raftkvs client that `make test` misses
+	npx vitest run --coverage $(VITEST_FLAGS)
 
 test-tlc: $(MODULES) ## Compare with the TLC in TLA2TOOLS_JAR, and test --engine tlc (needs a JDK)
 	npx vitest run --project tlc $(VITEST_FLAGS)
@@ -158,8 +155,12 @@ test-package: test-dist
 	npx vitest run --project long test/package
 
 # Fail if the compiled specs are out of date.
-check-generated: generate
-	git diff --exit-code -- generated runtime/protocols
+check-generated: $(MODULES)
+	npx tsx bundling/generate.ts --check
+
+# Fail if a golden file, the table of operators or a mutant is out of date.
+check-current: $(MODULES)
+	npx vitest run --maxWorkers 1 promises/mutants.test specs/mutants/files.test emit/golden.test compiler/catalogue.test
 
 # The mutants of the specs (SYSTEM=raftkvs for those of one).
 check-spec-mutants: mutants
