@@ -4,7 +4,12 @@ import type { TestUserConfig } from 'vitest/config';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** These change their process, or replace modules. */
+const root = at('.').replace(/[^\w/]/g, '\\$&');
+const sources = new RegExp(
+  `^${root}(catalogue|checker|cli|compiler|editor|generated|runtime|simulation|systems|test/specs/\\.compiled-\\w+)/.*\\.ts$`,
+);
+
+/** These change their process. */
 const apart = ['test/{bundling,disruption,docs,runtime/awaiting-raft}/**/*.test.ts'];
 
 const slow = { testTimeout: 900_000, maxConcurrency: 2 };
@@ -30,7 +35,6 @@ const beyondCi = [
   'systems/raftkvs/etcd-fuzz',
   'systems/raftkvs/http-limits',
   'systems/raftkvs/mutants',
-  'systems/raftkvs/simulation',
   'systems/raftkvs/workload',
 ].map((name) => `test/${name}.long.ts`);
 
@@ -47,6 +51,14 @@ const onRequest = {
   tlc: { testTimeout: 120_000 },
   editor: { testTimeout: 300_000, hookTimeout: 300_000 },
 };
+
+/** Node loads the sources, and Vite only the tests. Coverage and the mutants need Vite for both. */
+const loading = process.argv.includes('--coverage')
+  ? {}
+  : {
+      execArgv: ['--import', new URL('test/loading/register.js', import.meta.url).href],
+      server: { deps: { external: [sources] } },
+    };
 
 /** `--project` replaces this default. */
 const quick: Pick<TestUserConfig, 'project'> = { project: ['together', 'apart'] };
@@ -73,22 +85,28 @@ export default defineConfig({
     globalSetup: 'test/global-setup.ts',
     // chevrotain has some 700 small files, which take half a second to load.
     deps: { optimizer: { ssr: { enabled: true, include: ['chevrotain'] } } },
+    coverage: {
+      include: ['{runtime,checker/conformance,systems/raftkvs/client}/**/*.ts'],
+      exclude: ['runtime/protocols'],
+      reporter: ['text', 'html', 'json'],
+    },
     projects: [
       // Loading the sources takes as long as most tests, so each worker loads them only once.
       {
         extends: true,
         test: {
           name: 'together',
+          ...loading,
           include: ['test/**/*.test.ts'],
           exclude: apart,
           isolate: false,
-          setupFiles: ['test/fresh-registers.ts', 'test/bundled-threads.ts'],
+          setupFiles: ['test/fresh-registers.ts', 'test/loading/bundled-threads.ts'],
         },
       },
-      { extends: true, test: { name: 'apart', include: apart } },
+      { extends: true, test: { name: 'apart', ...loading, include: apart } },
       ...Object.entries(onRequest).map(([name, options]) => ({
         extends: true as const,
-        test: { name, include: [`test/**/*.${name}.ts`], ...options },
+        test: { name, ...loading, include: [`test/**/*.${name}.ts`], ...options },
       })),
     ],
   },

@@ -19,13 +19,19 @@ export class WorkerFailure extends CheckerError {
 
 /**
  * Starts a thread on one of this folder's entry points. The built package finds it through "imports" in package.json.
- * Tests and benchmarks run the sources through the tsx loader.
+ * The sources run through the tsx loader.
  */
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
   if (import.meta.url?.endsWith('.ts') !== true)
     return new Worker(builtEntry(name), { ...nodeOptions(), ...options });
-  return threadOnSources(new URL(`./${name}.ts`, import.meta.url), options);
+  return sourceThreads.start(name, options);
 }
+
+/** Tests replace this, because the sources take seconds to load. */
+export const sourceThreads = {
+  start: (name: string, options: WorkerOptions): Worker =>
+    threadOnSources(new URL(`./${name}.ts`, import.meta.url), options),
+};
 
 /** Starts a thread on a TypeScript file. */
 export function threadOnSources(entry: URL, options: WorkerOptions): Worker {

@@ -1,4 +1,4 @@
-import { bundled } from '../../bundled-threads.ts';
+import { bundled } from '../../loading/bundled-threads.ts';
 
 /** Lets a thread build `namedToyModel(argument)`. */
 export const toyRecipe = (...argument: readonly [string, ...number[]]) => ({

@@ -1,7 +1,7 @@
 import { simulate } from 'mpcal-ts/testing';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KnownServers } from '../../../systems/raftkvs/client/known-servers.ts';
-import type * as contacts from '../../../systems/raftkvs/server/contacts.ts';
+import { Contacts } from '../../../systems/raftkvs/server/contacts.ts';
 import { failureOf } from '../../simulation/hosts.ts';
 import { wholeSpec } from '../../specs/compiled-spec.ts';
 import { growingCluster, rollingRestart, steadyCluster } from './simulated-cluster.ts';
@@ -11,21 +11,6 @@ import { turmoils, workloadTurmoil } from './turmoil.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 2) }, (_, index) => firstSeed + index);
-
-const defects = vi.hoisted(() => ({ knowsOnlyFounders: false }));
-
-vi.mock('../../../systems/raftkvs/server/contacts.ts', async (original) => {
-  const { Contacts } = await original<typeof contacts>();
-  class DefectiveContacts extends Contacts {
-    constructor(...[config, storage]: ConstructorParameters<typeof Contacts>) {
-      const servers = new Map([...config.servers].filter(([id]) => id <= config.numServers));
-      if (defects.knowsOnlyFounders)
-        super({ ...config, servers }, { ...storage, memberNote: undefined, exchanges: 0 });
-      else super(config, storage);
-    }
-  }
-  return { Contacts: DefectiveContacts };
-});
 
 describe(
   'the real servers and clients of raftkvs answer linearizably under faults',
@@ -55,8 +40,12 @@ describe('the simulation finds', () => {
   const [options, scenario] = growingCluster;
 
   it('a founder with an empty disk that starts a second cluster', async () => {
-    defects.knowsOnlyFounders = true;
-    onTestFinished(() => void (defects.knowsOnlyFounders = false));
+    // Each server knows only the founder, whatever the constructor assigns.
+    const circumstances = { isAlone: true, hadDirectory: false, hasLostMembers: false };
+    for (const [field, value] of Object.entries({ ids: [1], remembered: [], circumstances })) {
+      Object.defineProperty(Contacts.prototype, field, { get: () => value, set() {}, configurable: true });
+      onTestFinished(() => void Reflect.deleteProperty(Contacts.prototype, field));
+    }
     const failure = await failureOf(options, scenario);
     expect(failure.message).toMatch(/form the clusters|not linearizable|belongs to cluster/u);
   });

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { buildSync } from 'esbuild';
 import { beforeEach, vi } from 'vitest';
-import * as thread from '../checker/parallel/thread.ts';
+import { sourceThreads } from '../../checker/parallel/thread.ts';
 
 const entries = ['checker/parallel/worker', 'checker/parallel/simulation-worker', 'test/checker/toy-models'];
 
@@ -14,7 +14,7 @@ export function bundled(name: string): URL {
   const outdir = join(process.env['MPCAL_TEST_FOLDER'] as string, `threads-${process.env['VITEST_POOL_ID']}`);
   if (!existsSync(outdir))
     buildSync({
-      entryPoints: entries.map((entry) => fileURLToPath(new URL(`../${entry}.ts`, import.meta.url))),
+      entryPoints: entries.map((entry) => fileURLToPath(new URL(`../../${entry}.ts`, import.meta.url))),
       outdir,
       entryNames: '[name]',
       outExtension: { '.js': '.mjs' },
@@ -28,5 +28,5 @@ export function bundled(name: string): URL {
 }
 
 beforeEach(() => {
-  vi.spyOn(thread, 'newThread').mockImplementation((name, options) => new Worker(bundled(name), options));
+  vi.spyOn(sourceThreads, 'start').mockImplementation((name, options) => new Worker(bundled(name), options));
 });

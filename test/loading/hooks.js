@@ -1,0 +1,45 @@
+/** Module hooks with which Node loads our TypeScript. This file is JavaScript, because nothing could load it otherwise. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+const require = createRequire(import.meta.url);
+const root = new URL('../../', import.meta.url);
+const tsconfig = require('../../tsconfig.json');
+const options = {
+  loader: 'ts',
+  format: 'esm',
+  target: 'es2023',
+  sourcemap: 'inline',
+  sourcesContent: false,
+  tsconfigRaw: tsconfig,
+};
+const settings = JSON.stringify([options, require('esbuild/package.json').version]);
+const cache = fileURLToPath(new URL('tmp/sources/', root));
+mkdirSync(cache, { recursive: true });
+
+const aliases = new Map([
+  ...Object.entries(tsconfig.compilerOptions.paths).map(([name, [path]]) => [name, new URL(path, root)]),
+  // Its 700 small files take half a second to load, and it ships a bundle of them.
+  ['chevrotain', new URL('../chevrotain.mjs', pathToFileURL(require.resolve('chevrotain')))],
+]);
+
+export function resolve(specifier, context, next) {
+  const url = /^\..*\.ts$/u.test(specifier) ? new URL(specifier, context.parentURL) : aliases.get(specifier);
+  return url === undefined ? next(specifier, context) : { url: url.href, shortCircuit: true };
+}
+
+export async function load(url, context, next) {
+  if (!url.endsWith('.ts')) return next(url, context);
+  const text = readFileSync(new URL(url), 'utf8');
+  const name = url.slice(url.lastIndexOf('/') + 1);
+  const cached = cache + createHash('sha256').update(`${settings}\0${name}\0${text}`).digest('hex');
+  if (!existsSync(cached)) {
+    const { code } = await require('esbuild').transform(text, { ...options, sourcefile: name });
+    // Another worker must never read half a file.
+    writeFileSync(`${cached}.${process.pid}`, code);
+    renameSync(`${cached}.${process.pid}`, cached);
+  }
+  return { format: 'module', source: readFileSync(cached, 'utf8'), shortCircuit: true };
+}
