@@ -226,6 +226,14 @@ bench-%:
 bench-raftkvs: $(DIST)
 	npx tsx bench/raftkvs.ts
 
+# Measure the gRPC throughput of raftkvs and etcd with h2load.
+bench-grpc: $(DIST)
+	npx tsx bench/raftkvs-grpc.ts $(ARGS)
+
+# Measure tail latency and restarts with 300,000 pairs, beside etcd (ARGS='--pairs 50000 --rate 500').
+bench-tails: $(DIST)
+	npx tsx bench/raftkvs-tails.ts $(ARGS)
+
 # Measure the HTTP API of raftkvs beside etcd's JSON gateway.
 bench-http: $(DIST)
 	npx tsx bench/raftkvs-http.ts

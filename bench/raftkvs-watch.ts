@@ -7,10 +7,11 @@ import { publish, tableHead, tableRow } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import { grpcClient, leaderAmong } from './raftkvs/grpc-client.ts';
-import { positive } from './raftkvs/measure.ts';
+import { median, positive } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
+import { peerLine } from './raftkvs/report.ts';
 import { Watchers } from './raftkvs/watchers.ts';
 
 const usage = `Measures the time from the start of a put until its last watcher has the event, beside etcd, which must be on
@@ -65,10 +66,6 @@ const { values } = parseArgs({
 });
 const count = positive('watchers', values.watchers);
 const turnMilliseconds = 1000 * positive('duration', values.duration);
-
-function median(numbers: readonly number[]): number {
-  return numbers.toSorted((a, b) => a - b)[numbers.length >> 1] ?? NaN;
-}
 
 function keyOf({ name, isOneKey }: Scene, watcher: number): string {
   return `${name}/${isOneKey ? 0 : watcher % count}`;
@@ -169,7 +166,7 @@ try {
     );
   for (const scene of scenes) if (scene.name.includes(values.only)) print(await rowOf([ours, etcd], scene));
   print('');
-  print(`${await idleLineOf(ours)} The peer is ${version.replace(' Version:', '')}.`);
+  print(`${await idleLineOf(ours)} ${peerLine(version)}`);
   if (process.argv.length === 2) publish('raftkvs watchers', lines);
 } finally {
   for (const one of started.reverse()) await one.stop();

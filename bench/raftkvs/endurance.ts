@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fill } from './load.ts';
 import { startRaftkvs } from './ours.ts';
 import type { OurCluster } from './ours.ts';
+import { memoryMegabytes } from './processes.ts';
 import { table } from './report.ts';
 
 const clients = 500;
@@ -21,10 +22,6 @@ export interface Endurance {
   readonly restartMilliseconds: number;
   /** The memory of that follower at the end of its restart. */
   readonly restartMegabytes: number;
-}
-
-function memoryMegabytes(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 function diskMegabytes(directory: string): number {

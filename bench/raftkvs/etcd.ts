@@ -4,6 +4,7 @@ import { freePorts } from '../../systems/raftkvs/local-cluster.ts';
 import type { Cluster } from './cluster.ts';
 import { grpcClient, leaderAmong } from './grpc-client.ts';
 import { start } from './processes.ts';
+import type { Started } from './processes.ts';
 
 /** The first line of `etcd --version`; undefined when etcd is not on the PATH. */
 export function etcdVersion(): string | undefined {
@@ -14,6 +15,9 @@ export function etcdVersion(): string | undefined {
 export interface EtcdCluster extends Cluster {
   /** The leader's comes first. */
   readonly urls: readonly string[];
+  kill(url: string): Promise<void>;
+  /** Starts a killed member on its data. `pids` and `client` do not follow it. */
+  restart(url: string): void;
 }
 
 /** Starts up to three etcd members on loopback, with etcd's own settings: every entry is synced before it counts. */
@@ -22,7 +26,7 @@ export async function startEtcd(directory: string, size = 3): Promise<EtcdCluste
   const names = ['one', 'two', 'three'].slice(0, size);
   const clientUrls = names.map((_, index) => `http://127.0.0.1:${ports[index]}`);
   const peerUrls = names.map((_, index) => `http://127.0.0.1:${ports[size + index]}`);
-  const members = names.map((name, index) =>
+  const startMember = (name: string, index: number): Started =>
     start('etcd', [
       ...['--name', name, '--data-dir', join(directory, name), '--logger', 'zap', '--log-level', 'error'],
       ...[
@@ -39,8 +43,13 @@ export async function startEtcd(directory: string, size = 3): Promise<EtcdCluste
       ],
       ...['--initial-cluster', names.map((peer, at) => `${peer}=${peerUrls[at]}`).join(',')],
       ...['--initial-cluster-state', 'new', '--initial-cluster-token', 'bench'],
-    ]),
-  );
+    ]);
+  const members = names.map(startMember);
+  const kill = async (url: string): Promise<void> => members[clientUrls.indexOf(url)]?.stop('SIGKILL');
+  const restart = (url: string): void => {
+    const index = clientUrls.indexOf(url);
+    members[index] = startMember(names[index] ?? '', index);
+  };
   try {
     const leaderUrl = await leaderAmong(clientUrls, () => {
       const ended = members.find(({ process }) => process.exitCode !== null);
@@ -52,7 +61,7 @@ export async function startEtcd(directory: string, size = 3): Promise<EtcdCluste
       await Promise.all(members.map((member) => member.stop()));
     };
     const urls = [...new Set([leaderUrl, ...clientUrls])];
-    return { name: 'etcd', pids: members.map((member) => member.pid), client, urls, stop };
+    return { name: 'etcd', pids: members.map((member) => member.pid), client, urls, kill, restart, stop };
   } catch (error) {
     await Promise.all(members.map((member) => member.stop('SIGKILL')));
     throw error;

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
+import { methods, pathOf } from '../../systems/raftkvs/etcd/messages.ts';
 import type { StoreClient } from './load.ts';
 import { waitUntil } from './processes.ts';
 
@@ -20,12 +21,23 @@ export async function leaderAmong(urls: readonly string[], check?: () => void): 
   return leader;
 }
 
-export async function grpcClient(url: string): Promise<StoreClient> {
+export interface GrpcClient extends StoreClient {
+  /** Stores up to 128 pairs in one transaction, and returns its revision. */
+  putAll(pairs: readonly { readonly key: string; readonly value: string }[]): Promise<number>;
+}
+
+export async function grpcClient(url: string): Promise<GrpcClient> {
   const connection = await GrpcConnection.open(url);
   if (connection === undefined) throw new Error(`nobody listens at ${url}`);
   return {
     put: async (_client, key, value) => {
       await connection.call('/etcdserverpb.KV/Put', encodeFields([Buffer.from(key), Buffer.from(value)]));
+    },
+    putAll: async (pairs) => {
+      const request = methods.Txn.request.encode({ success: pairs.map((requestPut) => ({ requestPut })) });
+      const { header } = methods.Txn.response.decode(await connection.call(pathOf('Txn'), request));
+      if (header === undefined) throw new Error(`${url} answered a transaction without a revision`);
+      return header.revision;
     },
     get: async (_client, key) => {
       const answer = await connection.call('/etcdserverpb.KV/Range', encodeFields([Buffer.from(key)]));
@@ -63,6 +75,8 @@ class GrpcConnection {
   private constructor(session: ClientHttp2Session) {
     this.session = session;
     session.setMaxListeners(0);
+    // A killed server may reset the connection. Its calls report that.
+    session.on('error', () => undefined);
   }
 
   /** Undefined when nobody listens. */

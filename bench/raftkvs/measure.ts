@@ -39,6 +39,10 @@ export function planOf(values: Readonly<Record<keyof typeof planFlags, string>>,
   };
 }
 
+export function median(numbers: readonly number[]): number {
+  return numbers.toSorted((a, b) => a - b)[numbers.length >> 1] ?? NaN;
+}
+
 const rounds = 3;
 /** The stores take turns within a round, so that a change in the machine's speed affects both. */
 const turns = 2;

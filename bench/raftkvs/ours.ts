@@ -21,7 +21,14 @@ interface Extras {
   /** With this, the servers use TLS and check the clients' role. */
   readonly authority?: Authority | undefined;
   readonly servesEtcd?: boolean;
+  /** Uses etcd's election timeout and heartbeat. */
+  readonly hasEtcdTimeouts?: boolean;
 }
+
+const etcdTimeouts = {
+  leaderElection: { timeout: '1s', timeoutOffset: '1s' },
+  appendEntriesSendInterval: '100ms',
+};
 
 function clientOf(store: Raftkvs.RaftkvsClient): StoreClient {
   return {
@@ -35,7 +42,7 @@ function clientOf(store: Raftkvs.RaftkvsClient): StoreClient {
 /** Three raftkvs servers on loopback with the shipped settings, data synced to disk, and one connection for all clients. */
 export async function startRaftkvs(
   numClients: number,
-  { nodeArguments = [], authority, servesEtcd = false }: Extras = {},
+  { nodeArguments = [], authority, servesEtcd = false, hasEtcdTimeouts = false }: Extras = {},
 ): Promise<OurCluster> {
   const serverProgram = builtProgram('server');
   if (serverProgram === undefined)
@@ -49,7 +56,7 @@ export async function startRaftkvs(
   const servers = await LocalCluster.start({
     numServers: 3,
     numClients,
-    settings,
+    settings: { ...settings, ...(hasEtcdTimeouts && etcdTimeouts) },
     nodeArguments,
     serverProgram,
     serverFlags: (id) => (servesEtcd ? ['--etcd', addresses[id - 1] ?? ''] : []),

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -11,6 +11,14 @@ export interface Started {
   readonly tail: () => string;
   /** Sends a signal and waits for the end; resolves at once when it has ended. */
   stop(signal?: NodeJS.Signals): Promise<void>;
+}
+
+/** The first line of `program --version`. If the program is missing, says where to get it and exits. */
+export function requireProgram(program: string, debianPackage: string): string {
+  const { status, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  if (status === 0) return stdout.split('\n')[0] ?? '';
+  process.stderr.write(`This benchmark needs ${program} on the PATH. Debian has it in ${debianPackage}.\n`);
+  process.exit(1);
 }
 
 /** Starts a program; `onLine` sees each line of its output. */
@@ -61,6 +69,11 @@ function cpuSecondsOf(pid: number): number {
   // The second field, the program's name in brackets, may hold spaces.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
+}
+
+/** The resident memory of a process. */
+export function memoryMegabytes(pid: number): number {
+  return Number(/VmRSS:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 /** Resolves when `condition` holds; throws after the time limit. */

@@ -88,7 +88,11 @@ export function comparisonLines(rows: readonly Row[], etcdVersion: string): read
     );
     return tableRow([ours.workload, String(ours.clients), ...rates, ...ratios, ...cpu]);
   });
-  return [...tableHead(heads), ...lines, '', `The peer is ${etcdVersion.replace(' Version:', '')}.`];
+  return [...tableHead(heads), ...lines, '', peerLine(etcdVersion)];
+}
+
+export function peerLine(etcdVersion: string): string {
+  return `The peer is ${etcdVersion.replace(' Version:', '')}.`;
 }
 
 /** The table for the manual that compares TLS with plain TCP. */
