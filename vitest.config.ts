@@ -10,7 +10,10 @@ const sources = new RegExp(
 );
 
 /** These change their process. */
-const apart = ['test/{bundling,disruption,docs,runtime/awaiting-raft}/**/*.test.ts'];
+const apart = ['test/bundling/**/*.test.ts'];
+
+/** Extra certificates slow down every start of Node, and these tests reach nothing but loopback. */
+const env = { NODE_EXTRA_CA_CERTS: '' };
 
 const slow = { testTimeout: 900_000, maxConcurrency: 2 };
 const oracle = ['test/checker/oracle.long.ts'];
@@ -46,17 +49,20 @@ const onRequest = {
   ci: { ...slow, include: ['test/**/*.long.ts'], exclude: [...oracle, ...beyondCi] },
   race: slow,
   chromium: {},
-  postgres: { testTimeout: 60_000, isolate: false, globalSetup: 'test/runtime/postgres/server-setup.ts' },
-  etcd: { testTimeout: 120_000, globalSetup: 'test/systems/raftkvs/etcd-oracle/programs-setup.ts' },
-  tlc: { testTimeout: 120_000 },
+  postgres: { isolate: false, globalSetup: 'test/runtime/postgres/server-setup.ts' },
+  etcd: { globalSetup: 'test/systems/raftkvs/etcd-oracle/programs-setup.ts' },
+  tlc: {},
   editor: { testTimeout: 300_000, hookTimeout: 300_000 },
 };
+
+/** Node 20 has only a costly optimiser, and most code of a test does not run for long enough to repay it. */
+const patientOptimiser = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : [];
 
 /** Node loads the sources, and Vite only the tests. Coverage and the mutants need Vite for both. */
 const loading = process.argv.includes('--coverage')
   ? {}
   : {
-      execArgv: ['--import', new URL('test/loading/register.js', import.meta.url).href],
+      execArgv: [...patientOptimiser, '--import', new URL('test/loading/register.js', import.meta.url).href],
       server: { deps: { external: [sources] } },
     };
 
@@ -80,8 +86,10 @@ export default defineConfig({
     ...quick,
     // By default vitest leaves one core free, which would halve a two-core machine.
     maxWorkers: '100%',
-    testTimeout: 30_000,
-    hookTimeout: 30_000,
+    // These limits only end a test that hangs.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    expect: { poll: { timeout: 60_000, interval: 10 } },
     globalSetup: 'test/global-setup.ts',
     // chevrotain has some 700 small files, which take half a second to load.
     deps: { optimizer: { ssr: { enabled: true, include: ['chevrotain'] } } },
@@ -96,6 +104,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'together',
+          env,
           ...loading,
           include: ['test/**/*.test.ts'],
           exclude: apart,
@@ -103,7 +112,7 @@ export default defineConfig({
           setupFiles: ['test/fresh-registers.ts', 'test/loading/bundled-threads.ts'],
         },
       },
-      { extends: true, test: { name: 'apart', ...loading, include: apart } },
+      { extends: true, test: { name: 'apart', env, ...loading, include: apart } },
       ...Object.entries(onRequest).map(([name, options]) => ({
         extends: true as const,
         test: { name, ...loading, include: [`test/**/*.${name}.ts`], ...options },

@@ -1,9 +1,9 @@
 /** A node with instances in every status, for the tests of `state` and of the metrics. */
-import { vi } from 'vitest';
 import type { NodeOptions, Plain } from '../../runtime/index.ts';
 import { testNode } from '../runtime/node/fixtures.ts';
 import type { Factory } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
+import { eventually } from '../waiting.ts';
 
 const text = `---- MODULE shop ----
 EXTENDS Naturals, TLC
@@ -34,7 +34,7 @@ export async function shop(options: NodeOptions<Plain>) {
     );
     await Promise.all(Object.entries(plans).map(([id, plan]) => instances.start(id, { plan, due })));
     const busy = Object.values(plans).filter((plan) => plan === 'work').length;
-    await vi.waitUntil(async () => (await instances.counts()).running === busy, { timeout: 20_000 });
+    await eventually(async () => (await instances.counts()).running === busy);
     return instances;
   };
   const orders = await open('order', { a: 'wait', b: 'fail', c: 'finish', d: 'work', e: 'wait' });

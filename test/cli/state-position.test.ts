@@ -1,9 +1,10 @@
 /** What an operator learns about an instance that does not get on, from the program and from `mpcal-ts state`. */
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import type { MPCalContext } from '../../runtime/index.ts';
 import { testNode } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
+import { eventually } from '../waiting.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 
 const text = `---- MODULE trip ----
@@ -40,7 +41,7 @@ it('names the call that an instance is in, its last failure, and no variable wit
   const { trips } = await openTrips(folder, 1);
   const state = async (...args: string[]) => (await runIn(folder, 'state', 'data', ...args)).out;
   for (const plan of ['fly', 'hold', 'stay', 'undo']) await trips.start(plan, { plan });
-  await vi.waitUntil(async () => (await trips.counts()).waiting === 4, { timeout: 20_000 });
+  await eventually(async () => (await trips.counts()).waiting === 4);
   const result = { ok: false, error: 'down' };
   expect((await trips.list()).map(({ label, place, variables }) => [label, place, variables])).toEqual([
     ['Retry(fly).retryPause', 'trip.tla:12', { plan: 'fly', count: 0, result }],
@@ -62,7 +63,7 @@ it('names an instance whose state does not fit, and the differences', async () =
   await old.trips.start('a', { plan: 'hold' });
   await old.node.close();
   const { node } = await openTrips(folder, 2);
-  await vi.waitUntil(() => node.warnings.length > 0, { timeout: 20_000 });
+  await eventually(() => node.warnings.length > 0);
   expect(String(node.warnings[0])).toContain('the instance "a" of trip has failed: ATrip cannot resume');
   expect((await runIn(folder, 'state', 'data')).out).toContain(
     'cannot resume: it has version 1, but the program has version 2',

@@ -91,7 +91,7 @@ describe('trace show', () => {
   });
 });
 
-describe('trace harvest', { timeout: 60_000 }, () => {
+describe('trace harvest', () => {
   const program = `const { MPCAL_TRACE_DIR: to, MPCAL_DISRUPT_SEED: seed } = process.env;
     fs.writeFileSync(to + '/run.log', JSON.stringify({ vars: { odd: seed % 2 } }));
     process.exitCode = seed === '4' ? 3 : 0;`;

@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { watch } from '../../cli/watch.ts';
 import { runIn, temporaryFolder } from './harness.ts';
@@ -38,7 +38,7 @@ class Watcher {
 
   /** Waits for a text, and returns all output since the last call. */
   async outputUntil(text = waiting): Promise<string> {
-    await vi.waitFor(() => expect(this.#output).toContain(text), { timeout: 20_000, interval: 10 });
+    await expect.poll(() => this.#output).toContain(text);
     const output = this.#output;
     this.#output = '';
     return output;

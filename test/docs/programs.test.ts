@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { buildSync } from 'esbuild';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 import * as resources from '../../runtime/resources/index.ts';
@@ -126,30 +127,19 @@ describe('docs/resources/your-own.md', () => {
   });
 
   it('the resource passes its tests under node:test', async () => {
-    const paths = {
-      'mpcal-ts/runtime': ['../../../runtime/index.ts'],
-      'mpcal-ts/testing': ['../../../simulation/index.ts'],
-    };
-    writeFileSync(`${folder}/paths.json`, JSON.stringify({ compilerOptions: { paths } }));
     // Not named *.test.ts, or a concurrent run of vitest would collect it.
     writeFileSync(`${folder}/publisher-tests.ts`, tests.join('\n'));
     // The other tests of crashes only take time.
     const quick = '^(?!.*( map,|rollback))';
     writeFileSync(`${folder}/news.tla`, blocks('resources/your-own.md', 'tla')[0]?.text ?? '');
+    buildSync({ entryPoints: [`${folder}/publisher*.ts`], outdir: folder });
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      [
-        '--import',
-        'tsx',
-        '--test',
-        '--test-reporter=tap',
-        `--test-name-pattern=${quick}`,
-        'publisher-tests.ts',
-      ],
-      { cwd: folder, env: { ...process.env, TSX_TSCONFIG_PATH: `${folder}/paths.json` } },
+      ['--test-reporter=tap', `--test-name-pattern=${quick}`, 'publisher-tests.js'],
+      { cwd: folder },
     );
     expect(stdout).toMatch(/ok \d+ - a publisher sends committed values in order/);
     expect(stdout).toMatch(/ok \d+ - a publisher does what Topic allows: alone[^#\n]*$/m);
     expect(stdout).toContain('# fail 0');
-  }, 120_000);
+  });
 });

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { eventually } from '../waiting.ts';
 import { argumentsOf, campaignsIn } from './campaigns.ts';
 import type { Campaign } from './campaigns.ts';
 import { soak } from './soak.ts';
@@ -64,7 +65,7 @@ it('a soak ends a round that outlasts it, and does not count that round', async 
   const mark = join(folder, 'started');
   const script = `require('fs').writeFileSync(${JSON.stringify(mark)}, ''); setTimeout(() => {}, 60000)`;
   const result = soakFor(1, [scripted('endless', script)]);
-  await vi.waitUntil(() => existsSync(mark), 20_000);
+  await eventually(() => existsSync(mark));
   end.abort();
   expect(await result).toBe(false);
   expect(lines).toContain('No round finished in time: endless.');

@@ -1,7 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { ModelTestOptions } from '../../../checker/index.ts';
 import { testAgainstModel } from '../../../checker/index.ts';
+import { stopTheClock } from '../../waiting.ts';
 import { mismatchOf, queueSpec, specWith } from './specs.ts';
+
+// Shortening a path has a budget of time.
+beforeEach(() => void stopTheClock());
 
 /** A ring buffer. Its indices are state that the spec lacks. */
 class Ring {

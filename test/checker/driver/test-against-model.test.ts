@@ -1,9 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { ModelTestOptions } from '../../../checker/index.ts';
 import { testAgainstModel } from '../../../checker/index.ts';
 import { Random } from '../../../checker/model/index.ts';
+import { stopTheClock } from '../../waiting.ts';
 import { accountsSpec, linkSpec, messagesSpec, mismatchOf, poolSpec, queueSpec, specWith } from './specs.ts';
+
+// Shortening a path has a budget of time.
+beforeEach(() => void stopTheClock());
 
 const nothing = (): void => undefined;
 

@@ -73,7 +73,7 @@ describe('a profile', () => {
 
   it('gives the trials of a reduction to their label', async () => {
     const spec = module(`(* --algorithm Spec { process (P \\in 1..2) variables m = 0; {
-  costly: await \\A a \\in 1..400 : \\A b \\in 1..1000 : a + b + m > 1; } } *)`);
+  costly: await \\A a \\in 1..8000 : \\A b \\in 1..1000 : a + b + m > 1; } } *)`);
     const { profile } = await profiled(spec, 'SPECIFICATION Spec', { reduce: true });
     const [first] = profile.spec;
     const ofChecker = profile.checker.filter(({ name }) => /reduction|fingerprints/.test(name));

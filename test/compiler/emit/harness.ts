@@ -1,4 +1,4 @@
-import ts from 'typescript';
+import { transform } from 'sucrase';
 import { check, compile, Source } from '../../../compiler/index.ts';
 import type { Diagnostic } from '../../../compiler/index.ts';
 import { emitExpression } from '../../../compiler/emit/index.ts';
@@ -62,15 +62,16 @@ type Exports = Readonly<Record<string, unknown>>;
 
 /** Compiles and loads a spec, and returns its exports. */
 export function load(text: string): Exports {
-  const { outputText } = ts.transpileModule(typescriptOf(text), {
-    compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 },
+  const { code } = transform(typescriptOf(text), {
+    transforms: ['typescript', 'imports'],
+    disableESTransforms: true,
   });
   const exports: Record<string, unknown> = {};
   const require = (name: string): unknown => {
     if (name !== 'mpcal-ts/runtime/generated') throw new Error(`generated code imports ${name}`);
     return generated;
   };
-  new Function('exports', 'require', outputText)(exports, require);
+  new Function('exports', 'require', code)(exports, require);
   return exports;
 }
 

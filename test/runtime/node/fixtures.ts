@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { newOutputChannel, nodeEnvironment, fromValue, openNode } from '../../../runtime/index.ts';
@@ -14,6 +13,7 @@ import type {
 } from '../../../runtime/index.ts';
 import { unpack } from '../../archive.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
+import { settle } from '../../waiting.ts';
 
 export type Factory = (
   bindings: { self: Plain; params: object },
@@ -40,10 +40,7 @@ export async function testNode(
   return Object.assign(node, { warnings });
 }
 
-/** Lets everything happen that needs no timer and no socket. */
-export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 12; turn += 1) await setImmediate();
-}
+export { settle };
 
 /** An output channel that appends to `values`. */
 export function outputTo(values: Plain[]): ReturnType<typeof newOutputChannel> {

@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
+import { eventually } from '../../waiting.ts';
 import { Shared } from '../kernel/archetypes.ts';
 import { temporaryFolder } from '../net/tls/world.ts';
 import { outputTo, settle, spec as fixtures, testNode } from './fixtures.ts';
@@ -167,10 +168,7 @@ describe('no outsider sees state that a crash could undo', () => {
     const [gate, files, seen] = [rt.newChannel(1), rt.newFileSystem(temporaryFolder()), [] as rt.Plain[]];
     void start(spec.newATogether, { kept, effect: gate });
     void start(spec.newAPutFile, { gate, to: files });
-    await vi.waitUntil(() => storage.heldBatches === 1 && gate.length === 0, {
-      interval: 1,
-      timeout: 20_000,
-    });
+    await eventually(() => storage.heldBatches === 1 && gate.length === 0);
     const reading = start(spec.newAGetFile, { from: files, out: outputTo(seen) });
     await settle();
     expect(seen).toEqual([]);

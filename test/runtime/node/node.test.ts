@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { schema } from '../../../runtime/generated.ts';
 import * as rt from '../../../runtime/index.ts';
 import { ManualClock, until } from '../../../runtime/testing/index.ts';
+import { eventually } from '../../waiting.ts';
 import { outputTo, settle, spec, testNode } from './fixtures.ts';
 
 const listen = '127.0.0.1:0';
@@ -101,7 +102,7 @@ describe('a node', () => {
     const running = first.run(spec.newACounter, { durable: true, params: { api, step: 1, left: 9 } });
     await api.call('add');
     const committed = api.call('add');
-    await vi.waitUntil(() => first.inspect()[0]?.variables['count'] === 2, { interval: 1 });
+    await eventually(() => first.inspect()[0]?.variables['count'] === 2);
     const closed = first.close();
     await expect(api.call('add')).rejects.toMatchObject({ code: 'RESOURCE_CLOSED' });
     await Promise.all([closed, running]);

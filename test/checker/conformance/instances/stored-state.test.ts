@@ -1,5 +1,4 @@
 /** Recordings of a durable archetype whose earlier life has no log. */
-import { setImmediate } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { conformanceText, validateRun } from '../../../../checker/index.ts';
 import type { ConformanceReport, Log } from '../../../../checker/index.ts';
@@ -7,6 +6,7 @@ import * as rt from '../../../../runtime/index.ts';
 import { recorded } from '../../../conformance/recording.ts';
 import type { Factory } from '../../../runtime/node/fixtures.ts';
 import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
+import { settle } from '../../../waiting.ts';
 import { specOf } from '../mail.ts';
 
 /** Between two calls, the till is two procedures deep, with a task under way and references to two frames. The bodies share labels. */
@@ -39,7 +39,7 @@ const spec = specOf('till', text);
 let module: { readonly newATill: Factory };
 beforeAll(async () => {
   module = (await loadCompiled('till', text)) as typeof module;
-}, 60_000);
+});
 
 /** Makes some calls and crashes. Resolves to the disk. */
 async function life(
@@ -56,7 +56,7 @@ async function life(
   };
   node.run(module.newATill, { durable, params }).catch(() => undefined);
   for (const request of requests) await api.call(request);
-  for (let turn = 0; turn < 20; turn += 1) await setImmediate();
+  await settle();
   return storage.crash();
 }
 

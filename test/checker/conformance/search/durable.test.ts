@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { conformanceText, validateRun } from '../../../../checker/index.ts';
 import type { ConformanceReport, Log, ValidationOptions } from '../../../../checker/index.ts';
@@ -6,6 +5,7 @@ import * as rt from '../../../../runtime/index.ts';
 import { recorded } from '../../../conformance/recording.ts';
 import type { Factory } from '../../../runtime/node/fixtures.ts';
 import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
+import { settle } from '../../../waiting.ts';
 import { specOf } from '../mail.ts';
 import { end, recordings } from '../recordings.ts';
 
@@ -31,7 +31,7 @@ const spec = specOf('counter', text);
 let module: { readonly newACounter: Factory };
 beforeAll(async () => {
   module = (await loadCompiled('counter', text)) as typeof module;
-}, 60_000);
+});
 
 interface Run {
   readonly durable?: boolean;
@@ -57,7 +57,7 @@ function recordRun({
     void node.run(module.newACounter, { durable, params: { api, sum } });
     return async (request) => {
       void api.call(request);
-      for (let turn = 0; turn < 12; turn += 1) await setImmediate();
+      await settle();
     };
   };
   return recorded(async () => {

@@ -13,6 +13,7 @@ import {
 import type { MPCalArchetype, Resource } from '../../../../runtime/index.ts';
 import { recorded } from '../../../conformance/recording.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { settle } from '../../../waiting.ts';
 import { specOf } from '../mail.ts';
 
 /** The counter stores 1, announces it, and stores 2. It also passes references to a procedure. */
@@ -40,7 +41,7 @@ EXTENDS Naturals, Sequences
 let module: Readonly<Record<'ACounter' | 'AListener', MPCalArchetype>>;
 beforeAll(async () => {
   module = (await loadCompiled('counter', text)) as typeof module;
-}, 60_000);
+});
 
 function restartedWith(disk: number, cache = disk): Promise<readonly Log[]> {
   const run = (self: string, archetype: MPCalArchetype, resources: Record<string, Resource>): Promise<void> =>
@@ -74,7 +75,7 @@ it('a program that waits although its spec is enabled is rejected', async () => 
       ensureArchetypeRefParam('out', newLocalSharedVariable(0)),
     );
     const ended = context.run();
-    await new Promise((resolve) => setImmediate(resolve));
+    await settle();
     await Promise.all([context.stop(), ended]);
   });
   const validated = (spec: string): ConformanceReport =>

@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts';
 import { newTlsTransport, startHub } from '../../../../runtime/net/index.ts';
 import type { Hub, HubOptions, TlsOptions, TlsTransport } from '../../../../runtime/net/index.ts';
 import { Authority } from '../../../certificates.ts';
+import { eventually } from '../../../waiting.ts';
 import { channelOptions, sendText, TextInbox } from '../hub-world.ts';
 
 export function temporaryFolder(): string {
@@ -56,9 +57,7 @@ export async function party(
   return { hub, address: hub.address ?? '', transport, inbox, warnings, skew };
 }
 
-export function eventually<T>(find: () => T): Promise<NonNullable<T>> {
-  return vi.waitUntil(find, { interval: 10, timeout: 20_000 }) as Promise<NonNullable<T>>;
-}
+export { eventually };
 
 /** Resolves when a message has arrived. It is sent again until then, since the connection may be new. */
 export async function deliver(from: Party, to: Party, text: string): Promise<void> {

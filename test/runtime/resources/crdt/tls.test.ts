@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { newAuthority } from '../../net/tls/world.ts';
 import { testNode } from '../../node/fixtures.ts';
@@ -12,5 +12,5 @@ it('a CRDT refuses a peer that may not act as the replica it names', async () =>
   const tls = { ...authority.issue('app'), mayActAs: () => true };
   const mislabelled = await testNode({ self: 2, listen, peers: { 1: node.address ?? '' }, tls });
   await mislabelled.crdt('count', rt.growOnlyCounter(), options);
-  await vi.waitFor(() => expect(node.warnings.join()).toMatch(/from "app".*may not send as 2/), 10_000);
+  await expect.poll(() => node.warnings.join()).toMatch(/from "app".*may not send as 2/);
 });

@@ -92,7 +92,7 @@ describe('the options of relaxed mailboxes', () => {
     const world = await pair(newRelaxedMailboxes);
     expect(world.near.featuresOf(2)).toBeUndefined();
     world.near.connect(2);
-    await expect.poll(() => world.near.featuresOf(2), { timeout: 10_000 }).toEqual([]);
+    await expect.poll(() => world.near.featuresOf(2)).toEqual([]);
     expect(world.hubs[0].counters.messagesOut).toBe(0);
   });
 

@@ -1,5 +1,5 @@
 /** The guarantees of the manual's page on nested archetypes that concern the disk, time, and the rules for answers. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import {
   AnswerChannel,
@@ -8,6 +8,7 @@ import {
   RequestChannel,
 } from '../../../../runtime/resources/nested/protocol.ts';
 import { Harness, ManualClock } from '../../../../runtime/testing/index.ts';
+import { eventually } from '../../../waiting.ts';
 import { outputTo, settle, testNode } from '../../node/fixtures.ts';
 import { register, registers as spec } from './hosts.ts';
 
@@ -206,7 +207,7 @@ describe('a section that uses a nested resource', () => {
       .catch((error: unknown) => failures.push(error));
     await pass();
     inputs.push(0);
-    await vi.waitUntil(() => failures.length > 0, { interval: 1, timeout: 10_000 });
+    await eventually(() => failures.length > 0);
     expect(failures).toMatchObject([{ cause: { code: 'RESOURCE_NESTED_FAILED' } }]);
   });
 

@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
@@ -70,7 +69,7 @@ describe('a nested archetype', () => {
         other === 'a shared variable' ? rt.newLocalSharedVariable(0) : balance(),
       ];
       const transfer = node.run(spec.newATransfer, { params: { from, to } });
-      await setTimeout(50);
+      await settle();
       const amount = deposit === 'newASet' ? { value: 1 } : { times: 1 };
       await Promise.all([transfer, node.run(spec[deposit], { self: 2, params: { x: from, ...amount } })]);
       const outputs: Plain[] = [];
@@ -400,9 +399,7 @@ describe('a faulty nested archetype', () => {
     const x = node.nested((from) => spec.newAForward({ self: 0, params: { from, to: rt.newDummy() } }));
     const running = node.run(spec.newASet, { params: { x, value: 1 } });
     await settle();
-    expect(
-      await Promise.race([node.close().then(() => running), setTimeout(5_000, 'stuck')]),
-    ).toBeUndefined();
+    expect(await node.close().then(() => running)).toBeUndefined();
   });
 
   it('does not keep its node from closing if it never acknowledges a commit', async () => {
