@@ -8,6 +8,8 @@ import type { PostgresConfig, PostgresOptions } from './api.ts';
 /** PostgreSQL's settings and Node's timers hold 31 bits, and we add two of these times. */
 const longestMilliseconds = 1e9;
 
+type Warn = (problem: Error) => void;
+
 /** The way to one schema of one database. This is the only file that loads `pg`. */
 export class Database {
   /** Names the database in messages. It never has the password. */
@@ -17,18 +19,21 @@ export class Database {
   readonly timeoutMilliseconds: number;
   readonly silenceMilliseconds: number | undefined;
   readonly newClient: () => Client;
+  private readonly warn: Warn | undefined;
+  private hasFsync = true;
 
-  private constructor(newClient: () => Client, options: PostgresOptions) {
+  private constructor(newClient: () => Client, options: PostgresOptions, warn: Warn | undefined) {
     const { database, host, port } = newClient();
     this.description = `the PostgreSQL database ${database} at ${host}:${port}`;
     this.schema = `"${(options.schema ?? 'mpcal_ts').replaceAll('"', '""')}"`;
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
     this.silenceMilliseconds = options.silenceMilliseconds;
     this.newClient = newClient;
+    this.warn = warn;
   }
 
   /** Loads `pg`, but does not connect yet. */
-  static async at(target: string | PostgresConfig, options: PostgresOptions): Promise<Database> {
+  static async at(target: string | PostgresConfig, options: PostgresOptions, warn?: Warn): Promise<Database> {
     requireOptions(target, options);
     const pg = await import('pg').catch((cause: unknown) => {
       const message = `the package pg cannot be loaded: ${reasonOf(cause).split('\n')[0]}. Run \`npm install pg\`.`;
@@ -40,7 +45,7 @@ export class Database {
       binary: false,
     } as ClientConfig;
     try {
-      return new Database(() => new pg.default.Client(config), options);
+      return new Database(() => new pg.default.Client(config), options, warn);
     } catch (error) {
       // The error may hold the whole URL, so it is no cause.
       throw new ResourceError(
@@ -48,6 +53,14 @@ export class Database {
         `pg refuses the database's settings: ${reasonOf(error)}`,
       );
     }
+  }
+
+  /** No session can set `fsync`, so this warns each time that it has been turned off. */
+  noteFsync(isOn: boolean): void {
+    const wasOn = this.hasFsync;
+    this.hasFsync = isOn;
+    if (wasOn && !isOn)
+      this.warn?.(this.error('STORAGE_UNUSABLE', 'has fsync off, so a power cut can lose commits.'));
   }
 
   /** @param problem Continues a sentence that begins with the database. */

@@ -79,17 +79,18 @@ export class Entries implements Required<Pick<Storage, 'entries' | 'keys' | 'pag
       ...packed(latest.map((operation) => (operation.kind === 'put' ? operation.value : new Uint8Array()))),
     ];
     const text = `
-      with changes as (
+      changes as (
         select * from unnest($2::boolean[], $3::bytea[], $4::bytea[], $5::bytea[], $7::integer[], $8::integer[])
           as given (is_put, key, digest, rest, start, length)
       ), deleted as (
         delete from ${this.table} where ctid = any(array(
           select (select ctid from ${this.table} where number = $1 and key = changes.key and digest = changes.digest)
           from changes where not is_put))
-      )
-      insert into ${this.table} select $1, key, digest, rest, substr($6::bytea, start, length) from changes where is_put
-      on conflict (number, key, digest) do update set value = excluded.value`;
-    return () => this.session.rows(text, values);
+      ), stored as (
+        insert into ${this.table} select $1, key, digest, rest, substr($6::bytea, start, length) from changes where is_put
+        on conflict (number, key, digest) do update set value = excluded.value
+      )`;
+    return () => this.session.write(text, values);
   }
 
   private async scan(

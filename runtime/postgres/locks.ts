@@ -29,12 +29,13 @@ export class Locks {
       if (taken.length === 0) return { taken, readyAt: 0 };
       const takenAt = performance.now();
       // The last holder may have ended between a commit and its replication. A write of ours waits for both.
-      const marks = await session.rows(
-        `insert into ${session.database.schema}.holders select $1, unnest($2::integer[]), 0
-          on conflict (number, shard) do update set takeovers = holders.takeovers + 1 returning takeovers`,
+      const takeovers = await session.write(
+        `marks as (insert into ${session.database.schema}.holders select $1, unnest($2::integer[]), 0
+          on conflict (number, shard) do update set takeovers = holders.takeovers + 1 returning takeovers)`,
         [this.number, taken],
+        '(select max(takeovers) from marks)',
       );
-      return { taken, readyAt: marks.every(([count]) => count === '0') ? 0 : takenAt + takeoverMilliseconds };
+      return { taken, readyAt: takeovers === '0' ? 0 : takenAt + takeoverMilliseconds };
     });
   }
 
@@ -42,8 +43,8 @@ export class Locks {
   giveUp(shards: readonly number[]): Promise<void> {
     const { session } = this;
     return session.turn(async () => {
-      const text = `delete from ${session.database.schema}.holders where number = $1 and shard = any($2)`;
-      await session.rows(text, [this.number, shards]);
+      const text = `gone as (delete from ${session.database.schema}.holders where number = $1 and shard = any($2))`;
+      await session.write(text, [this.number, shards]);
       const unlock = 'select pg_advisory_unlock($1, shard) from unnest($2::integer[]) shard';
       await session.rows(unlock, [this.lockClass, shards]);
     });

@@ -73,10 +73,11 @@ async function identify(
   number: number,
 ): Promise<Pick<IdentifiedStorage, 'incarnation' | 'origin'>> {
   const names = `${session.database.schema}.names`;
-  await session.rows(
-    `update ${names} set incarnation = $2, location = here, origin = case when location is null then 'empty' else 'copy' end
+  await session.write(
+    `moved as (
+      update ${names} set incarnation = $2, location = here, origin = case when location is null then 'empty' else 'copy' end
       from pg_control_system(), pg_database, concat_ws(' ', system_identifier, pg_database.oid, $3::regclass::oid) here
-      where datname = current_database() and number = $1 and location is distinct from here`,
+      where datname = current_database() and number = $1 and location is distinct from here)`,
     [number, randomBytes(8).toString('hex'), names],
   );
   const [[incarnation, origin] = []] = await session.rows(

@@ -1,6 +1,7 @@
 import type { Client, QueryConfig, QueryResult } from 'pg';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { Database } from './database.ts';
+import { currentLevel, fixedSettings, plannerForHost, setCommitLevel } from './settings.ts';
 
 /**
  * A reply proves that the session had its locks at some time after the request was sent. A process may act on that proof
@@ -12,20 +13,6 @@ export const heartbeatMilliseconds = 400;
 /** Columns arrive as text, whatever parsers the host has given to `pg`. */
 export type Row = readonly (string | null)[];
 const asText = { getTypeParser: () => (text: string) => text };
-
-/** Our statements are planned once, which takes longer than running them. No plan may rely on a table being small. */
-const planner = {
-  plan_cache_mode: 'force_generic_plan',
-  enable_seqscan: 'off',
-  enable_bitmapscan: 'off',
-  jit: 'off',
-};
-const setPlanner = (valueOf: (ours: string) => string): string =>
-  Object.entries(planner)
-    .map(([name, ours]) => `set local ${name} to ${valueOf(ours)}`)
-    .join(';');
-/** The host's statements get the planner that they would have on their own connection. */
-export const [plannerForHost, plannerForUs] = [setPlanner(() => 'default'), setPlanner((ours) => ours)];
 
 /** The code of an error that PostgreSQL itself has sent. */
 export function sqlStateOf(error: unknown): string | undefined {
@@ -48,6 +35,10 @@ export class Session {
   /** The time by which the current request must be answered. Undefined while there is none. */
   private dueAt: number | undefined = undefined;
   private heartbeat: NodeJS.Timeout | undefined = undefined;
+  /** Statements that restore the fixed settings. */
+  private settings = '';
+  /** The commit level that a pooler or a login trigger has set for this session, if any, as SQL. */
+  private floors: readonly string[] = [];
 
   private constructor(database: Database, silenceMilliseconds: number) {
     this.database = database;
@@ -110,17 +101,51 @@ export class Session {
 
   /**
    * Runs a statement of ours. One with values is prepared once. If this rejects and the session is not lost, the statement
-   * had no effect. Otherwise a commit is in doubt.
+   * had no effect. Otherwise a commit is in doubt. A change needs `write` or `transaction` to be durable.
    */
   async rows(text: string, values?: readonly unknown[], limitMilliseconds?: number): Promise<Row[]> {
     if (values !== undefined && !this.prepared.has(text))
       this.prepared.set(text, `mpcal_${this.prepared.size}`);
     const query = { text, values, name: this.prepared.get(text), rowMode: 'array', types: asText };
     try {
-      return (await this.query(query as unknown as QueryConfig, limitMilliseconds)).rows as Row[];
+      const results = await this.query(query as unknown as QueryConfig, limitMilliseconds);
+      // A text with several statements has a result for each.
+      return [results].flat().at(-1)?.rows as Row[];
     } catch (error) {
       // Only the server's own refusal shows that a statement had no effect. pg's `query_timeout` does not.
       throw sqlStateOf(error) === undefined ? this.lose(error) : error;
+    }
+  }
+
+  /**
+   * Makes changes in one statement, whose commit is durable. Rejects as `rows` does.
+   * @param changes The queries of a `with` clause, such as `gone as (delete from t returning id)`.
+   * @param result An expression over those queries, whose value is returned.
+   */
+  async write(changes: string, values: readonly unknown[], result = 'null'): Promise<string | null> {
+    const level = setCommitLevel('transaction', this.floors);
+    const text = `with ${changes} select ${result}, current_setting('fsync'), ${level}`;
+    const [[value = null, fsync] = []] = await this.rows(text, values);
+    this.database.noteFsync(fsync === 'on');
+    return value;
+  }
+
+  /** Commits `hosts` and then `ours` durably, or rolls both back. Only `hosts` may change settings. */
+  async transaction<T>(ours: () => Promise<T>, hosts?: () => Promise<void>): Promise<T> {
+    const { settings, floors } = this;
+    try {
+      // This drops a level that earlier statements left. It stands apart, as `set transaction` must precede any query.
+      await this.rows(`begin; select ${setCommitLevel('session', floors)}; end; begin; ${plannerForHost}`);
+      await hosts?.();
+      const [[asked] = []] = await this.rows(`${settings}; show synchronous_commit`);
+      const result = await ours();
+      const level = setCommitLevel('transaction', [...floors, `'${asked}'`, currentLevel]);
+      // Deferred triggers can change settings too, so they run first.
+      await this.rows(`set constraints all immediate; ${settings}; select ${level}; commit`);
+      return result;
+    } catch (error) {
+      await this.rows('rollback').catch((failure: unknown) => this.lose(failure));
+      throw error;
     }
   }
 
@@ -206,9 +231,10 @@ export class Session {
 
   private async configure(): Promise<void> {
     const { database, silenceMilliseconds } = this;
-    const [[version, encoding, isReadOnly, commit, pid] = []] = await this.rows(
+    const [[version, encoding, isReadOnly, fsync, pid, level] = []] = await this.rows(
       `select current_setting('server_version_num'), current_setting('server_encoding'),
-        current_setting('transaction_read_only'), current_setting('synchronous_commit'), pg_backend_pid()`,
+        current_setting('transaction_read_only'), current_setting('fsync'), pg_backend_pid(),
+        (select setting from pg_settings where name = 'synchronous_commit' and source = 'session')`,
     );
     const refuse = (problem: string): Error => database.error('STORAGE_UNUSABLE', problem);
     if (Number(version) < 140_000) throw refuse('is too old. Use PostgreSQL 14 or later.');
@@ -216,23 +242,14 @@ export class Session {
     if (isReadOnly === 'on') throw refuse('is read-only. Connect to the primary.');
     if (await this.isPooled(pid))
       throw refuse('is behind a pooler that shares sessions. Connect directly, or pool by session.');
-    const settings = {
-      ...planner,
-      ...(commit === 'off' && { synchronous_commit: 'on' }),
-      default_transaction_isolation: 'read committed',
-      extra_float_digits: 1,
-      statement_timeout: database.timeoutMilliseconds,
-      idle_session_timeout: silenceMilliseconds,
-      idle_in_transaction_session_timeout: silenceMilliseconds,
-      // The server is not idle while it sends to a silent process, or has half of a request.
-      tcp_user_timeout: silenceMilliseconds,
-      tcp_keepalives_idle: 1,
-      tcp_keepalives_interval: 1,
-    };
-    const statements = Object.entries(settings).map(([name, value]) => `set ${name} = '${value}'`);
-    await this.rows(statements.join(';'));
+    database.noteFsync(fsync === 'on');
+    if (level !== null) this.floors = [`'${level}'`];
+    this.settings = fixedSettings(database.timeoutMilliseconds, silenceMilliseconds);
+    await this.rows(this.settings);
     // This frees the locks of a killed process during a long statement. A server on Windows refuses it.
-    await this.rows(`set client_connection_check_interval = ${heartbeatMilliseconds}`).catch(
+    const check = `set client_connection_check_interval = ${heartbeatMilliseconds}`;
+    await this.rows(check).then(
+      () => (this.settings += `;${check}`),
       (error: unknown) => {
         if (sqlStateOf(error) !== '22023') throw error;
       },

@@ -8,7 +8,7 @@ import type { Schema } from '../schema/index.ts';
 import { anyValue } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { PostgresStorage, Transaction } from './api.ts';
-import { ignore, plannerForHost, plannerForUs, sqlStateOf } from './session.ts';
+import { ignore, sqlStateOf } from './session.ts';
 import type { Session } from './session.ts';
 
 /** The SQL for one written value. A batch carries it as an attached change. */
@@ -78,7 +78,7 @@ export class Refusal extends Error {
 }
 
 /**
- * Commits the host's work together with `ours`, which is one statement. Runs within a turn. Rejects with a Refusal if
+ * Commits the host's work together with `ours`, which is one `write`. Runs within a turn. Rejects with a Refusal if
  * nothing was stored, and with the session's failure if that is in doubt.
  */
 export async function commit(
@@ -88,17 +88,15 @@ export async function commit(
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     let position: number | undefined;
-    try {
-      if (works.length > 0) await session.rows(`begin; ${plannerForHost}`);
+    const hosts = async (): Promise<void> => {
       for (position = 0; position < works.length; position += 1)
         await perform(session, works[position] as HostWork);
       position = undefined;
-      if (works.length > 0) await session.rows(plannerForUs);
-      await ours();
-      if (works.length > 0) await session.rows('commit');
+    };
+    try {
+      await (works.length > 0 ? session.transaction(ours, hosts) : ours());
       return;
     } catch (error) {
-      if (works.length > 0) await session.rows('rollback').catch((failure: unknown) => session.lose(failure));
       if (session.lost.failure !== undefined) throw session.lost.failure;
       // PostgreSQL has picked this transaction to end a deadlock or a conflict, so the other one has gone ahead.
       if (attempt === 5 || !['40001', '40P01'].includes(sqlStateOf(error) ?? ''))

@@ -35,15 +35,11 @@ export async function openPostgresStorage(
     const simulated: PostgresStorage = { ...disk, statements: statementsFor((other) => other === simulated) };
     return simulated;
   }
-  const database = await Database.at(target, options);
+  const database = await Database.at(target, options, (problem) => environment.warn?.(problem));
   signal?.throwIfAborted();
   const session = await Session.openToWrite(database);
   let own: Storage;
   try {
-    if ((await session.rows('show fsync'))[0]?.[0] === 'off')
-      environment.warn?.(
-        database.error('STORAGE_UNUSABLE', 'has fsync off, so a power cut can lose commits.'),
-      );
     await createTables(session);
     own = name === undefined ? namelessStorage() : await openNamedStorage(session, name, signal);
   } catch (error) {

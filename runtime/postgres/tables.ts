@@ -93,13 +93,7 @@ async function alone<T>(session: Session, work: () => Promise<T>): Promise<T> {
   const key = [`mpcal-ts ${session.database.schema}`];
   await session.rows('select pg_advisory_lock(hashtextextended($1, 0))', key);
   try {
-    await session.rows('begin');
-    const result = await work();
-    await session.rows('commit');
-    return result;
-  } catch (error) {
-    await session.rows('rollback').catch(ignore);
-    throw error;
+    return await session.transaction(work);
   } finally {
     await session.rows('select pg_advisory_unlock(hashtextextended($1, 0))', key).catch(ignore);
   }

@@ -42,7 +42,7 @@ export class Writer {
     const table = instanceTableOf(schema, number);
     this.session = session;
     this.name = name;
-    const upsert = `
+    const upsert = `stored as (
       insert into ${table} (name, id, status, label, place, time, error, program, shard, state)
       select $1, id, status, label, place, time, error, program, shard, substr($10::bytea, start, length)
       from unnest(
@@ -50,7 +50,7 @@ export class Writer {
         $11::integer[], $12::integer[]
       ) as given (id, status, label, place, time, error, program, shard, start, length)
       on conflict (id) do update set (status, label, place, time, error, program, state) = (
-        excluded.status, excluded.label, excluded.place, excluded.time, excluded.error, excluded.program, excluded.state)`;
+        excluded.status, excluded.label, excluded.place, excluded.time, excluded.error, excluded.program, excluded.state))`;
     // Counts are kept as sums over the shards, so that each process updates only rows that it has locked.
     const counted = `counted as (
       insert into ${schema}.counts select ${number}, $13, * from unnest($14::text[], $15::integer[])
@@ -58,8 +58,8 @@ export class Writer {
     const deleted = `deleted as (delete from ${table} where id = any($16))`;
     this.texts = {
       upsert,
-      counting: `with ${counted} ${upsert}`,
-      deleting: `with ${counted}, ${deleted} ${upsert}`,
+      counting: `${counted}, ${upsert}`,
+      deleting: `${counted}, ${deleted}, ${upsert}`,
     };
   }
 
@@ -99,7 +99,7 @@ export class Writer {
     const { session } = this;
     try {
       const works = writes.flatMap((write) => write.works);
-      await commit(session, works, () => session.rows(...this.statementOf(writes)));
+      await commit(session, works, () => session.write(...this.statementOf(writes)));
       await session.whileLeased(() => writes.forEach(({ resolve }) => resolve()));
     } catch (error) {
       if (!(error instanceof Refusal) || !isFaultOf(writes, error)) {

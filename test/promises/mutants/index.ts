@@ -4,6 +4,7 @@ import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
+import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
 import { reductionMutants } from './reduction.ts';
@@ -17,6 +18,7 @@ const areas = {
   kernel: kernelMutants,
   nested: nestedMutants,
   network: networkMutants,
+  postgres: postgresMutants,
   profile: profileMutants,
   'raftkvs-clients': raftkvsClientMutants,
   reduction: reductionMutants,
