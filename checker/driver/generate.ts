@@ -50,14 +50,18 @@ export function* stepLogFiles(graph: TransitionGraph, paths: readonly GeneratedP
 
 const [actionTaken, nondetPicks] = ['mbt::actionTaken', 'mbt::nondetPicks'];
 
-/**
- * Yields the text of each path in ITF. Actions and arguments are two more variables, as in `quint run --mbt`. With
- * `isUniform`, each variable and each argument keeps one form in all paths.
- */
+interface ItfForm {
+  /** Each variable and each argument keeps one form in all paths. */
+  readonly quint?: boolean | undefined;
+  /** `#meta` keeps its numbers and nulls, which Quint's tools refuse. */
+  readonly jsonMeta?: boolean | undefined;
+}
+
+/** Yields the text of each path in ITF. Actions and arguments are two more variables, as in `quint run --mbt`. */
 export function* itfFiles(
   graph: TransitionGraph,
   paths: readonly GeneratedPath[],
-  isUniform = false,
+  { quint: isUniform = false, jsonMeta = false }: ItfForm = {},
 ): Generator<string> {
   const { model } = graph;
   const allMoves = paths.flatMap(({ moves }) => moves);
@@ -93,7 +97,8 @@ export function* itfFiles(
       };
     });
     const vars = [...itf.vars, actionTaken, nondetPicks];
-    yield `${JSON.stringify(withTextMeta({ ...itf, vars, states: withActions }), modelValuesAsStrings)}\n`;
+    const whole = { ...itf, vars, states: withActions };
+    yield `${JSON.stringify(jsonMeta ? whole : withTextMeta(whole), modelValuesAsStrings)}\n`;
   }
 }
 

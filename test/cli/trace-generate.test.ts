@@ -123,6 +123,13 @@ describe('trace generate', () => {
     expect(new Set(texts.join().match(/"f":.{8}/g))).toEqual(new Set(['"f":{"#map":']));
   });
 
+  it('ITF with --json-meta has the bytes that the third 0.1.0 wrote', async () => {
+    const body = "VARIABLE s\nInit == s = <<>>\nNext == s = <<>> /\\ s' \\in {<<1>>, <<2>>}";
+    const { texts } = await generate(body, '--format', 'itf', '--json-meta');
+    // A build of commit b9a74da6 wrote this file. Never replace it.
+    expect(texts.join('')).toBe(readFileSync(new URL('released-paths.itf.jsonl', import.meta.url), 'utf8'));
+  });
+
   it('validate reads a path that a logger has wrapped, with --step-key and --ignore-key', async () => {
     const { texts } = await generate(poolSpec, '--const', 'Workers={a}');
     const lines = texts.join().trim().split('\n');
@@ -153,6 +160,8 @@ describe('trace generate', () => {
   it.each([
     [['--format', 'json'], '--format: expected steps or itf, not json'],
     [['--quint'], '--quint needs --format itf'],
+    [['--json-meta'], '--json-meta needs --format itf'],
+    [['--format', 'itf', '--json-meta', '--quint'], '--json-meta cannot be combined with --quint'],
     [['--seed', '2'], '--seed needs --walks N'],
     [['--step', 'Psuh'], '--step: M has no action or label Psuh. Did you mean Push?'],
     [['--max-transitions', '27'], 'M has more than 27 transitions.'],

@@ -122,6 +122,9 @@ function generate(args: Arguments, terminal: Terminal): ExitCode {
   if (format !== 'steps' && format !== 'itf')
     throw new UsageError(`--format: expected steps or itf, not ${format}`);
   if (args.quint === true && format !== 'itf') throw new UsageError('--quint needs --format itf');
+  if (args.jsonMeta === true && format !== 'itf') throw new UsageError('--json-meta needs --format itf');
+  if (args.jsonMeta === true && args.quint === true)
+    throw new UsageError('--json-meta cannot be combined with --quint, whose tools need strings in #meta');
   if (args.seed !== undefined && args.walks === undefined) throw new UsageError('--seed needs --walks N');
   const limits = {
     walks: countOf('--walks', args.walks),

@@ -72,6 +72,10 @@ const generateOptions = {
     type: 'boolean',
     describe: "With --format itf: keep one form for each variable, as Quint's tools need",
   },
+  'json-meta': {
+    type: 'boolean',
+    describe: 'With --format itf: keep numbers and nulls in #meta, as 0.1.0 did',
+  },
   walks: numberOption('Take this many random walks, instead of covering every transition'),
   'max-steps': numberOption('Length of a path, unless a transition lies deeper; 50 by default'),
   'max-transitions': numberOption('Refuse to cover a larger model; 100000 by default'),

@@ -22,6 +22,7 @@ export interface GenerateRequest {
   readonly output: string;
   readonly format: 'steps' | 'itf';
   readonly quint: boolean | undefined;
+  readonly jsonMeta: boolean | undefined;
   readonly actions: readonly string[];
   readonly walks: number | undefined;
   readonly seed: number | undefined;
@@ -48,7 +49,7 @@ export function runGenerate(request: GenerateRequest, terminal: Terminal): ExitC
   const nameOf = (number: number): string =>
     join(output, `path-${String(number).padStart(String(paths.length).length, '0')}.${ending}`);
   let written = 0;
-  for (const text of files(graph, paths, request.quint)) {
+  for (const text of files(graph, paths, request)) {
     const name = nameOf((written += 1));
     writing(name, () => writeFileSync(pathOf(name, terminal), text, { flag: 'wx' }));
   }
