@@ -17,7 +17,7 @@ export interface PostgresServer {
 }
 
 /** The newest of Debian's servers, or else the one on the PATH. */
-function programPath(name: string): string {
+export function programPath(name: string): string {
   const root = '/usr/lib/postgresql';
   const versions = existsSync(root) ? readdirSync(root).sort((a, b) => Number(b) - Number(a)) : [];
   return versions.map((version) => join(root, version, 'bin', name)).find(existsSync) ?? name;
