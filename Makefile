@@ -97,7 +97,7 @@ test-etcd: $(DIST) ## Compare raftkvs with the etcd on the PATH: random requests
 
 ### Check at length
 
-test-long: test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults crdt-faults replication-faults ## Run the slow tests, the oracle, the races, the mutants, the models and the simulated faults
+test-long: test-bulk test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults crdt-faults replication-faults ## Run the slow tests, the oracle, the races, the mutants, the models and the simulated faults
 
 soak: $(DIST) ## Run the campaigns and fuzzers with fresh seeds (MINUTES=10, ONLY=name; SEED=n and COUNT=n repeat a round)
 	@npx tsx test/soak/run.ts
@@ -122,6 +122,10 @@ bench: bench-$(or $(ONLY),raftkvs) ## Run a benchmark, by default that of raftkv
 
 # The parts of `make test-long` and of CI.
 
+# Run all cases of the tests of which `make test` runs a part.
+test-bulk: $(DIST)
+	npx vitest run --project bulk $(VITEST_FLAGS)
+
 # Run the tests named *.long.ts, without the oracle.
 test-slow: $(DIST)
 	npx vitest run --project long $(VITEST_FLAGS)
@@ -140,7 +144,7 @@ oracle-ci: $(DIST)
 
 # Compare depth-first and parallel searches with TLC on every algorithm of the oracle.
 oracle-orders: $(MODULES)
-	ORACLE=all npx vitest run test/checker/oracle.test.ts --testTimeout 900000
+	ORACLE=all npx vitest run --project bulk test/checker/oracle.test.ts --testTimeout 900000
 
 # Run raftkvs, the job queue and the orders under seeded delays, kills, partitions and losses of data (SEED=n to replay).
 racetest: $(DIST)

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import type { TestUserConfig } from 'vitest/config';
@@ -9,11 +10,18 @@ const sources = new RegExp(
   `^${root}(catalogue|checker|cli|compiler|editor|generated|runtime|simulation|systems|test/specs/\\.compiled-\\w+)/.*\\.ts$`,
 );
 
-/** These change their process. */
-const apart = ['test/bundling/**/*.test.ts'];
+/** The settings of the files `*.test.ts`. */
+const ordinary = {
+  // Loading the sources takes as long as most tests, so each worker loads them only once.
+  isolate: false,
+  setupFiles: ['test/fresh-registers.ts', 'test/loading/bundled-threads.ts'],
+  // Extra certificates slow down every start of Node, and these tests reach nothing but loopback.
+  env: { NODE_EXTRA_CA_CERTS: '' },
+};
 
-/** Extra certificates slow down every start of Node, and these tests reach nothing but loopback. */
-const env = { NODE_EXTRA_CA_CERTS: '' };
+const withBulk = readdirSync(at('test'), { recursive: true, encoding: 'utf8' })
+  .map((path) => `test/${path.replaceAll('\\', '/')}`)
+  .filter((path) => path.endsWith('.test.ts') && readFileSync(at(path), 'utf8').includes("/bulk.ts'"));
 
 const slow = { testTimeout: 900_000, maxConcurrency: 2 };
 const oracle = ['test/checker/oracle.long.ts'];
@@ -47,6 +55,7 @@ const onRequest = {
   // `--exclude` does not reach into projects, so the longest file has its own.
   oracle: { ...slow, include: oracle },
   ci: { ...slow, include: ['test/**/*.long.ts'], exclude: [...oracle, ...beyondCi] },
+  bulk: { ...ordinary, include: withBulk, env: { MPCAL_TEST_BULK: '1' } },
   race: slow,
   chromium: {},
   postgres: { isolate: false, globalSetup: 'test/runtime/postgres/server-setup.ts' },
@@ -55,19 +64,24 @@ const onRequest = {
   editor: { testTimeout: 300_000, hookTimeout: 300_000 },
 };
 
-/** Node 20 has only a costly optimiser, and most code of a test does not run for long enough to repay it. */
-const patientOptimiser = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : [];
+const v8Flags = [
+  // Each collection of the young generation is slow in a worker that has loaded everything.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  // Node 20 has only a costly optimiser, and most code of a test does not run for long enough to repay it.
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
+];
 
 /** Node loads the sources, and Vite only the tests. Coverage and the mutants need Vite for both. */
 const loading = process.argv.includes('--coverage')
   ? {}
   : {
-      execArgv: [...patientOptimiser, '--import', new URL('test/loading/register.js', import.meta.url).href],
+      execArgv: [...v8Flags, '--import', new URL('test/loading/register.js', import.meta.url).href],
       server: { deps: { external: [sources] } },
     };
 
 /** `--project` replaces this default. */
-const quick: Pick<TestUserConfig, 'project'> = { project: ['together', 'apart'] };
+const quick: Pick<TestUserConfig, 'project'> = { project: ['test'] };
 
 export default defineConfig({
   // Not in node_modules, which several checkouts may share.
@@ -99,20 +113,7 @@ export default defineConfig({
       reporter: ['text', 'html', 'json'],
     },
     projects: [
-      // Loading the sources takes as long as most tests, so each worker loads them only once.
-      {
-        extends: true,
-        test: {
-          name: 'together',
-          env,
-          ...loading,
-          include: ['test/**/*.test.ts'],
-          exclude: apart,
-          isolate: false,
-          setupFiles: ['test/fresh-registers.ts', 'test/loading/bundled-threads.ts'],
-        },
-      },
-      { extends: true, test: { name: 'apart', env, ...loading, include: apart } },
+      { extends: true, test: { name: 'test', include: ['test/**/*.test.ts'], ...loading, ...ordinary } },
       ...Object.entries(onRequest).map(([name, options]) => ({
         extends: true as const,
         test: { name, ...loading, include: [`test/**/*.${name}.ts`], ...options },

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { check } from '../../checker/index.ts';
+import { oneIn } from '../bulk.ts';
 import { expectedReport, reported } from './oracle-entries.ts';
 import type { OracleEntry } from './oracle-entries.ts';
 
@@ -30,7 +31,7 @@ describe('the corpus', () => {
     expect(reported(entry, report, true)).toEqual(expectedReport(entry, true));
   });
 
-  it.each(inOrder)('a depth-first search gets the expected result: %s', async (_, entry) => {
+  it.each(oneIn(3, inOrder))('a depth-first search gets the expected result: %s', async (_, entry) => {
     const report = await check({ ...filesOf(entry), order: 'depth-first' });
     expect(reported(entry, report, false)).toEqual(expectedReport(entry, false));
   });

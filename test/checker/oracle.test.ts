@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkModel } from '../../checker/index.ts';
 import { parallelSearch } from '../../checker/parallel/index.ts';
 import { search } from '../../checker/search/index.ts';
+import { oneIn } from '../bulk.ts';
 import {
   expectedOf,
   expectedReport,
@@ -28,32 +29,31 @@ describe('the oracle', () => {
     expect(withWorkers.length).toBeGreaterThan(1);
   });
 
-  it.each(named)('a breadth-first search matches TLC: %s', (_, entry) => {
+  it.each(oneIn(4, named))('a breadth-first search matches TLC: %s', (_, entry) => {
     expect(foundBy(entry, search(modelOfEntry(entry).model), true)).toEqual(expectedOf(entry, true));
   });
 
-  it.each(named)('a depth-first search matches TLC: %s', (_, entry) => {
+  it.each(oneIn(4, named, 1))('a depth-first search matches TLC: %s', (_, entry) => {
     const outcome = search(modelOfEntry(entry).model, { order: 'depth-first' });
     expect(foundBy(entry, outcome, false)).toEqual(expectedOf(entry, false));
   });
 
-  it.each(named)("a reduced check has TLC's verdict, and a trace that replays: %s", async (_, entry) => {
-    const prepared = preparedEntry(entry);
-    const { report } = await checkModel(prepared, { reduce: true });
-    expect([report.result, report.violated]).toEqual([entry.result, entry.violated]);
-    if (report.isReduced === true) expectReplay(prepared, report);
-  });
-
-  it.each(withWorkers)(
-    'a search with two workers matches TLC: %s',
+  it.each(oneIn(2, named))(
+    "a reduced check has TLC's verdict, and a trace that replays: %s",
     async (_, entry) => {
-      const { model, recipe } = modelOfEntry(entry);
-      const supervision = { now: () => performance.now(), pause: () => sleep(5) };
-      const outcome = await parallelSearch(model, recipe, { workers: 2, waitsForAll: true }, supervision);
-      expect(foundBy(entry, outcome, true)).toEqual(expectedOf(entry, true));
+      const prepared = preparedEntry(entry);
+      const { report } = await checkModel(prepared, { reduce: true });
+      expect([report.result, report.violated]).toEqual([entry.result, entry.violated]);
+      if (report.isReduced === true) expectReplay(prepared, report);
     },
-    120_000,
   );
+
+  it.each(withWorkers)('a search with two workers matches TLC: %s', async (_, entry) => {
+    const { model, recipe } = modelOfEntry(entry);
+    const supervision = { now: () => performance.now(), pause: () => sleep(5) };
+    const outcome = await parallelSearch(model, recipe, { workers: 2, waitsForAll: true }, supervision);
+    expect(foundBy(entry, outcome, true)).toEqual(expectedOf(entry, true));
+  });
 
   const ways = [1, 2].flatMap((workers) =>
     (['breadth-first', 'depth-first'] as const).map((order) => ({ workers, order })),

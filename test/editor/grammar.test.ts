@@ -11,6 +11,7 @@ import { findAlgorithm, moduleStart } from '../../compiler/syntax/regions.ts';
 import { FairnessPrefix, StringText } from '../../compiler/syntax/tokens.ts';
 import type { Vocabulary } from '../../compiler/syntax/tokens.ts';
 import { configGrammar, injectionGrammar, specGrammar } from '../../editor/grammar/index.ts';
+import { oneIn } from '../bulk.ts';
 
 await oniguruma.loadWASM(
   readFileSync(createRequire(import.meta.url).resolve('vscode-oniguruma/release/onig.wasm')),
@@ -95,7 +96,7 @@ describe('the grammars agree with the lexers on comments, strings and keywords',
   test('in the specs of the oracle', () => {
     const sources = sourcesIn('test/oracle', '.tla');
     expect(sources.length).toBeGreaterThan(100);
-    expect(sources.flatMap((source) => disagreements(source.text, lexedKinds(source)))).toEqual([]);
+    expect(oneIn(4, sources).flatMap((source) => disagreements(source.text, lexedKinds(source)))).toEqual([]);
   });
 
   test('in the configurations of the oracle', () => {

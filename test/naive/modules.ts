@@ -165,15 +165,21 @@ const constants: Readonly<Record<string, Naive>> = {
   Any: infiniteSet('Any', () => true),
 };
 
-/** The operators defined in test/naive/Library.tla. */
-function definedOperators(evaluator: NaiveEvaluator): ReadonlyMap<string, NaiveArgument> {
+function loweredLibrary(): ReturnType<typeof lower> {
   const path = new URL('./Library.tla', import.meta.url);
   const source = new Source('Library.tla', readFileSync(path, 'utf8'));
   const parsed = parseModule(source);
   const resolved = resolveSpec(parsed.value, { findModule: () => undefined });
   const problems = [...parsed.diagnostics, ...resolved.diagnostics];
   if (problems.length > 0) throw new Error(problems.map(({ message }) => message).join('\n'));
-  return evaluator.operators(lower(resolved.value).operators.map(({ definition }) => definition));
+  return lower(resolved.value);
+}
+
+const library = loweredLibrary();
+
+/** The operators defined in test/naive/Library.tla. */
+function definedOperators(evaluator: NaiveEvaluator): ReadonlyMap<string, NaiveArgument> {
+  return evaluator.operators(library.operators.map(({ definition }) => definition));
 }
 
 /** Module operators evaluate all their arguments eagerly. */

@@ -1,15 +1,12 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { oneIn } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
-/** A walk through a cube. `Slow` gives the test time to kill the search. */
+/** A walk through a cube. `Slow` lets it outlast the first checkpoint. */
 const cube = String.raw`---- MODULE Cube ----
 EXTENDS Naturals
 VARIABLES x, y, z
@@ -23,23 +20,28 @@ Slow == \A i \in 1..1000 : (x + y + z + i) % 7 < 7
 Ends == <>(x + y + z = 117)
 ====`;
 
-it.each([
-  { before: '1', after: '2', property: '' },
-  { before: '2', after: '1', property: 'PROPERTY Ends' },
-])('a search by $before workers survives SIGKILL: $property', async ({ before, after, property }) => {
+/** The search kills itself at its first pause after a save, so it cannot outrun the test. */
+const killer = `data:text/javascript,import { existsSync } from 'node:fs';
+  setInterval(() => existsSync('saved') && process.kill(process.pid, 'SIGKILL'), 1).unref();`;
+
+it.each(
+  oneIn(
+    2,
+    [
+      { before: '1', after: '2', property: '' },
+      { before: '2', after: '1', property: 'PROPERTY Ends' },
+    ],
+    1,
+  ),
+)('a search by $before workers survives SIGKILL: $property', async ({ before, after, property }) => {
   const cwd = folderWith({
     'Cube.tla': cube,
     'Cube.cfg': `SPECIFICATION Spec INVARIANT Slow CHECK_DEADLOCK FALSE ${property}`,
   });
   const check = [main, 'check', 'Cube.tla', '--json', '--workers'];
   const saving = ['--checkpoint', 'saved', '--checkpoint-every', '0.1s'];
-  const search = spawn(process.execPath, [...check, before, ...saving], { cwd, stdio: 'ignore' });
-  onTestFinished(() => void search.kill('SIGKILL'));
-  const exit = once(search, 'exit');
-  while (search.exitCode === null && statSync(join(cwd, 'saved'), { throwIfNoEntry: false }) === undefined)
-    await setTimeout(5);
-  search.kill('SIGKILL');
-  expect(await exit).toEqual([null, 'SIGKILL']);
+  const search = spawnSync(process.execPath, ['--import', killer, ...check, before, ...saving], { cwd });
+  expect([search.status, search.signal]).toEqual([null, 'SIGKILL']);
 
   const { stdout } = spawnSync(process.execPath, [...check, after, '--resume', 'saved'], {
     cwd,

@@ -74,15 +74,11 @@ const named: readonly Campaign[] = [
   { name: 'random-tla', files: ['test/checker/as-in-tlc.tlc.ts'], count: 10, needs: 'TLA2TOOLS_JAR' },
 ];
 
-/** The project of vitest.config.ts for each suffix that needs nothing but Node, or TLC. */
-const projects: Readonly<Record<string, readonly string[]>> = {
-  test: ['together', 'apart'],
-  long: ['long'],
-  race: ['race'],
-  tlc: ['tlc'],
-};
+/** The projects of vitest.config.ts that need nothing but Node, or TLC. */
+const projects = ['test', 'long', 'race', 'tlc'];
 
-const projectsOf = (file: string): readonly string[] => projects[file.split('.').at(-2) ?? ''] ?? [];
+const projectsOf = (file: string): readonly string[] =>
+  projects.filter((name) => file.endsWith(`.${name}.ts`));
 
 /** The named campaigns, and one for each other test file that takes a seed, so that none is forgotten. */
 export function campaignsIn(root: string): Campaign[] {

@@ -1,6 +1,7 @@
 /** Compares the checker with TLC's recorded answers. live.tlc.ts asks TLC itself, and records them again. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { oneIn } from '../../bulk.ts';
 import { digestOf, kinds, ownAnswer, recordingOf } from './answers.ts';
 import { algorithmCases } from './cases.ts';
 
@@ -22,7 +23,7 @@ describe.each(kinds)('random $kind', ({ kind, recorded, make }) => {
     ).toEqual([]);
   });
 
-  it.each(rows)("get TLC's answer: seed %s", async (seed, _, answer) => {
+  it.each(oneIn(4, rows))("get TLC's answer: seed %s", async (seed, _, answer) => {
     const files = make(Number(seed));
     expect(await ownAnswer(files), Object.values(files).join('\n')).toBe(answer);
   });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { WorkerFailure, parallelSearch } from '../../../checker/parallel/index.ts';
 import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { search } from '../../../checker/search/index.ts';
+import { sized } from '../../bulk.ts';
 import { referenceSearch } from '../search/reference-search.ts';
 import { namedToyModel, randomGraph } from '../toy-models.ts';
 import { toyRecipe } from './toy-recipe.ts';
@@ -168,7 +169,7 @@ describe('a parallel search', () => {
   });
 
   it('checks the clock more often when states have many successors', async () => {
-    const width = 1000;
+    const width = sized(300, 1000);
     let readings = 0;
     const options = { workers: 2, aloneMilliseconds: Infinity };
     const { statistics } = await parallelSearch(

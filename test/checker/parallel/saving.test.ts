@@ -22,6 +22,7 @@ import {
   search,
 } from '../../../checker/search/index.ts';
 import type { BlockStore, SearchOutcome } from '../../../checker/search/index.ts';
+import { sized } from '../../bulk.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { namedToyModel } from '../toy-models.ts';
 import { toyRecipe } from './toy-recipe.ts';
@@ -181,7 +182,7 @@ describe('checkpoints of a parallel search', () => {
     const expected = figuresOf(search(namedToyModel(toy)));
     let interruptions = 0;
     for (const workers of [1, 2, 3])
-      for (let seed = 1; seed <= 12; seed++) {
+      for (let seed = 1; seed <= 12; seed += sized(5, 1)) {
         const saved = await interrupted(toy, workers, seed * 3, seed);
         if (saved === undefined) continue;
         interruptions++;
@@ -194,7 +195,7 @@ describe('checkpoints of a parallel search', () => {
   it('a search can be saved repeatedly, by any number of workers', async () => {
     const toy: ToyName = ['lattice', 4, 5];
     const expected = figuresOf(search(namedToyModel(toy)));
-    for (let seed = 1; seed <= 6; seed++) {
+    for (let seed = 1; seed <= sized(2, 6); seed++) {
       let saved: Pieces | undefined;
       let last: Pieces | undefined;
       for (let round = 0; round < 40; round++) {
@@ -290,14 +291,14 @@ describe('checkpoints with real threads', () => {
         },
       );
     let slices = 0;
-    const first = await inThreads({ resumed: undefined }, () => ++slices > 40);
+    const first = await inThreads({ resumed: undefined }, () => ++slices > 20);
     expect(first.verdict).toEqual({ kind: 'incomplete', reason: 'stopped' });
     expect(first.statistics.distinct).toBeLessThan(7 ** 5);
     const last = await inThreads({ resumed: saved[Symbol.iterator]() }, () => false);
     expect(figuresOf(last)).toEqual(figuresOf(search(model)));
   });
 
-  it.each([false, true])(
+  it.each(sized([true], [false, true]))(
     'threads continue after each periodic save (with the graph: %s)',
     async (recordGraph) => {
       const toy = ['lattice', 4, 6] as const;

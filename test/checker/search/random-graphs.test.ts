@@ -2,12 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { OUTSIDE, search } from '../../../checker/search/index.ts';
+import { sized } from '../../bulk.ts';
 import type { RandomGraph } from '../toy-models.ts';
 import { graphToy, randomGraph, toyModel } from '../toy-models.ts';
 import { pathOfIds } from './path-of-ids.ts';
 import { referenceSearch } from './reference-search.ts';
 
-const RUNS = { seed: 20_261_123, numRuns: 300 };
+const RUNS = { seed: 20_261_123, numRuns: sized(40, 300) };
 const graphs = (share: number): fc.Arbitrary<RandomGraph> =>
   fc
     .tuple(

@@ -6,6 +6,7 @@ import { decodeStates, encodeStates } from '../../../checker/search/state-blocks
 import { StateDeque } from '../../../checker/search/state-deque.ts';
 import type { State } from '../../../checker/model/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../runtime/index.ts';
+import { sized } from '../../bulk.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { toyTransfer } from '../toy-transfer.ts';
 import { lattice, toyModel } from '../toy-models.ts';
@@ -71,7 +72,7 @@ describe('StateDeque', () => {
         }
         if (!isShort) expect(store.written).toBe(0);
       }),
-      { seed: 9, numRuns: 12 },
+      { seed: 9, numRuns: sized(4, 12) },
     );
   });
 

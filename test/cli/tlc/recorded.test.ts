@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { messageListener } from '../../../cli/commands/check/tlc/messages.ts';
 import { progressIn, readTlcOutput } from '../../../cli/commands/check/tlc/output.ts';
+import { oneIn } from '../../bulk.ts';
 import { folderWithRecording, recording, versions } from './fake-java.ts';
 import { expectAgreement, scenarios } from './scenarios.ts';
 
@@ -13,17 +14,19 @@ describe.each(versions)('the recorded output of TLC %s gives the report of our e
     ([, { needsNewTlc }]) => version === '2026' || !needsNewTlc,
   );
 
-  it.each(supported)('%s', async (name, scenario) => {
+  it.each(version === '2026' ? supported : oneIn(4, supported))('%s', async (name, scenario) => {
     await expectAgreement(scenario, folderWithRecording(scenario.files, recording(name, version)), []);
   });
 
-  it.each(supported.filter(([, { isDistributed }]) => isDistributed))(
-    'distributed: %s',
-    async (name, scenario) => {
-      const folder = folderWithRecording(scenario.files, recording(`distributed-${name}`, version));
-      await expectAgreement(scenario, folder, ['--tlc-distributed', '1']);
-    },
-  );
+  it.each(
+    oneIn(
+      4,
+      supported.filter(([, { isDistributed }]) => isDistributed),
+    ),
+  )('distributed: %s', async (name, scenario) => {
+    const folder = folderWithRecording(scenario.files, recording(`distributed-${name}`, version));
+    await expectAgreement(scenario, folder, ['--tlc-distributed', '1']);
+  });
 });
 
 describe('the output of TLC', () => {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { sized } from '../../bulk.ts';
 import { mutated, oneOf, wordsOf } from '../../fuzz/mutate.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { mpcal } from '../resolve/helpers.ts';
@@ -14,7 +15,7 @@ const texts = ['mpcal', 'pluscal'].flatMap((name) => {
 
 describe('a broken specification', () => {
   it('a broken spec produces diagnostics, never an exception', () => {
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = 1; seed <= sized(40, 100); seed++) {
       const random = seededRandom(seed);
       const text = mutated(oneOf(texts, random), oneOf(texts, random), random);
       for (const { span, message } of problemsOf(text, false)) {

@@ -7,6 +7,7 @@ import { check } from '../../../compiler/compile.ts';
 import { completeSpec, explanations } from '../../../compiler/diagnostics/index.ts';
 import type { Diagnostic, Explanation } from '../../../compiler/diagnostics/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
+import { oneIn } from '../../bulk.ts';
 
 type Role = 'message' | 'hint' | 'note';
 type Wording = readonly [role: Role, text: string];
@@ -106,7 +107,7 @@ function brokenSpecs({ examples }: Explanation): readonly string[] {
   const copies = [...wrong.matchAll(/\w+|[^\w\s]+/g)].map(
     ({ 0: token, index }) => wrong.slice(0, index) + wrong.slice(index + token.length),
   );
-  return [wrong, ...copies].map((text) => completeSpec({ kind, text }));
+  return [wrong, ...oneIn(8, copies)].map((text) => completeSpec({ kind, text }));
 }
 
 function wordingsOf({ message, hint, related, span }: Diagnostic): readonly Wording[] {

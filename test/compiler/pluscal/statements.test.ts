@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { pluscalOf } from '../../../compiler/pluscal/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
+import { oneIn } from '../../bulk.ts';
 import { wholeSpec } from '../../specs/compiled-spec.ts';
 import { formOf, formOfAlgorithm, moduleWith, textOf } from './forms.ts';
 
@@ -296,10 +297,12 @@ test('a faulty define section is not dropped from the PlusCal form', () => {
 });
 
 // raftkvs has nested macros, and one reply after many handlers, which the form must copy into each.
-test.each([
-  ['raftkvs1', 2, textOf('specs/raftkvs/v1/raftkvs1.tla')],
-  ['raftkvs', 8, wholeSpec('raftkvs')],
-])('the form of %s is shorter than %i times its Modular PlusCal', (_, factor, text) => {
+test.each(
+  oneIn(2, [
+    ['raftkvs1', 2, textOf('specs/raftkvs/v1/raftkvs1.tla')],
+    ['raftkvs', 8, wholeSpec('raftkvs')],
+  ] as const),
+)('the form of %s is shorter than %i times its Modular PlusCal', (_, factor, text) => {
   const modular = text.slice(text.indexOf('--mpcal'), text.indexOf('\n}\n*)')).split('\n').length;
   const lines = formOf(text).algorithm.split('\n').length;
   expect(lines).toBeLessThan(factor * modular);

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { formatSpec } from '../../../compiler/print/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { algorithmText, parseModule } from '../../../compiler/syntax/index.ts';
+import { oneIn } from '../../bulk.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { algorithmOf } from '../syntax/print.ts';
 import { specPaths, specText } from './specs.ts';
@@ -27,7 +28,7 @@ function withComments(text: string, seed: number): string | undefined {
 const paths = specPaths.filter((path) => /^(test\/oracle\/(?!tla\/)|specs\/locksvc)/.test(path));
 
 describe('formatting keeps comments anywhere in an algorithm, and is idempotent', () => {
-  test.each(paths)('%s', (path) => {
+  test.each(oneIn(4, paths))('%s', (path) => {
     let tried = 0;
     for (let seed = 1; seed <= 4; seed++) {
       const text = withComments(specText(path), seed);

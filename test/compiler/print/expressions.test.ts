@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { print } from '../../../compiler/print/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { parseExpression } from '../../../compiler/syntax/index.ts';
+import { sized } from '../../bulk.ts';
 import { expressions } from './expressions.ts';
 import { shapeOf } from './trees.ts';
 
@@ -19,6 +20,6 @@ test('any printed expression parses back to the same tree, ignoring parentheses'
       const again = parseExpression(new Source('printed again', print(value))).value;
       expect(shapeOf(again), 'no bracket is added to what was read').toEqual(shapeOf(value));
     }),
-    { seed: 7, numRuns: 600 },
+    { seed: 7, numRuns: sized(200, 600) },
   );
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatSpec } from '../../../compiler/print/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
+import { oneIn } from '../../bulk.ts';
 import { specPaths, specText } from './specs.ts';
 
 function format(text: string): string {
@@ -28,7 +29,7 @@ function formatStatements(statements: string): string {
 }
 
 describe('specs of the repository', () => {
-  test.each(specPaths)('formatting %s keeps its tree and comments, and is idempotent', (path) => {
+  test.each(oneIn(4, specPaths))('formatting %s keeps its tree and comments, and is idempotent', (path) => {
     const once = format(specText(path));
     expect(format(once)).toEqual(once);
   });

@@ -5,6 +5,7 @@ import { ExpressionParser, expressionDepthLimit } from '../../../compiler/syntax
 import { parseExpression, parseModule } from '../../../compiler/syntax/index.ts';
 import { readTokens } from '../../../compiler/syntax/lexer.ts';
 import { statementDepthLimit } from '../../../compiler/syntax/statement-grammar.ts';
+import { sized } from '../../bulk.ts';
 import { below, mutated, mutatedBy, oneOf, symbols, wordsOf } from '../../fuzz/mutate.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { algorithmProblems, brief, oracleSpecs, oracleText, problems } from './helpers.ts';
@@ -110,7 +111,7 @@ describe('damaged specifications', () => {
   const texts = oracleSpecs().map((path) => wordsOf(oracleText(path)));
 
   it('a damaged spec gives a tree, and diagnostics within the text', () => {
-    for (let seed = 1; seed <= 250; seed++) {
+    for (let seed = 1; seed <= sized(60, 250); seed++) {
       const random = seededRandom(seed);
       const damaged = mutated(oneOf(texts, random), oneOf(texts, random), random);
       const { value, diagnostics } = parseModule(new Source('damaged.tla', damaged));
@@ -139,7 +140,7 @@ describe('damaged specifications', () => {
   });
 
   it('random symbols give diagnostics, never an exception', () => {
-    for (let seed = 1; seed <= 150; seed++) {
+    for (let seed = 1; seed <= sized(50, 150); seed++) {
       const random = seededRandom(seed);
       const parts = Array.from({ length: below(60, random) }, () =>
         oneOf([...symbols, 'x', '1', ' ', '\n'], random),

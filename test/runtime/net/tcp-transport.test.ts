@@ -5,8 +5,8 @@ import { nodeEnvironment } from '../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../runtime/net/index.ts';
 import type { Hub, HubOptions } from '../../../runtime/net/index.ts';
 import { readingInto } from '../../../runtime/net/tcp-transport.ts';
+import { eventually } from '../../waiting.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { until } from '../../../runtime/testing/index.ts';
 import { TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
 
 const open: { close(): Promise<void> }[] = [];
@@ -72,7 +72,7 @@ class Proxy {
 
 describe('over TCP', () => {
   it('many messages arrive exactly once and in order through a proxy that keeps breaking connections', async () => {
-    const [a, b] = [await hub(), await hub()];
+    const [a, b] = [await hub({ backoffMilliseconds: 1 }), await hub()];
     const proxy = new Proxy(b.address ?? '');
     open.push(proxy);
     const through = await proxy.listen();
@@ -91,7 +91,7 @@ describe('over TCP', () => {
     };
     channel.subscribe(fill);
     fill();
-    await until(() => inbox.texts.length >= expected.length);
+    await eventually(() => inbox.texts.length >= expected.length);
     expect(inbox.texts).toEqual(expected);
     expect(a.counters.reconnects).toBeGreaterThan(3);
   });
@@ -104,7 +104,7 @@ describe('over TCP', () => {
     const large = 'abcdefghijklmnop'.repeat(1024 * 1024);
     sendText(channel, large);
     sendText(channel, 'small');
-    await until(() => inbox.texts.length === 2);
+    await eventually(() => inbox.texts.length === 2);
     expect(inbox.texts[0] === large).toBe(true);
     expect(inbox.texts[1]).toBe('small');
   });
@@ -114,7 +114,7 @@ describe('over TCP', () => {
     const socket = createConnection({ port: Number(b.address?.split(':')[1]), host: '127.0.0.1' });
     socket.on('error', () => undefined);
     socket.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n');
-    await until(() => socket.destroyed);
+    await eventually(() => socket.destroyed);
     expect(b.counters.droppedConnections.garbage).toBe(1);
   });
 
@@ -126,15 +126,15 @@ describe('over TCP', () => {
     old.register(2, oldInbox);
     const channel = a.openReliable(address, 2, channelOptions);
     sendText(channel, 'to the old');
-    await until(() => oldInbox.texts.length === 1);
+    await eventually(() => oldInbox.texts.length === 1);
     await old.close();
     // Messages sent before the disconnect is noticed would be lost with the old process.
-    await until(() => a.counters.droppedConnections.ended === 1);
+    await eventually(() => a.counters.droppedConnections.ended === 1);
     const fresh = await hub({ listenAddress: address });
     const inbox = new TextInbox();
     fresh.register(2, inbox);
     sendText(channel, 'to the new');
-    await until(() => inbox.texts.length === 1);
+    await eventually(() => inbox.texts.length === 1);
     expect(inbox.texts).toEqual(['to the new']);
   });
 
@@ -152,7 +152,7 @@ describe('over TCP', () => {
     const address = b.address ?? '';
     await b.close();
     sendText(a.openReliable(address, 2, channelOptions), 'hello');
-    await until(() => a.counters.dialFailures >= 2);
+    await eventually(() => a.counters.dialFailures >= 2);
     expect(a.counters.connectionsOpened).toBe(0);
   });
 
@@ -175,10 +175,10 @@ describe('over TCP', () => {
     };
     channel.subscribe(fill);
     fill();
-    await until(() => inbox.texts.length === 11 && sent === 22);
+    await eventually(() => inbox.texts.length === 11 && sent === 22);
     expect(channel.hasRoom()).toBe(false);
     inbox.consume(11);
-    await until(() => inbox.texts.length === 22);
+    await eventually(() => inbox.texts.length === 22);
   });
 });
 

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
 import { Gauge } from '../../../systems/shared/gauge.ts';
+import { sized } from '../../bulk.ts';
 import { temporaryFolder } from '../../cli/harness.ts';
 import { archetypeOf, load, run, spec } from '../../compiler/emit/harness.ts';
 import { makeWorld } from '../kernel/world.ts';
@@ -94,7 +95,7 @@ it('every JavaScript value is either refused or read back equal', async () => {
   const counts = { refused: 0, kept: 0 };
   await fc.assert(
     fc.asyncProperty(anything, async (given) => void (counts[await outcomeOf(given)] += 1)),
-    { seed: 1, numRuns: 1_000 },
+    { seed: 1, numRuns: sized(300, 1_000) },
   );
   expect(Math.min(counts.refused, counts.kept)).toBeGreaterThan(300);
 });

@@ -30,9 +30,10 @@ import {
   unionOfMap,
   unionWith,
 } from '../../../runtime/tla/index.ts';
+import { sized } from '../../bulk.ts';
 import { anyValue } from './values.ts';
 
-const parameters = { seed: 20261124, numRuns: 500 } as const;
+const parameters = { seed: 20261124, numRuns: sized(150, 500) } as const;
 const inner = site('M.tla', 1, 5, 'inner');
 const outer = site('M.tla', 1, 1, 'outer');
 

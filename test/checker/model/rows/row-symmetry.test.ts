@@ -6,6 +6,7 @@ import { RowSymmetry } from '../../../../checker/model/rows/row-symmetry.ts';
 import type { SymmetricImage } from '../../../../checker/model/machine/symmetry.ts';
 import type { Value } from '../../../../runtime/index.ts';
 import { makeSet, makeTuple, modelValue, toTlaString } from '../../../../runtime/index.ts';
+import { sized } from '../../../bulk.ts';
 import { functionOn, heapOf } from './generators.ts';
 
 const [a, b, c]: readonly [Value, Value, Value] = [modelValue('a'), modelValue('b'), modelValue('c')];
@@ -75,6 +76,6 @@ describe('the fingerprint of a row under a symmetry', () => {
     };
     // Rows that differ in one slot only are the likeliest to be confused.
     const similar = value.map((only) => [only, 0, a, 0, 0]);
-    fc.assert(fc.property(fc.oneof(states, similar), check), { seed: 15, numRuns: 400 });
+    fc.assert(fc.property(fc.oneof(states, similar), check), { seed: 15, numRuns: sized(150, 400) });
   });
 });

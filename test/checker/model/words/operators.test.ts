@@ -8,6 +8,7 @@ import { pack } from '../../../../checker/model/words/packing.ts';
 import * as sets from '../../../../checker/model/words/sets.ts';
 import * as tla from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
+import { sized } from '../../../bulk.ts';
 import { heapOf } from '../rows/generators.ts';
 
 /** Returns undefined if the evaluation fails. */
@@ -104,7 +105,7 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
         for (const item of items) heap.push(pack(heap, item));
         expect(attempt(() => sets.popSet(heap, start))).toBe(attempt(() => pack(heap, tla.makeSet(items))));
       }),
-      { seed: 3, numRuns: 200 },
+      { seed: 3, numRuns: sized(100, 200) },
     );
   });
 });
