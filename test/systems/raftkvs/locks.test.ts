@@ -1,135 +1,10 @@
-/** Leases and locks in simulated time, so that no result depends on the machine's speed. */
-import assert from 'node:assert/strict';
-import { simulate } from 'mpcal-ts/testing';
-import type { SimulatedNode, World } from 'mpcal-ts/testing';
 import { nodeEnvironment } from 'mpcal-ts/runtime';
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
 import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
-import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
-import type { LockOptions, RaftkvsStore } from '../../../systems/raftkvs/index.ts';
+import { CompactedError } from '../../../systems/raftkvs/client/feed.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
-import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
-import { Site } from './simulated-site.ts';
-
-type Client = SimulatedNode<Connection>;
-
-const guest = { clientIds: [], tls: { cert: 'missing.pem', key: 'missing.key' } };
-
-class Scene {
-  readonly world: World;
-  readonly site: Site;
-  readonly observer: Client;
-
-  constructor(world: World) {
-    this.world = world;
-    this.site = new Site(world, [1]);
-    this.observer = this.client('observer');
-  }
-
-  client(name: string): Client {
-    return this.world.start(name, () => openConnection(this.site.config, guest));
-  }
-
-  look<Answer>(action: (store: RaftkvsStore) => Promise<Answer>): Promise<Answer> {
-    return this.observer.call(({ store }) => action(store));
-  }
-
-  async keys(): Promise<string[]> {
-    return (await this.look((store) => store.list())).map(([key]) => key);
-  }
-
-  /** Starts to wait for the lock `job`, and returns once the contender's key exists. */
-  async contend(client: Client, options: LockOptions = {}) {
-    const count = (await this.keys()).length;
-    const state = {
-      isHeld: false,
-      lock: client.call(({ store }) => store.lock('job', { ttlSeconds: 2, ...options })),
-    };
-    state.lock.then(
-      () => (state.isHeld = true),
-      () => undefined,
-    );
-    await this.world.until(async () => (await this.keys()).length > count);
-    return state;
-  }
-
-  cutOff(client: Client, oneWay = false): void {
-    this.world.partition([this.site.server(1)], [client], { milliseconds: Infinity, oneWay });
-  }
-
-  async requireNothingLeft(): Promise<void> {
-    const leases = await this.observer.call(({ operations }) => operations.execute({ op: 'leases' }));
-    expect([await this.keys(), leases]).toMatchObject([[], { ids: [] }]);
-  }
-}
-
-function scenario(title: string, play: (scene: Scene, world: World) => Promise<void>): void {
-  it(title, () => simulate({ spec: false, faults: [], seeds: 1 }, (world) => play(new Scene(world), world)));
-}
-
-const coded = (code: string) => ({ code: `RAFTKVS_${code}` });
-
-/** Lets a test decide what becomes of each of a client's operations. */
-async function intercept(
-  client: Client,
-  handle: (operation: Operation, send: () => Promise<unknown>) => Promise<unknown>,
-) {
-  const { operations } = await client.result();
-  const execute = operations.execute.bind(operations);
-  Object.assign(operations, {
-    execute: (operation: Operation) => handle(operation, () => execute(operation)),
-  });
-}
-
-scenario('a lease renews itself, and its keys go when it is revoked', async (scene, world) => {
-  const owner = scene.client('owner');
-  const lease = await owner.call(({ store }) => store.lease(1));
-  await owner.call(({ store }) => store.put('a', 'v', { lease }));
-  await world.sleep(3_000);
-  expect((await scene.look((store) => store.read('a'))).pairs).toMatchObject([{ lease: lease.id }]);
-  expect(lease.signal.aborted).toBe(false);
-  await owner.call(() => lease.revoke().then(() => lease.revoke()));
-  expect(lease.signal.reason).toMatchObject(coded('LEASE_ENDED'));
-  await expect(scene.look((store) => store.put('a', 'v', { lease }))).rejects.toMatchObject(
-    coded('LEASE_ENDED'),
-  );
-  for (const ttl of [0, 1.5, NaN, '5' as never])
-    await expect(scene.look((store) => store.lease(ttl))).rejects.toMatchObject(coded('BAD_REQUEST'));
-  await scene.requireNothingLeft();
-});
-
-scenario(
-  'a lease that is cut off aborts before its keys go, although its last answer came late',
-  async (scene, world) => {
-    const owner = scene.client('owner');
-    const lease = await owner.call(({ store }) => store.lease(2));
-    await owner.call(({ store }) => store.put('a', 'v', { lease }));
-    let isAborted = false;
-    lease.signal.addEventListener('abort', () => (isAborted = true));
-    await intercept(owner, async (_operation, send) => {
-      const result = await send();
-      scene.cutOff(owner);
-      return world.sleep(1_000).then(() => result);
-    });
-    await world.until(async () => (await scene.keys()).length === 0);
-    assert.ok(isAborted);
-    expect(lease.signal.reason).toMatchObject(coded('LEASE_ENDED'));
-  },
-);
-
-scenario('a lease learns that another client has revoked it', async (scene, world) => {
-  const lease = await scene.client('owner').call(({ store }) => store.lease(4));
-  await scene.observer.call(({ operations }) => operations.execute({ op: 'revoke', id: lease.id }));
-  await world.sleep(1_200);
-  expect(String(lease.signal.reason)).toContain('another client has revoked it');
-});
-
-scenario('a lease that had to wait for the cluster is fresh', async (scene, world) => {
-  await scene.site.server(1).crash({ milliseconds: 3_000 });
-  const lease = await scene.look((store) => store.lease(1));
-  await world.sleep(1_500);
-  expect(lease.signal.aborted).toBe(false);
-});
+import { coded, guest, intercept, scenario } from './client-scene.ts';
+import type { Client } from './client-scene.ts';
 
 scenario('a signal is aborted as soon as it is read too late, before any timer', async (scene, world) => {
   let skipped = 0;
@@ -341,3 +216,97 @@ scenario(
     expect(await Promise.race([ends, world.sleep(100)])).toMatchObject([closed, closed, closed]);
   },
 );
+
+scenario(
+  'a lock waits only for the keys under its name, and lives for ten seconds by default',
+  async (scene) => {
+    const take = (name: string) => scene.look((store) => store.lock(name, { waitMilliseconds: 0 }));
+    await take('jobs/1');
+    await expect(take('job')).resolves.toMatchObject({ lease: { ttlSeconds: 10 } });
+    await expect(take('jobs')).rejects.toMatchObject(coded('LOCK_TAKEN'));
+    await expect(take('')).rejects.toMatchObject(coded('BAD_REQUEST'));
+  },
+);
+
+scenario('a write to the key of a lock neither ends it nor brings it back', async (scene, world) => {
+  const lock = await scene.look((store) => store.lock('job'));
+  const isGuarded = async () => (await scene.look((store) => store.transaction({ if: [lock.guard] }))).ok;
+  await scene.look((store) => store.put(lock.key, 'changed', { lease: lock.lease }));
+  const rival = scene.look((store) => store.lock('job', { waitMilliseconds: 0 }));
+  await expect(rival).rejects.toMatchObject(coded('LOCK_TAKEN'));
+  await world.sleep(100);
+  expect([lock.signal.aborted, await isGuarded()]).toEqual([false, true]);
+  await scene.look((store) => lock.release().then(() => store.put(lock.key, 'again')));
+  expect(await isGuarded()).toBe(false);
+});
+
+scenario('a waiter that repeats its entry keeps its place behind the holder', async (scene, world) => {
+  const holder = await scene.contend(scene.observer);
+  const client = scene.client('client');
+  let entries = 0;
+  await intercept(client, async ({ op }, send) => {
+    const result = await send();
+    if (op !== 'txn' || (entries += 1) > 1) return result;
+    await world.sleep(200);
+    throw new RaftkvsError('RAFTKVS_NO_ANSWER', 'lost');
+  });
+  const queue = [holder, await scene.contend(client), await scene.contend(scene.observer)];
+  const holders = () => world.sleep(400).then(() => queue.map(({ isHeld }) => isHeld));
+  expect(await holders()).toEqual([true, false, false]);
+  await scene.look(async () => (await holder.lock).release());
+  expect(await holders()).toEqual([true, true, false]);
+});
+
+scenario('a waiter that is cut off loses its place', async (scene, world) => {
+  const holder = await scene.contend(scene.observer);
+  const client = scene.client('client');
+  const waiter = await scene.contend(client, { ttlSeconds: 1 });
+  await world.sleep(100);
+  scene.cutOff(client);
+  await expect(Promise.race([waiter.lock, world.sleep(2_000)])).rejects.toMatchObject(coded('LOCK_LOST'));
+  expect(await scene.keys()).toEqual([(await holder.lock).key]);
+});
+
+scenario('a signal ends the call within a second while no server answers', async (scene, world) => {
+  scene.cutOff(scene.observer);
+  const impatience = new AbortController();
+  const attempt = scene.look((store) => store.lock('job', { signal: impatience.signal }));
+  await world.sleep(100);
+  await scene.observer.call(() => impatience.abort('enough'));
+  await expect(Promise.race([attempt, world.sleep(1_100)])).rejects.toBe('enough');
+});
+
+scenario(
+  'a slow cluster does not make a lock count as taken before a contender was seen',
+  async (scene, world) => {
+    const lock = await scene.look((store) => store.lock('job'));
+    const client = scene.client('client');
+    await intercept(client, ({ op }, send) => world.sleep(op === 'txn' ? 600 : 0).then(send));
+    const waiter = await scene.contend(client, { waitMilliseconds: 0 });
+    await scene.look(() => lock.release());
+    await expect(waiter.lock).resolves.toMatchObject({ signal: { aborted: false } });
+  },
+);
+
+scenario('a holder whose watch fails looks at its key, or leaves it to expire', async (scene, world) => {
+  const client = scene.client('client');
+  const polls: ((error: Error) => void)[] = [];
+  (await client.result()).operations.changes = () => new Promise((_, reject) => void polls.push(reject));
+  const failWatch = (error: Error) => client.call(() => polls.pop()?.(error)).then(() => world.sleep(100));
+  const take = (name: string) => client.call(({ store }) => store.lock(name, { ttlSeconds: 1 }));
+  const lock = await take('job');
+  await failWatch(new CompactedError(1, 2));
+  expect(lock.signal.aborted).toBe(false);
+  await scene.look((store) => store.delete(lock.key).then(() => store.put(lock.key, 'another')));
+  await failWatch(new CompactedError(1, 2));
+  expect(String(lock.signal.reason)).toContain('its key was deleted');
+
+  const blind = await take('task');
+  await failWatch(new RaftkvsError('RAFTKVS_UNAUTHENTICATED', 'who?'));
+  expect([blind.signal.reason, await scene.keys()]).toMatchObject([
+    coded('LOCK_LOST'),
+    [lock.key, blind.key],
+  ]);
+  await world.sleep(1_200);
+  expect(await scene.keys()).toEqual([lock.key]);
+});
