@@ -1,0 +1,86 @@
+/** Validation takes stored data on trust only where the logs cannot show how they came about. */
+import { describe, expect, it } from 'vitest';
+import { validateRun } from '../../../../checker/index.ts';
+import type { ConformanceReport } from '../../../../checker/index.ts';
+import { specOf } from '../mail.ts';
+import { end, recordings } from '../recordings.ts';
+import type { Recorded } from '../recordings.ts';
+
+const spec = specOf(
+  'bank',
+  `---- MODULE bank ----
+EXTENDS Naturals, Sequences, Resources
+(* --mpcal bank {
+  archetype ABank(ref sum, ref out) variables n = 0; { add: while (TRUE) { n := n + 1; sum := sum + 1; out := n } }
+  variables stored = 0, shown = <<>>;
+  process (Bank = 1) == instance ABank(ref stored, ref shown)
+    mapping stored via SharedVariable mapping shown via OutputChannel;
+} *)
+AllShown == Len(shown) = n
+AlwaysShown == []AllShown
+SmallSum == stored < 10
+FewSteps == n = 0 /\\ [][n' < 10]_n
+====`,
+  'INVARIANTS AllShown SmallSum PROPERTIES AlwaysShown FewSteps',
+);
+
+const add = (n: number, sum: number): string =>
+  `add -> add: read sum = ${sum}; write sum = ${sum + 1}; write out = ${n + 1}`;
+const found = (sum: number | string): object => ({ found: ['ABank.sum', [], `${sum}`] });
+const resumes = (n: number, label = 'add', calls = ''): object => ({
+  resumes: `[version |-> 1, archetype |-> "ABank", self |-> 1, label |-> "${label}", variables |-> [n |-> ${n}], calls |-> <<${calls}>>, tasks |-> <<>>]`,
+});
+const life = (name: string, lines: Recorded['lines'], header: object = {}): Recorded => ({
+  of: `ABank(1)@${name}`,
+  header: {
+    node: 'bank',
+    durable: true,
+    resumed: true,
+    stored: ['ABank.sum'],
+    recovered: ['ABank.sum'],
+    ...header,
+  },
+  lines: [...lines, end],
+});
+const judged = (...lives: readonly Recorded[]): ConformanceReport =>
+  validateRun(spec, recordings(lives), { strict: true });
+const from = (n: number, sum: number, name = 'a'): Recorded =>
+  life(name, [resumes(n), found(sum), add(n, sum)]);
+
+describe('a run from stored data', () => {
+  it('is excused only from the formulas that read its past', () => {
+    const { result, notes } = judged(from(3, 3));
+    expect([result, notes.join(' ')]).toEqual([
+      'conforms',
+      expect.stringContaining('satisfies SmallSum, FewSteps. Not judged: AllShown, AlwaysShown.'),
+    ]);
+    expect(judged(from(3, 9)).message).toContain('violates the invariant SmallSum');
+    expect(judged(from(9, 3)).message).toContain('violates the property FewSteps');
+  });
+
+  it('is rejected if a value appears on a disk that was empty', () => {
+    const empty = life('a', [], { resumed: false, fresh: true, recovered: [] });
+    expect([0, 5].map((sum) => judged(empty, from(0, sum, 'b')).result)).toEqual(['conforms', 'differs']);
+  });
+
+  it('is rejected if a later life finds another value than the earlier one has left', () => {
+    expect([4, 3].map((sum) => judged(from(3, 3), from(4, sum, 'b')).result)).toEqual([
+      'conforms',
+      'differs',
+    ]);
+  });
+
+  const tailCall = '[procedure |-> "P", label |-> "p", variables |-> ("&x" :> 1), references |-> <<>>]';
+
+  it.each([
+    ['a state that is too large', [{ resumes: null }, found(3)]],
+    ['a value that is too large', [resumes(3), found('#1a2b3c4d')]],
+    ['a variable that a tail call has left', [resumes(3, 'add', tailCall), found(3)]],
+  ])('gets no verdict if it fails after %s', (_, lines) => {
+    expect(judged(life('a', [...lines, add(3, 3)])).result).toBe('undecided');
+  });
+
+  it('is refused if the spec lacks its label', () => {
+    expect(() => judged(life('a', [resumes(3, 'gone'), add(3, 0)]))).toThrow('begins with the label gone');
+  });
+});
