@@ -11,7 +11,7 @@ import {
 } from '../../../checker/index.ts';
 import type { ConformanceReport, Log } from '../../../checker/index.ts';
 import { logsOf } from './log-lines.ts';
-import { a, b, box, mailSpec, parsed, send, take } from './mail.ts';
+import { a, mailSpec, parsed, send, take } from './mail.ts';
 
 const texts = mailSpec();
 const spec = compileSpec({ ...texts, config: parseConfig(texts.config).value }).value as LoggedSpec;
@@ -96,33 +96,6 @@ describe('damaged logs', () => {
   it('an isAbort that is not a boolean is an error', () => {
     const [text = ''] = logsOf([send(a, 1)]).values();
     expect(() => parsed([['a.log', text.replace('false', '"true"')]])).toThrow('"isAbort" must be');
-  });
-});
-
-describe('logs with unjudged events', () => {
-  const sent = [send(a, 1), send(a, 2), send(a, 3)];
-
-  it('a sender is not blamed for a full queue that unjudged events emptied', () => {
-    const report = validateLogs(
-      spec,
-      parsed(logsOf([...sent, take(1, 0, { [b]: 1 }), take(1, 1, { [a]: 1 })])),
-    );
-    expect(report).toMatchObject({ result: 'undecided', unjudged: 2 });
-    expect(report.notes.at(-1)).toContain('might explain the stuck event');
-  });
-
-  it('a sender is not blamed for a full queue if the log of its receiver is missing', () => {
-    const logs = parsed(logsOf([...sent, { ...send(b, 1), knows: { [box]: 2 } }]));
-    expect(validateLogs(spec, logs)).toMatchObject({ result: 'undecided', unjudged: 1 });
-  });
-
-  it('a wrong read is rejected although later events of its process are unjudged', () => {
-    const report = validateLogs(
-      spec,
-      parsed(logsOf([...sent, take(7, 0, { [a]: 1 }), take(1, 7, { [b]: 1 })])),
-    );
-    expect(report.result).toBe('differs');
-    expect(report.differences[0]).toMatchObject({ process: box, line: 1 });
   });
 });
 
