@@ -6,10 +6,12 @@ import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
 import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
+import { raftkvsCallMutants } from './raftkvs-calls.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
 import { validatorMutants } from './validator.ts';
+import { verdictMutants } from './verdicts.ts';
 
 const areas = {
   checker: checkerMutants,
@@ -20,10 +22,12 @@ const areas = {
   network: networkMutants,
   postgres: postgresMutants,
   profile: profileMutants,
+  'raftkvs-calls': raftkvsCallMutants,
   'raftkvs-clients': raftkvsClientMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,
   validator: validatorMutants,
+  verdicts: verdictMutants,
 };
 
 export const codeMutants = Object.entries(areas).flatMap(([area, mutants]) =>

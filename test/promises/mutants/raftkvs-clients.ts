@@ -1,48 +1,68 @@
 import type { CodeMutant } from '../mutant.ts';
 
-const caughtBy = [['systems/raftkvs/workload.long.ts', 'keep their guarantees']] as const;
-
 export const raftkvsClientMutants: readonly CodeMutant[] = [
   {
     name: 'feed-skips-revision',
     promise: 'A watch gives every change.',
     file: 'systems/raftkvs/client/feed.ts',
     edit: ['Math.max(poll.next, revision + 1)', 'Math.max(poll.next, revision + 2)'],
-    caughtBy,
+    caughtBy: [
+      [
+        'systems/raftkvs/feed.test.ts',
+        'gives each watcher every change once and in order, whenever messages arrive',
+      ],
+    ],
   },
   {
     name: 'feed-ignores-gap',
     promise: 'A watch beyond the history gets an error.',
     file: 'systems/raftkvs/client/feed.ts',
     edit: ['nextOf(member) < first)', 'nextOf(member) < 0)'],
-    caughtBy,
+    caughtBy: [
+      [
+        'systems/raftkvs/feed.test.ts',
+        'gives each watcher every change once and in order, whenever messages arrive',
+      ],
+    ],
   },
   {
     name: 'cut-batch-overlaps',
     promise: 'Each operation of a batch takes effect once.',
     file: 'systems/raftkvs/client/packer.ts',
     edit: ['callers.slice(results.length)', 'callers.slice(results.length - 1 || 1)'],
-    caughtBy,
+    caughtBy: [
+      ['systems/raftkvs/client-failures.test.ts', 'are sent again from the first that has no result'],
+    ],
   },
   {
     name: 'lease-signal-late',
     promise: "A lease's signal aborts before the cluster can let it expire.",
     file: 'systems/raftkvs/client/leases.ts',
     edit: ['[1 / 4, 9 / 10]', '[1 / 4, 3 / 2]'],
-    caughtBy,
+    caughtBy: [
+      [
+        'systems/raftkvs/leases.test.ts',
+        'a lease is renewed after each quarter of its time, and aborts after nine tenths',
+      ],
+    ],
   },
   {
     name: 'lock-overtakes',
     promise: 'A lock has one holder at a time.',
     file: 'systems/raftkvs/client/locks.ts',
     edit: ['found.count === 1', 'found.count <= 2'],
-    caughtBy,
+    caughtBy: [
+      [
+        'systems/raftkvs/locks.test.ts',
+        'a lock waits only for the keys under its name, and lives for ten seconds by default',
+      ],
+    ],
   },
   {
     name: 'lease-follows-system-time',
     promise: 'A lease never ends early, whatever the clocks do.',
     file: 'systems/raftkvs/server/parameters.ts',
     edit: ['environment: withoutTimeOfDay(environment)', 'environment'],
-    caughtBy,
+    caughtBy: [['systems/raftkvs/leases.test.ts', 'a change of the time of day ends no lease']],
   },
 ];

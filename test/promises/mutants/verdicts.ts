@@ -1,0 +1,197 @@
+import type { CodeMutant } from '../mutant.ts';
+
+export const verdictMutants: readonly CodeMutant[] = [
+  {
+    name: 'changing-reads-split',
+    promise: 'Instances that share a changed variable are judged together.',
+    file: 'checker/conformance/instances/sharing.ts',
+    edit: [
+      "uses.isChanged ||= access.kind === 'write' || variable.isChangedByReads",
+      "uses.isChanged ||= access.kind === 'write'",
+    ],
+    caughtBy: [['checker/conformance/instances/groups.test.ts', 'are judged together if they share %s']],
+  },
+  {
+    name: 'last-access-decides-group',
+    promise: 'Instances that share a changed variable are judged together.',
+    file: 'checker/conformance/instances/sharing.ts',
+    edit: ['uses.isChanged ||=', 'uses.isChanged ='],
+    caughtBy: [
+      [
+        'checker/conformance/instances/groups.test.ts',
+        'are judged together if one changes what the others read',
+      ],
+    ],
+  },
+  {
+    name: 'known-ids-split',
+    promise: 'There are no groups if the program is given the set of ids.',
+    file: 'checker/conformance/validate.ts',
+    edit: ['constants.has(name)', 'false'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/groups.test.ts',
+        'are not split if the program knows all ids, and neither are eight',
+      ],
+    ],
+  },
+  {
+    name: 'group-forgets-missing-log',
+    promise: 'A missing file that events depend on gives no verdict.',
+    file: 'checker/conformance/instances/groups.ts',
+    edit: [' || !contexts.has(entry.context.name)', ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/groups.test.ts',
+        'get no verdict if one depends on a process without a log, unless another group fails',
+      ],
+    ],
+  },
+  {
+    name: 'undecided-group-conforms',
+    promise: 'A missing file that events depend on gives no verdict.',
+    file: 'checker/conformance/validate.ts',
+    edit: [" ?? judgements.find(({ result }) => result === 'undecided')", ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/groups.test.ts',
+        'get no verdict if one depends on a process without a log, unless another group fails',
+      ],
+    ],
+  },
+  {
+    name: 'group-violation-dropped',
+    promise: 'A formula is tested for every instance.',
+    file: 'checker/conformance/validate.ts',
+    edit: ["result === 'differs' || violation !== undefined", "result === 'differs'"],
+    caughtBy: [['checker/conformance/instances/groups.test.ts', 'are rejected if a later group violates %s']],
+  },
+  {
+    name: 'seen-step-of-instance-lost',
+    promise: 'A step that another node has seen is confirmed.',
+    file: 'checker/conformance/instances/stays.ts',
+    edit: ['Math.max(released, seen)', 'released'],
+    caughtBy: [
+      ['checker/conformance/instances/storage-losses.test.ts', 'was confirmed if another node depends on it'],
+    ],
+  },
+  {
+    name: 'read-change-left-out',
+    promise: 'Lost steps are judged if another process has read their changes.',
+    file: 'checker/conformance/instances/sharing.ts',
+    edit: ["(access.kind === 'write' || variable.isChangedByReads) &&", "access.kind === 'write' &&"],
+    caughtBy: [
+      [
+        'checker/conformance/instances/storage-losses.test.ts',
+        'is judged if another instance has seen its %s',
+      ],
+    ],
+  },
+  {
+    name: 'any-deletion-excuses',
+    promise: 'A new start of a stored instance needs its deletion.',
+    file: 'checker/conformance/instances/stays.ts',
+    edit: ['tree.includes(byLife.get(life) as Stay)', 'true'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/storage-losses.test.ts',
+        'needs the deletion of its latest run, or the assumption rollback',
+      ],
+    ],
+  },
+  {
+    name: 'stay-resets-shared',
+    promise: 'The end of a stay does not change shared resources.',
+    file: 'checker/conformance/search/entries.ts',
+    edit: ['[...stay.shared, ...stored]', 'stored'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/storage-losses.test.ts',
+        'the end of a stay resets its own variables in memory, and no shared ones',
+      ],
+    ],
+  },
+  {
+    name: 'found-value-always-assumed',
+    promise: 'Stored data must follow from the earlier life in the logs.',
+    file: 'checker/conformance/instances/earlier-data.ts',
+    edit: ['isFirst && isEarlier(access.variable)', 'isFirst'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/stored-data.test.ts',
+        'is rejected if a value appears on a disk that was empty',
+      ],
+    ],
+  },
+  {
+    name: 'stored-variable-excuses',
+    promise: 'An invariant that reads persistent variables must hold.',
+    file: 'checker/conformance/report/stored-data.ts',
+    edit: ['...stored.map(({ variable }) => variable.slot),', ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/stored-data.test.ts',
+        'is excused only from the formulas that read its past',
+      ],
+    ],
+  },
+  {
+    name: 'digest-unchecked',
+    promise: 'A wrong value is rejected, also as a digest.',
+    file: 'checker/conformance/logs/log.ts',
+    edit: ['=== logged.text', "!== ''"],
+    caughtBy: [['checker/conformance/recorded-fields.test.ts', 'must have the digest of the right value']],
+  },
+  {
+    name: 'proposal-always-in-doubt',
+    promise: 'An attempt that has not committed has no effect.',
+    file: 'checker/conformance/search/bind-logs.ts',
+    edit: ['this.lastEvents.has(logged) ? proposed : undefined', 'proposed'],
+    caughtBy: [
+      [
+        'checker/conformance/recorded-fields.test.ts',
+        'leaves a proposal in doubt only if a crash follows it',
+      ],
+    ],
+  },
+  {
+    name: 'replica-unchecked',
+    promise: 'A CRDT has the writes that its log names.',
+    file: 'checker/conformance/search/bind-logs.ts',
+    edit: ['{ isSetBack: true } : replica', '{ isSetBack: true } : undefined'],
+    caughtBy: [
+      [
+        'checker/conformance/recorded-fields.test.ts',
+        'must read from a CRDT exactly the writes that its replica has',
+      ],
+    ],
+  },
+  {
+    name: 'nested-never-judged',
+    promise: 'A run conforms only if a behaviour of the spec explains it.',
+    file: 'checker/conformance/validate.ts',
+    edit: [' && !isRun(context.archetype)', ''],
+    caughtBy: [
+      [
+        'checker/conformance/recorded-fields.test.ts',
+        'of a nested archetype is left out only if the spec does not run that',
+      ],
+    ],
+  },
+  {
+    name: 'extra-field-matches',
+    promise: 'An object matches only the same record.',
+    file: 'checker/conformance/steps/json-values.ts',
+    edit: [' || value.size !== Object.keys(json).length', ''],
+    caughtBy: [
+      ['checker/conformance/step-limits.test.ts', 'the value %s matches nothing that only resembles it'],
+    ],
+  },
+  {
+    name: 'missing-element-matches',
+    promise: 'Each value under vars is compared.',
+    file: 'checker/conformance/steps/bind-steps.ts',
+    edit: ['value === undefined || !matchesJson', 'value !== undefined && !matchesJson'],
+    caughtBy: [['checker/conformance/step-limits.test.ts', 'a line with the missing element %s is rejected']],
+  },
+];
