@@ -1,5 +1,6 @@
 import { checkerMutants } from './checker.ts';
 import { crdtMutants } from './crdt.ts';
+import { deadlinesMutants } from './deadlines.ts';
 import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
@@ -16,6 +17,7 @@ import { verdictMutants } from './verdicts.ts';
 const areas = {
   checker: checkerMutants,
   crdt: crdtMutants,
+  deadlines: deadlinesMutants,
   instances: instancesMutants,
   kernel: kernelMutants,
   nested: nestedMutants,
