@@ -1,0 +1,189 @@
+/** Instances that several processes share. A table in memory stands for the database, and the test moves them. */
+import { describe, expect, it } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import { EntryTable } from '../../../../runtime/node/instances/entry-table.ts';
+import { inDoubt } from '../../../../runtime/node/instances/requests.ts';
+import { InstanceFault } from '../../../../runtime/node/instances/table.ts';
+import type { InstanceHost, InstanceTable } from '../../../../runtime/node/instances/table.ts';
+import { settle, testNode } from '../fixtures.ts';
+import { day, lasting, openShop, spec } from './shop.ts';
+
+/** The first process owns every id that has not moved to the second. */
+class Database {
+  /** The next write fails with this. */
+  refusal: Error | undefined = undefined;
+  /** The next forwarded request gets no reply. */
+  losesReply = false;
+  private readonly disk = lasting();
+  private readonly hosts: InstanceHost[] = [];
+  private readonly moved = new Set<string>();
+  private moving: Promise<void> | undefined = undefined;
+  private rows: EntryTable | undefined = undefined;
+
+  storage(): rt.Storage {
+    return Object.assign(lasting(), { openInstances: this.open.bind(this) });
+  }
+
+  async move(id: string, isLost = false): Promise<void> {
+    this.moved.add(id);
+    await (this.moving = this.hosts[0]?.release(isLost));
+    this.hosts[1]?.gained();
+  }
+
+  private async open(name: string, host: InstanceHost): Promise<InstanceTable> {
+    const rows = (this.rows ??= await EntryTable.open(new rt.DurableStore(this.disk, host.scheduler), name));
+    const ownerOf = (id: string) => this.hosts[this.moved.has(id) ? 1 : 0];
+    const write: rt.Storage['write'] = (batch) => {
+      const { refusal } = this;
+      this.refusal = undefined;
+      return refusal === undefined ? this.disk.write(batch) : Promise.reject(refusal);
+    };
+    this.hosts.push(host);
+    return {
+      get: rows.get.bind(rows),
+      list: rows.list.bind(rows),
+      counts: rows.counts.bind(rows),
+      timed: rows.timed.bind(rows),
+      outdated: rows.outdated.bind(rows),
+      collect: rows.collect.bind(rows),
+      close: rows.close.bind(rows),
+      owns: (id) => ownerOf(id) === host,
+      storeFor: () => new rt.DurableStore(Object.assign(lasting(), { write }), host.scheduler),
+      forward: async (id, request, signal = new AbortController().signal) => {
+        await this.moving;
+        const reply = ownerOf(id)?.serve(id, request, signal);
+        if (!this.losesReply) return reply;
+        this.losesReply = false;
+        throw inDoubt(name, id, 'its owner has gone');
+      },
+    };
+  }
+}
+
+/** The first has the instance `a`. */
+async function twoShops() {
+  const database = new Database();
+  const [first, second] = [await openShop(database.storage()), await openShop(database.storage())];
+  await first.start('a');
+  await first.pass(0);
+  return { database, first, second };
+}
+
+describe('a process that does not own an instance', () => {
+  it('gets the result of every method from the owner', async () => {
+    const { orders, start, ask, inMemory } = (await twoShops()).second;
+    expect([await start(7, 25), await start(7), await ask(7, 'get')]).toEqual([true, false, 0]);
+    expect([await orders.retry(7), await orders.stop(7), await orders.retry(7)]).toEqual([false, true, true]);
+    expect(inMemory()).toBe(0);
+    await ask(7, 'end');
+    expect(await orders.wait(7)).toMatchObject({ id: 7, status: 'finished', variables: { share: 4 } });
+    const ended = { code: 'INSTANCE_ENDED', message: 'the instance "7" of order has finished' };
+    await expect(ask(7, 'get')).rejects.toMatchObject(ended);
+    expect([await orders.delete(7), await orders.delete(7)]).toEqual([true, false]);
+  });
+
+  it('passes on that its caller has given up', async () => {
+    const { first, second } = await twoShops();
+    const controller = new AbortController();
+    const outcome = Promise.allSettled([second.ask('a', 'hold', controller.signal)]);
+    await settle();
+    controller.abort(new Error('enough'));
+    await first.pass(1000);
+    expect(first.inMemory()).toBe(0);
+    await outcome;
+  });
+
+  it('repeats a wait whose reply is lost, but no call', async () => {
+    const { database, second } = await twoShops();
+    database.losesReply = true;
+    await expect(second.ask('a', 'end')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+    database.losesReply = true;
+    await expect(second.orders.wait('a')).resolves.toMatchObject({ status: 'finished' });
+  });
+
+  it('leaves its deadline to the owner', async () => {
+    const { database, second } = await twoShops();
+    await database.move('b');
+    await second.pass(day);
+    expect([await second.statusOf('a'), second.warnings]).toEqual(['waiting', []]);
+  });
+});
+
+describe('an instance that moves', () => {
+  it('takes its deadline and its waiters along, and leaves the others in place', async () => {
+    const { database, first, second } = await twoShops();
+    await first.start('b');
+    const statuses: string[] = [];
+    for (const { orders } of [first, second])
+      orders.wait('a').then(({ status }) => statuses.push(status), String);
+    await settle();
+    await database.move('a');
+    expect(first.node.inspect()).toMatchObject([{ self: 'b' }]);
+    await second.pass(day);
+    expect(statuses).toEqual(['finished', 'finished']);
+  });
+
+  it('gives its task two seconds', async () => {
+    const { database, first } = await twoShops();
+    await first.ask('a', 'pay');
+    await settle();
+    const moved = database.move('a');
+    await first.pass(1999);
+    expect(first.payments).toMatchObject([{ signal: { aborted: false } }]);
+    await first.pass(1);
+    expect(first.payments).toMatchObject([{ signal: { aborted: true } }]);
+    await moved;
+  });
+
+  it('leaves at once if the share is lost, and only its unread calls are repeated', async () => {
+    const { database, first, second } = await twoShops();
+    const outcomes = Promise.allSettled(['hold', 'pay', 'get'].map((op) => first.ask('a', op)));
+    await settle();
+    const moved = database.move('a', true);
+    await settle();
+    expect(first.inMemory()).toBe(0);
+    await moved;
+    expect(await outcomes).toMatchObject([
+      { reason: { code: 'INSTANCE_IN_DOUBT' } },
+      { value: 0 },
+      { value: 1 },
+    ]);
+    expect(second.payments).toEqual([]);
+  });
+
+  it('cannot share a variable of the process', async () => {
+    const node = await testNode({ storage: new Database().storage() });
+    const stock = rt.newLocalSharedVariable(1);
+    const takers = await node.instances('taker', spec.newATake, {
+      params: () => ({ stock, own: rt.newDummy() }),
+    });
+    await expect(takers.start('a')).rejects.toThrow('stock is a variable of this process');
+  });
+});
+
+describe('a commit that the database', () => {
+  it('refuses parks the instance at its stored state, and starts no task', async () => {
+    const { database, first } = await twoShops();
+    database.refusal = new InstanceFault('a constraint is violated');
+    await expect(first.ask('a', 'pay')).rejects.toMatchObject({ code: 'INSTANCE_ENDED' });
+    await settle();
+    const error = 'a constraint is violated';
+    expect(await first.orders.get('a')).toMatchObject({ status: 'failed', label: 'wait', error });
+    expect([first.failures, first.payments]).toEqual([[['a', error]], []]);
+  });
+
+  it('refuses at the start stores nothing', async () => {
+    const { database, first } = await twoShops();
+    database.refusal = new InstanceFault('a constraint is violated');
+    await expect(first.start('b')).rejects.toMatchObject({ code: 'INSTANCE_FAULT' });
+    expect([await first.statusOf('b'), await first.start('b')]).toEqual([undefined, true]);
+  });
+
+  it('loses is in doubt, and the stored deadline still comes', async () => {
+    const { database, first } = await twoShops();
+    database.refusal = new Error('the connection has ended');
+    await expect(first.ask('a', 'pay')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+    await first.pass(day);
+    expect([await first.statusOf('a'), first.failures, first.payments]).toEqual(['finished', [], []]);
+  });
+});
