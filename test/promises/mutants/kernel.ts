@@ -239,4 +239,37 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
     caughtBy: [['runtime/kernel/context.test.ts', 'prints nothing for a vetoed attempt']],
   },
+  {
+    name: 'answer-without-lease',
+    promise: 'A replaced owner gives no answer from outdated state.',
+    file: 'runtime/kernel/durable-store.ts',
+    edit: ['this.storage.isLeased?.() === false', 'false'],
+    caughtBy: [
+      ['runtime/kernel/leases.test.ts', 'a replaced process gives no answer from its outdated state'],
+    ],
+  },
+  {
+    name: 'task-alone-not-stored',
+    promise: 'After a restart, a task whose result was not read gives "interrupted".',
+    file: 'runtime/kernel/durable-state/keeper.ts',
+    edit: [' && saved.tasks === tasks', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/stored-calls.test.ts',
+        'a section that only starts a task or takes its result stores that',
+      ],
+    ],
+  },
+  {
+    name: 'recorded-task-not-stored',
+    promise: 'After a restart, a task whose result was not read gives "interrupted".',
+    file: 'runtime/kernel/recorded-context.ts',
+    edit: ['this.keeper?.tasks.noteWrite(named.resource, indices);', ''],
+    caughtBy: [
+      [
+        'runtime/node/elements.test.ts',
+        'a task under two indices is interrupted by a restart (recorded: %s)',
+      ],
+    ],
+  },
 ];
