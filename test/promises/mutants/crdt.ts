@@ -123,4 +123,28 @@ export const crdtMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'crdt-backlog-skipped',
+    promise: 'Each peer gets the part of the log that it lacks.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['[replica.life, number]', '[replica.life, released.number]'],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/history.test.ts',
+        'a backlog that needs several messages arrives whole and in order',
+      ],
+    ],
+  },
+  {
+    name: 'crdt-inherits-unconfirmed',
+    promise: 'A replica loses no new write after the rollback of a snapshot.',
+    file: 'runtime/resources/crdt/replica.ts',
+    edit: ['peers.filter((other) => !sameValue(other, peer))', '[]'],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/history.test.ts',
+        'with two changes, whose peers know %i and %i, writes as its %s life',
+      ],
+    ],
+  },
 ];

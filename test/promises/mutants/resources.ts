@@ -336,4 +336,16 @@ export const resourcesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'log-padding-is-damage',
+    promise: 'An intact data directory opens after a crash.',
+    file: 'runtime/resources/durable/leveldb/log-file.ts',
+    edit: ['if (rest < headerBytes) position += rest;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/level-log.test.ts',
+        'a log is intact if a record leaves %i bytes of its block',
+      ],
+    ],
+  },
 ];
