@@ -409,4 +409,16 @@ export const networkMutants: readonly CodeMutant[] = [
     edit: ["const minVersion = 'TLSv1.3';", "const minVersion = 'TLSv1.2';"],
     caughtBy: [['runtime/net/tls/guarantees.test.ts', 'a listener refuses TLS before version 1.3']],
   },
+  {
+    name: 'refused-peer-heard',
+    promise: 'A refused peer delivers nothing.',
+    file: 'runtime/net/tls/connection.ts',
+    edit: [' && this.refusal === undefined', ''],
+    caughtBy: [
+      [
+        'runtime/net/tls/greeting.test.ts',
+        'the greeting of %s may be cut anywhere, and decides on the bytes behind it',
+      ],
+    ],
+  },
 ];
