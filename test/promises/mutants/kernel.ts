@@ -272,4 +272,28 @@ export const kernelMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'inspect-changes-locals',
+    promise: 'Inspecting a node changes nothing.',
+    file: 'runtime/kernel/inspection.ts',
+    edit: ['copyOf(this.top.frame)', 'this.top.frame'],
+    caughtBy: [
+      [
+        'runtime/node/interference.test.ts',
+        'inspect changes no variable of a section that has just been woken',
+      ],
+    ],
+  },
+  {
+    name: 'inspect-aborts-commit',
+    promise: 'Inspecting a node changes nothing.',
+    file: 'runtime/kernel/inspection.ts',
+    edit: ['if (resource.owner === undefined) resource.abort();', 'resource.abort();'],
+    caughtBy: [
+      [
+        'runtime/node/interference.test.ts',
+        'inspect keeps the write of a commit that another section waits for',
+      ],
+    ],
+  },
 ];

@@ -337,6 +337,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'giving-up-loses-next-call',
+    promise: 'A read of an endpoint gives the oldest call.',
+    file: 'runtime/resources/calls/endpoint.ts',
+    edit: ['this.taken === 0 && ', ''],
+    caughtBy: [
+      [
+        'runtime/node/interference.test.ts',
+        'a caller that gives up while its call is being committed does not lose the next call',
+      ],
+    ],
+  },
+  {
     name: 'log-padding-is-damage',
     promise: 'An intact data directory opens after a crash.',
     file: 'runtime/resources/durable/leveldb/log-file.ts',

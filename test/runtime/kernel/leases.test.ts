@@ -4,7 +4,7 @@ import * as rt from '../../../runtime/index.ts';
 import { settle, spec, testNode } from '../node/fixtures.ts';
 
 async function counterWithoutLease() {
-  const storage = Object.assign(rt.newMemoryStorage(), { isLeased: () => true });
+  const storage = Object.assign(rt.newMemoryStorage(), { isLeased: (): boolean => true });
   const node = await testNode({ storage });
   const api = node.endpoint();
   node.run(spec.newACounter, { durable: true, params: { api, step: 1, left: 1 } }).catch(() => undefined);

@@ -74,3 +74,10 @@ it.each<[Record<string, string>, string]>([
   });
   await expect(live(storage.crash(), newACount, [], { version: 2, migrate })).rejects.toThrow(difference);
 });
+
+it('a task that is no longer bound is a difference, also in the last call of a procedure', async () => {
+  const storage = rt.newMemoryStorage();
+  await live(storage, newACount, ['add']);
+  const migrate = (state: rt.StoredState) => ({ ...state, tasks: ['pay'] });
+  await expect(live(storage.crash(), newACount, [], { version: 2, migrate })).rejects.toThrow('no such task');
+});

@@ -78,6 +78,19 @@ it('an instance whose state does not fit is reported once, and stays parked if i
   expect(lives).toEqual(['waiting 0', 'failed 1', 'stopped 0', 'stopped 0']);
 });
 
+it('a value parameter that the state of an instance lacks is a difference', async () => {
+  const first = await openShop();
+  await first.start('a');
+  await first.pass(0);
+  await first.node.close();
+  const migrate = ({ variables: { order: _, ...variables }, ...rest }: rt.StoredState) => ({
+    ...rest,
+    variables,
+  });
+  const { failures } = await openShop(first.storage, { version: 2, migrate });
+  expect(failures).toEqual([['a', expect.stringContaining('it has no value for the variable order')]]);
+});
+
 it('the limit of an id counts bytes', async () => {
   const { start } = await openShop();
   await expect(start('é'.repeat(256))).resolves.toBe(true);
