@@ -59,8 +59,8 @@ class ContextGrace implements Grace {
   private resolve = (): void => undefined;
   readonly ended = new Promise<void>((resolve) => (this.resolve = resolve));
   private readonly context: MPCalContext;
-  /** The last task that the current section was kept from starting. */
-  private refused: AnyTask | undefined = undefined;
+  /** The current section was kept from starting a task. */
+  private isRefused = false;
   private isExcused = false;
   private isOver = false;
 
@@ -78,7 +78,7 @@ class ContextGrace implements Grace {
 
   admits(task: AnyTask): boolean {
     if (this.isExcused) this.calls.add(task);
-    else this.refused = task;
+    else this.isRefused = true;
     return this.isExcused;
   }
 
@@ -92,9 +92,10 @@ class ContextGrace implements Grace {
       else if (task.stage === 'ended' && canTake) hasResult = true;
     }
     if (!hasResult && !isRunning) this.end();
-    else if (hasResult && this.refused !== undefined && !this.isExcused) {
+    else if (hasResult && this.isRefused && !this.isExcused) {
       this.isExcused = true;
-      this.refused.wake();
+      // The refused task could not wake it, since the context may be parking on another task first.
+      this.context.wake();
     }
   }
 
@@ -105,7 +106,7 @@ class ContextGrace implements Grace {
   }
 
   private nextSection(): void {
-    this.refused = undefined;
+    this.isRefused = false;
     this.isExcused = false;
     this.begin();
   }

@@ -25,7 +25,7 @@ export interface TaskOptions<Input, Output> {
   readonly environment?: Environment;
 }
 
-export type AnyTask = Pick<Task, 'stage' | 'wake'>;
+export type AnyTask = Pick<Task, 'stage'>;
 
 /** Decides on the calls of a context that is about to stop. */
 export interface Grace {

@@ -360,4 +360,16 @@ export const resourcesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'grace-excuses-for-good',
+    promise: 'During a grace period, a section that would start a call blocks.',
+    file: 'runtime/node/grace.ts',
+    edit: ['this.isExcused = false;\n    this.begin();', 'this.begin();'],
+    caughtBy: [
+      [
+        'runtime/node/elements.test.ts',
+        'a grace period admits a section that takes a result and starts another task, but not the next',
+      ],
+    ],
+  },
 ];

@@ -17,9 +17,13 @@ const spec = (await loadCompiled(
     archetype AGrid(ref grid[_][_]) { copy: grid[1][2] := grid[2][1] + 10; }
     archetype AWork(ref work[_][_], ref out) { start: work["a]"][2] := 1; collect: out := work["a]"][2]; }
     archetype ATwice(ref work[_][_]) { start: work[1][2] := 1; again: work[1][2] := 2; }
+    archetype AChain(ref work[_]) { one: work[1] := 1; two: await work[1].ok; work[2] := 2; three: work[3] := 3; }
+    archetype ADraw(ref dice[_], ref out) variables v; {
+      draw: v := dice[1]; with (x \\in {100 * v + i : i \\in 1..9}) { await v = 5; out := x; };
+    }
   } *)
   ====`,
-)) as Record<`newA${'Row' | 'Grid' | 'Work' | 'Twice'}`, Factory>;
+)) as Record<`newA${'Row' | 'Grid' | 'Work' | 'Twice' | 'Chain' | 'Draw'}`, Factory>;
 
 const endlessTasks = (node: rt.SystemNode): rt.Resource =>
   rt.newIncrementalMap(() =>
@@ -100,4 +104,25 @@ it.each([
   row.wake();
   await settle();
   expect(row.elements[0]?.value).toBe(2);
+});
+
+it('a grace period admits a section that takes a result and starts another task, but not the next', async () => {
+  const node = await testNode();
+  const ends: (() => void)[] = [];
+  const work = rt.newIncrementalMap(() => node.task(() => new Promise<void>((end) => ends.push(end))));
+  void node.run(spec.newAChain, { params: { work } });
+  await settle();
+  void node.close({ graceMilliseconds: 3_600_000 });
+  ends[0]?.();
+  await settle();
+  expect(ends).toHaveLength(2);
+});
+
+it('the set of a with is built again if an element gives another value', async () => {
+  const node = await testNode({ environment: { ...rt.nodeEnvironment(), random: () => 0 } });
+  let reads = 0;
+  const dice = rt.newHashMap([[1, Object.assign(rt.newDummy(), { read: () => (reads += 1) })]]);
+  const out = rt.newLocalSharedVariable(0);
+  await node.run(spec.newADraw, { params: { dice, out } });
+  expect(out.value).toBe(505);
 });
