@@ -4,6 +4,9 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { BackupProgress } from '../../../systems/raftkvs/index.ts';
 import { TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 function pathIn(cluster: TestCluster, name: string): string {
   return join(dirname(cluster.config.dataDir), name);

@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 async function start(
   context: TestContext,
@@ -32,8 +35,7 @@ async function untilLevel({ servers }: TestCluster): Promise<void> {
   });
 }
 
-// Most of the time goes into waiting for elections, so the tests overlap.
-describe.concurrent('a cluster', () => {
+describe('a cluster', () => {
   it.for([1, 2, 3, 4, 5])(
     'of %d servers answers 10 puts, each followed by its get',
     async (servers, context) => {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
+import { vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { connect, openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import type { Connection, ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
@@ -220,13 +221,25 @@ export async function testConfig(options: TestClusterOptions, directory: string)
   return parseConfig(text, 'test.yaml');
 }
 
-/** Polls until a condition holds; fails after 20 s. */
+/** Polls until a condition holds; fails after 20 s of virtual time, or a minute of real time. */
 export async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  const end = performance.now() + 20_000;
+  const end = performance.now() + (vi.isFakeTimers() ? 20_000 : 60_000);
   while (!(await condition())) {
     if (performance.now() > end) throw new Error(`${what} timed out`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
+}
+
+/** Repeats a request until it succeeds. */
+export async function firstAnswer<T>(request: () => Promise<T>): Promise<T> {
+  const answers: T[] = [];
+  await until('an answer', () =>
+    request().then(
+      (answer) => answers.push(answer) > 0,
+      () => false,
+    ),
+  );
+  return answers[0] as T;
 }
 
 export function silentLogger(): Logger {

@@ -2,6 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { TestCluster } from './cluster.ts';
 import { keyValueModel, newHistory, randomRequests } from './random-requests.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const clients = 5;
 let cluster: TestCluster;

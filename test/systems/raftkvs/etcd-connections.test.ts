@@ -12,6 +12,9 @@ import { Authority } from '../../certificates.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { EtcdClient, etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import { access, tlsSection, tokens } from './secure-cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkvs-etcd-'));
 const [authority, former] = [new Authority(folder), new Authority(folder, 'former', 'former-ca')];

@@ -8,8 +8,11 @@ import { pathOf, WatchRequest, WatchResponse } from '../../../systems/raftkvs/et
 import type { WatchCreateRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import type { WatchSettings } from '../../../systems/raftkvs/etcd/watch.ts';
-import { quickSettings, TestCluster } from './cluster.ts';
+import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** A Watch stream on a connection of its own. It reads only when the test asks for a response. */
 class WatchCall {
@@ -199,9 +202,7 @@ describe('the Watch service', () => {
     expect(new Set(await ids()).size).toBe(2_000);
     call.stream.close(constants.NGHTTP2_CANCEL);
     const other = open();
-    await expect
-      .poll(async () => (await other.create({ key: 'm' })).canceled, { timeout: 20_000 })
-      .toBe(false);
+    await until('room for a watch', async () => !(await other.create({ key: 'm' })).canceled);
     expect(await other.create({ key: 'm'.repeat(5_000) })).toMatchObject(full);
   });
 

@@ -10,6 +10,9 @@ import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient, TestEtcd } from './etcd-api.ts';
 import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const [someLease, noSuchLease] = ['ffffffffffffffff', '0000000000000001'];
 const invalid = (text: string): object => etcdRefusal(status.INVALID_ARGUMENT, text);

@@ -1,8 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { nodeEnvironment } from '../../../runtime/index.ts';
-import type { Clock, Resource } from '../../../runtime/index.ts';
+import type { Resource } from '../../../runtime/index.ts';
 import { LevelStorage } from '../../../runtime/resources/durable/level-storage.ts';
-import { TestCluster } from './cluster.ts';
+import { TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** Makes each read of one parameter throw. */
 function breaking(parameter: string) {
@@ -13,7 +15,7 @@ function breaking(parameter: string) {
     name === parameter ? Object.assign(resource, { read: fail, readAt: fail }) : resource;
 }
 
-describe.concurrent('after an archetype has failed', () => {
+describe('after an archetype has failed', () => {
   it('a server reports the cause, and releases its addresses and its directory', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1 });
     await (await cluster.connect()).put('color', 'blue');
@@ -39,12 +41,7 @@ describe.concurrent('after an archetype has failed', () => {
 
 it('a server whose disk hangs fails to stop cleanly, and still releases its addresses', async (context) => {
   const cluster = await TestCluster.during(context, { servers: 1 });
-  await cluster.stopServer(1);
-  const real = nodeEnvironment();
-  let speed = 1;
-  const setTimer: Clock['setTimer'] = (time, ...rest) => real.clock.setTimer(time / speed, ...rest);
-  const environment = { ...real, clock: { ...real.clock, setTimer } };
-  const server = await cluster.startServer(1, { environment });
+  const server = await cluster.leader();
   const store = await cluster.connect({ clientIds: [] });
   await store.put('color', 'blue');
 
@@ -53,8 +50,7 @@ it('a server whose disk hangs fails to stop cleanly, and still releases its addr
   const write = vi.spyOn(LevelStorage.prototype, 'write').mockReturnValue(hung);
   onTestFinished(() => (write.mockRestore(), recover()));
   store.put('color', 'red').catch(() => undefined);
-  await vi.waitUntil(() => write.mock.calls.length > 0, 20_000);
-  speed = 100;
+  await until('the write', () => write.mock.calls.length > 0);
   await expect(cluster.stopServer(1)).rejects.toMatchObject({
     code: 'RAFTKVS_FAILED',
     message: 'server 1 did not stop cleanly: its disk hangs. No acknowledged write is lost.',

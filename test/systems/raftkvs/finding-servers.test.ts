@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { makeRecordFromObject, makeTuple } from '../../../runtime/index.ts';
 import { Gauge } from '../../../systems/shared/gauge.ts';
-import { freeAddresses, TestCluster } from './cluster.ts';
+import { firstAnswer, freeAddresses, TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 function addressOf(cluster: TestCluster, id: number): string {
   return cluster.config.servers.get(id)?.mailboxAddr as string;
 }
 
-describe.concurrent('a client', () => {
+describe('a client', () => {
   it('finds its cluster from any of its addresses, in any order', async (context) => {
     const cluster = await TestCluster.during(context);
     await (await cluster.connect()).put('key', 'value');
@@ -68,12 +71,11 @@ describe.concurrent('a client', () => {
   it('stops sending the writes that it reported as failed', async (context) => {
     const cluster = await TestCluster.during(context);
     const store = await cluster.connect({ requestTimeoutMilliseconds: 300 });
-    const poll = { timeout: 20_000 };
-    await context.expect.poll(() => store.list(), poll).toEqual([]);
+    expect(await firstAnswer(() => store.list())).toEqual([]);
     await cluster.stopServers();
     for (const key of ['a', 'b'])
       await expect(store.put(key, 'abandoned')).rejects.toThrow('no answer in 300 ms');
     for (const id of [1, 2, 3]) await cluster.startServer(id);
-    await context.expect.poll(() => store.list(), poll).toEqual([]);
+    expect(await firstAnswer(() => store.list())).toEqual([]);
   });
 });

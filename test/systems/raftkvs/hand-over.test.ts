@@ -4,6 +4,7 @@ import type { RaftkvsClient, RunningServer } from '../../../systems/raftkvs/inde
 import { silentLogger, TestCluster } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
 import { withSite } from './simulated-site.ts';
+import { useVirtualTime } from './virtual-time.ts';
 
 /** Server 3 runs the second version, and is too slow ever to stand for election. */
 async function mixedCluster({ onTestFinished }: TestContext): Promise<readonly [TestCluster, RaftkvsClient]> {
@@ -18,6 +19,8 @@ async function mixedCluster({ onTestFinished }: TestContext): Promise<readonly [
 }
 
 describe('a leader that hands over', () => {
+  useVirtualTime();
+
   it('passes over a server of the second version, which notices only an election', async (context) => {
     const [cluster, store] = await mixedCluster(context);
     for (let round = 0; round < 3; round += 1) {

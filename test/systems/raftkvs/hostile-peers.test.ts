@@ -3,6 +3,9 @@ import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { encodeValue, nodeEnvironment, parseTlaValue, startHub } from '../../../runtime/index.ts';
 import { TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 let cluster: TestCluster | undefined;
 

@@ -7,6 +7,9 @@ import { quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { loadThirdVersion } from './second-version.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 interface Page {
   readonly pairs: { key: string; value: string; revision?: number }[];

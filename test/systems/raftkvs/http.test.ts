@@ -5,7 +5,6 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { newApp } from '../../../systems/raftkvs/http/app.ts';
 import type { AppParts } from '../../../systems/raftkvs/http/app.ts';
@@ -17,6 +16,9 @@ import { freeAddresses, TestCluster, until } from './cluster.ts';
 import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { access, recordingLogger, tlsSection, tokens } from './secure-cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** A refusal of a write that was sent twice would leave it in doubt, so nothing is sent twice. */
 const settings =
@@ -329,6 +331,6 @@ it('HTTPS gives each certificate and token its role, and names the cause of a re
   onTestFinished(() => emitted.mockRestore());
   authority.issue('server-1', { usage: 'serverAuth' });
   await until('the warning', () => log.text().includes('lacks clientAuth'));
-  await sleep(1_100);
+  await new Promise((resolve) => setTimeout(resolve, 1_100));
   expect([emitted.mock.calls, log.text().match(/lacks clientAuth/gu)?.length]).toEqual([[], 1]);
 });

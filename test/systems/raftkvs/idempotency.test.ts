@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
+import { firstAnswer, quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const guest = { clientIds: [], concurrentRequests: 4 };
 
-describe.concurrent('a write with an idempotency key', () => {
+describe('a write with an idempotency key', () => {
   it('takes effect once, across clients, leaders, snapshots and restarts', async (context) => {
     const cluster = await TestCluster.during(context);
     const [first, second] = [await cluster.connect(guest), await cluster.connect(guest)];
@@ -64,16 +67,11 @@ describe.concurrent('a write with an idempotency key', () => {
     await cluster.leader();
     await expect(put()).rejects.toThrow('or has not shown its version');
     await cluster.startServer(3);
-    await until('the write', () =>
-      put().then(
-        () => true,
-        () => false,
-      ),
-    );
+    await firstAnswer(put);
   });
 });
 
-describe.concurrent('the level of features in the log', () => {
+describe('the level of features in the log', () => {
   const keyedPut = async (cluster: TestCluster): Promise<void> =>
     (await cluster.connect(guest)).put('a', '1', { idempotencyKey: 'k' });
   const startOld = async (cluster: TestCluster, id: number): Promise<void> =>

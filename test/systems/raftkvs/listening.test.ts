@@ -4,6 +4,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parseAddress } from '../../../runtime/index.ts';
 import type { ServerAddresses } from '../../../systems/raftkvs/index.ts';
 import { freeAddresses, TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 it('a server that listens behind a proxy serves at the addresses in the configuration, and reports those', async () => {
   const cluster = await TestCluster.start({

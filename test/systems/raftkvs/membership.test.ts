@@ -1,6 +1,9 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 let cluster: TestCluster;
 

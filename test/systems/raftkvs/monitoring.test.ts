@@ -3,6 +3,9 @@ import { packageManifest } from '../../../cli/own-package.ts';
 import { statusTable } from '../../../systems/raftkvs/client/status-table.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import { TestCluster, until, watchedLogger } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 describe('a running cluster', () => {
   it('reports its revision, leases, operations and held watches, and times no watch', async (context) => {

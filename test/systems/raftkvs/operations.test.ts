@@ -5,6 +5,9 @@ import type { Plain } from '../../../runtime/index.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { ResultOf } from '../../../systems/raftkvs/protocol/operations.ts';
 import { TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const everything = { key: '', end: [''] };
 const never = new AbortController().signal;
@@ -56,6 +59,7 @@ it('a watch waits until the keys of an expired lease go, at one revision', async
   let result = await operations.changes(everything, revision + 1, never);
   while (result.revision === revision) result = await operations.changes(everything, revision + 1, never);
   expect(performance.now() - start).toBeGreaterThan(1_000);
+  expect(performance.now() - start).toBeLessThan(1_500);
   expect(result).toMatchObject({
     changes: ['a', 'b'].map((key) => ({ revision: revision + 1, pair: { key, version: 0 } })),
   });
@@ -84,8 +88,10 @@ it("a put's missing lease comes before its missing key, except in a transaction"
 });
 
 it('small requests that share a batch do not flush the history of a waiting watch', async (context) => {
-  const { store } = await (await TestCluster.during(context, { servers: 1 })).open();
-  const keys = Array.from({ length: 24 }, (_, position) => `large/${position}`);
+  // This quota gives the history 8 MB, which the deleted values exceed.
+  const settings = 'quota: 24MB\npersist: false';
+  const { store } = await (await TestCluster.during(context, { servers: 1, settings })).open();
+  const keys = Array.from({ length: 7 }, (_, position) => `large/${position}`);
   for (const key of keys) await store.put(key, 'x'.repeat(1_500_000));
   const watch = await store.watch('quiet');
   await Promise.all(keys.map((key) => store.delete(key)));

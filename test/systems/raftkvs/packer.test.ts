@@ -5,6 +5,9 @@ import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Transaction } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Answer, Failure, Request } from '../../../systems/raftkvs/protocol/requests.ts';
 import { TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const put = (key: string, value = ''): Request => ({ type: 'put', key, value });
 const done = (count: number): Answer => ({
@@ -75,7 +78,7 @@ describe('a packer', () => {
   });
 });
 
-describe.concurrent('concurrent calls', () => {
+describe('concurrent calls', () => {
   it('share log entries, and each gets its own result and revision', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1 });
     await until('revisions', () => cluster.statusOf(1).revision !== undefined);

@@ -7,6 +7,9 @@ import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts'
 import { Quota } from '../../../systems/raftkvs/server/quota.ts';
 import { parseSize } from '../../../systems/shared/size.ts';
 import { quickSettings, TestCluster, watchedLogger } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const full = { code: 'RAFTKVS_FULL' };
 /** With a key of four characters, this counts as 1 KB. */
@@ -14,7 +17,7 @@ const value = 'x'.repeat(770);
 /** A request that is sent again is in doubt, and fails with another code. */
 const settings = `${quickSettings.replace('clientRequestTimeout: 300ms', 'clientRequestTimeout: 10s')}\nquota: 10KB`;
 
-describe.concurrent('a store with a quota', () => {
+describe('a store with a quota', () => {
   it('takes concurrent writes up to the quota, then only those that need no room', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     const store = await cluster.connect({ clientIds: [] });

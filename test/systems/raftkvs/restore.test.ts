@@ -8,6 +8,9 @@ import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { quickSettings, TestCluster, testConfig, until, watchedLogger } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const pairs: [string, string][] = [['', 'empty key'], ['a\n', ''], ['\u{1F600}', '"\0']]; // prettier-ignore
 

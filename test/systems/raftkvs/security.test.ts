@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import type { RaftkvsStore } from '../../../systems/raftkvs/client/store.ts';
@@ -11,8 +11,11 @@ import { lowestGuest } from '../../../systems/raftkvs/protocol/node-ids.ts';
 import { clientFrameLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 import { Authority, dayMilliseconds } from '../../certificates.ts';
 import type { CertificateFiles, CertificateOptions } from '../../certificates.ts';
-import { freeAddresses, TestCluster, until } from './cluster.ts';
+import { firstAnswer, freeAddresses, TestCluster, until } from './cluster.ts';
 import { access, environmentBehind, recordingLogger, tlsSection, tokens } from './secure-cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkvs-security-'));
 const [authority, other] = [new Authority(folder), new Authority(folder, 'other', 'other-ca')];
@@ -113,9 +116,7 @@ describe('a server checks each message itself, and refuses', () => {
     if (mailbox !== undefined)
       hub.register(mailbox, { capacityMessages: 1, capacityBytes: 1, accept: () => 'taken' });
     const bytes = typeof payload === 'string' ? rt.encodeValue(rt.parseTlaValue(payload)) : payload;
-    // The message is sent only once, so a busy machine must not time the handshake out.
-    const link = { ...linkOptions(cluster.config), dialTimeoutMilliseconds: 20_000 };
-    hub.openRelaxed(addressOfServer(), to, link).send(bytes);
+    hub.openRelaxed(addressOfServer(), to, linkOptions(cluster.config)).send(bytes);
     return hub;
   }
 
@@ -242,7 +243,7 @@ describe('a role', () => {
     expect(await watching).toMatchObject({ code: 'RAFTKVS_UNAUTHENTICATED' });
     await expect(client.get('own')).rejects.toThrow('has been revoked');
     change(JSON.stringify({ ...oneServer, tls, access }));
-    expect(await vi.waitFor(() => client.get('own'), { timeout: 20_000 })).toBe('y');
+    expect(await firstAnswer(() => client.get('own'))).toBe('y');
   });
 });
 

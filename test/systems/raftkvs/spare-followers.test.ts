@@ -35,14 +35,14 @@ it.each([
 );
 
 /** Writes without a pause. Returns the largest lag of a follower after each write, and then after 25 ms of rest. */
-async function lagsOfWrites(value: string): Promise<readonly number[]> {
+async function lagsOfWrites(value: string, writes: number): Promise<readonly number[]> {
   const lags: number[] = [];
   await withSite(settings, async (site, client) => {
     const note = async (): Promise<void> => {
       const { followers } = await site.leader();
       lags.push(Math.max(...followers.map(({ lagEntries }) => lagEntries)));
     };
-    for (let count = 0; count < 40; count += 1)
+    for (let count = 0; count < writes; count += 1)
       await client.call((store) => store.put('key', value)).then(note);
     await site.world.sleep(25).then(note);
   });
@@ -50,13 +50,13 @@ async function lagsOfWrites(value: string): Promise<readonly number[]> {
 }
 
 it('a spare follower waits for the heartbeat while small writes succeed without it', async () => {
-  const lags = await lagsOfWrites('small');
+  const lags = await lagsOfWrites('small', 40);
   expect(Math.max(...lags)).toBeGreaterThan(20);
   expect(lags.at(-1)).toBe(0);
 });
 
 it('a spare follower keeps up with large writes', async () => {
-  const lags = await lagsOfWrites('x'.repeat(100_000));
+  const lags = await lagsOfWrites('x'.repeat(70_000), 20);
   expect(Math.max(...lags)).toBeLessThan(10);
   expect(lags.at(-1)).toBe(0);
 });

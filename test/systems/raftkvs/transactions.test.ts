@@ -2,6 +2,9 @@ import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { afterAll, beforeAll, expect, expectTypeOf, it } from 'vitest';
 import type { Condition, RaftkvsClient, RaftkvsStore, Transaction } from '../../../systems/raftkvs/index.ts';
 import { TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 let cluster: TestCluster;
 let store: RaftkvsStore;

@@ -13,6 +13,9 @@ import { unpack } from '../../archive.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
 import { secondVersion } from './second-version.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** The pairs in format-1.tar.gz. */
 const stored = new Map(
@@ -56,7 +59,7 @@ async function expectRevisions(cluster: TestCluster, config = cluster.config): P
   }
 }
 
-describe.concurrent('an upgrade from the first version', () => {
+describe('an upgrade from the first version', () => {
   it('preserves all data through a snapshot and a restart', async (context) => {
     const cluster = await withStoredData(context);
     for (const id of [1, 2]) await cluster.startServer(id);
@@ -94,7 +97,7 @@ describe.concurrent('an upgrade from the first version', () => {
   });
 });
 
-describe.concurrent('an upgrade from the second version', () => {
+describe('an upgrade from the second version', () => {
   it.for([[1, 2, 3], [1], [2], [3]].map((kept) => ({ kept })))(
     'opens the directories $kept whole',
     async ({ kept }, context) => {

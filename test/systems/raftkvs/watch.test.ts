@@ -4,6 +4,9 @@ import type { Watch } from '../../../systems/raftkvs/index.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import { quickSettings, TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** The next revisions of a watch, each in the form `put a=1, delete b=`. */
 async function nextOf(watch: Watch, count = 1): Promise<string[]> {

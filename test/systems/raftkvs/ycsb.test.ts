@@ -4,6 +4,9 @@ import type { StoreClient } from '../../../bench/raftkvs/load.ts';
 import { workloadNamed } from '../../../bench/raftkvs/workloads.ts';
 import { newDummy } from '../../../runtime/index.ts';
 import { TestCluster } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 const clients = 5;
 const keyCount = 50;

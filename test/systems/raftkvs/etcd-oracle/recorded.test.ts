@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
+import { useVirtualTime } from '../virtual-time.ts';
 import { AnswerKinds } from './answer-kinds.ts';
 import { startOurStore } from './in-process.ts';
 import { readRecording } from './recording.ts';
 import { Session } from './session.ts';
+
+useVirtualTime();
 
 const sequences = readRecording();
 
