@@ -60,8 +60,9 @@ describe('the command parser of the client', () => {
   });
 
   it('round-trips every key and value through quoteWord', () => {
+    const word = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
     fc.assert(
-      fc.property(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'binary' }), (key, value) => {
+      fc.property(word, word, (key, value) => {
         expect(parseClientLine(`put ${quoteWord(key)} ${quoteWord(value)}`)).toEqual({
           kind: 'put',
           key,

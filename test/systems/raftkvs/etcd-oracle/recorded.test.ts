@@ -12,7 +12,8 @@ const sequences = readRecording();
 it.for([...sequences.keys()])(
   "gives etcd's recorded answers to sequence %i",
   async (index, { onTestFinished }) => {
-    const store = await startOurStore();
+    // No sequence restarts the store, so one that waits for the disk is enough.
+    const store = await startOurStore({ persist: index === 0 });
     const session = new Session(store.addresses[0] as string);
     onTestFinished(() => {
       session.close();
