@@ -19,9 +19,8 @@ it('keeps its jobs over a kill, reports their outcomes, refuses bad input, and c
   await queue.stop(first, 'SIGKILL');
 
   const [broker, worker] = [await queue.startBroker(), queue.start('worker')];
-  await expect
-    .poll(() => queue.status('b'), { timeout: 20_000 })
-    .toEqual({ state: 'failed', error: 'there is nothing to shout' });
+  await expect.poll(() => queue.status('b')).toEqual({ state: 'failed', error: 'there is nothing to shout' });
+  await expect.poll(() => queue.status('a')).toMatchObject({ state: 'done' });
   expect(await (await queue.post({ id: 'a', payload: 'again' })).json()).toEqual({
     state: 'done',
     output: 'HELLO',

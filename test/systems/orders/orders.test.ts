@@ -43,7 +43,7 @@ it('the server ships, refunds and declines orders, and refuses bad requests', as
     d: { chargedCents: 0, refundedCents: 0, parcels: 0, requests: ['charge'] },
   });
   expect([await shop.stop(child, 'SIGINT'), shop.errors]).toEqual([0, '']);
-}, 60_000);
+});
 
 it('a kill repeats the call to the provider, and SIGTERM lets it end', async () => {
   const shop = await Shop.create();
@@ -68,7 +68,7 @@ it('a kill repeats the call to the provider, and SIGTERM lets it end', async () 
     a: { chargedCents: 450, refundedCents: 0, parcels: 1, requests: ['charge', 'charge', 'ship'] },
     b: { chargedCents: 450, refundedCents: 0, parcels: 0, requests: ['charge'] },
   });
-}, 60_000);
+});
 
 it('the host has at most 50 lines, no cast and no Value', () => {
   const read = (name: string) =>

@@ -49,7 +49,7 @@ export class Shop extends Programs<'server'> {
     return {
       child,
       send,
-      reaches: (id, state) => expect.poll(() => stateOf(id), { timeout: 30_000, message: id }).toBe(state),
+      reaches: (id, state) => expect.poll(() => stateOf(id), { message: id }).toBe(state),
     };
   }
 
