@@ -97,7 +97,7 @@ it('every JavaScript value is either refused or read back equal', async () => {
     fc.asyncProperty(anything, async (given) => void (counts[await outcomeOf(given)] += 1)),
     { seed: 1, numRuns: sized(300, 1_000) },
   );
-  expect(Math.min(counts.refused, counts.kept)).toBeGreaterThan(300);
+  expect(Math.min(counts.refused, counts.kept)).toBeGreaterThan(sized(90, 300));
 });
 
 /** Undefined means that an optional argument or a reading is absent. */
