@@ -7,8 +7,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
-import { nodeEnvironment } from '../../../runtime/index.ts';
-import { ManualClock } from '../../../runtime/testing/index.ts';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type {
   Condition,
@@ -19,6 +17,9 @@ import type {
 } from '../../../systems/raftkvs/index.ts';
 import { unpack } from '../../archive.ts';
 import { TestCluster, until } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
 
 /** Each character of a key or a value stands for one byte. */
 type Row = [
@@ -62,10 +63,6 @@ const settings =
 
 /** Starts servers on the directories `kept`, or one server on the backup. */
 async function startSample(context: TestContext, kept: readonly number[] | 'backup') {
-  // The servers' time slows down with the machine, and a test can move it ahead.
-  const clock = new ManualClock();
-  const ticking = setInterval(() => clock.advance(5), 5);
-  context.onTestFinished(() => clearInterval(ticking));
   const ids = kept === 'backup' ? [1] : [1, 2, 3];
   const cluster = await TestCluster.during(context, { servers: ids.length, running: [], settings });
   const folder = dirname(cluster.config.dataDir);
@@ -74,17 +71,10 @@ async function startSample(context: TestContext, kept: readonly number[] | 'back
     rmSync(cluster.config.dataDir, { recursive: true });
     await restoreBackup(cluster.config, 1, join(folder, 'raftkvs.backup'));
   } else for (const id of ids) if (!kept.includes(id)) rmSync(cluster.directoryOf(id), { recursive: true });
-  const environment = { ...nodeEnvironment(), clock };
-  await Promise.all(ids.map((id) => cluster.startServer(id, { environment })));
-  // A lone server has no election to disturb, so its wait at the start can be skipped.
-  if (kept === 'backup')
-    await until('an election', () => {
-      clock.advance(100);
-      return cluster.statusOf(1).role === 'leader';
-    });
+  await Promise.all(ids.map((id) => cluster.startServer(id)));
   await cluster.leader();
   const sample = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Sample;
-  return { cluster, clock, sample, store: await cluster.connect({ clientIds: [] }) };
+  return { cluster, sample, store: await cluster.connect({ clientIds: [] }) };
 }
 
 type Started = Awaited<ReturnType<typeof startSample>>;
@@ -112,12 +102,8 @@ async function expectReceipts({ store, sample }: Started): Promise<void> {
   }
 }
 
-async function expectPairsAndLeases({ cluster, clock, store, sample }: Started): Promise<void> {
-  // One leap would cause an election, and the new leader would start the lease's time anew.
-  await until('the end of the short lease', async () => {
-    clock.advance(100);
-    return (await store.get('short/early')) === undefined;
-  });
+async function expectPairsAndLeases({ cluster, store, sample }: Started): Promise<void> {
+  await until('the end of the short lease', async () => (await store.get('short/early')) === undefined);
   expect(await rowsIn(store)).toEqual(sample.pairs.filter((row) => row.at(-1) !== sample.shortLease));
   await expect(store.lock('job', { waitMilliseconds: 0 })).rejects.toMatchObject({
     code: 'RAFTKVS_LOCK_TAKEN',
