@@ -56,7 +56,8 @@ it('a spare follower waits for the heartbeat while small writes succeed without 
 });
 
 it('a spare follower keeps up with large writes', async () => {
-  const lags = await lagsOfWrites('x'.repeat(70_000), 20);
+  // With much larger values, the follower keeps up even if the leader ignores their size.
+  const lags = await lagsOfWrites('x'.repeat(33_000), 20);
   expect(Math.max(...lags)).toBeLessThan(10);
   expect(lags.at(-1)).toBe(0);
 });
