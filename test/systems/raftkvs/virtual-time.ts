@@ -51,7 +51,7 @@ const activePorts = (): number =>
   process.getActiveResourcesInfo().filter((type) => type === 'MessagePort').length;
 
 /**
- * Calls `step` after each idle millisecond, and after many immediates and socket events, but never while another thread
+ * Calls `step` after each idle millisecond, and after many events without a pause, but never while another thread
  * has a job. Returns a function that ends this.
  */
 function pace(step: () => void): () => void {
