@@ -1,0 +1,112 @@
+import { cpSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, vi } from 'vitest';
+import { makeRecordFromObject, makeTuple, openLevelStorage, toValue } from '../../../runtime/index.ts';
+import type { Storage, Value } from '../../../runtime/index.ts';
+import { BackupEncoder } from '../../../systems/raftkvs/backup/format.ts';
+import { restoreBackup } from '../../../systems/raftkvs/index.ts';
+import { notePath } from '../../../systems/raftkvs/server/note-files.ts';
+import { RevisionsMark } from '../../../systems/raftkvs/server/revisions-mark.ts';
+import { TestCluster, watchedLogger } from './cluster.ts';
+import { useVirtualTime } from './virtual-time.ts';
+
+useVirtualTime();
+
+const refusal = 'with revisions: keep this directory';
+
+/** Opens the directory of server 1 as a release without revisions does. */
+function openAsEarlierRelease(cluster: TestCluster): Promise<string> {
+  return openLevelStorage(cluster.directoryOf(1), { identity: 'raftkvs server 1 of 1' }).then(
+    (storage) => storage.close().then(() => 'opened'),
+    String,
+  );
+}
+
+describe('a data directory', () => {
+  it('does not vote after it was copied or moved back, unless it is trusted by its name', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    const [directory, aside] = [cluster.directoryOf(1), cluster.directoryOf(99)];
+    const statusAtStart = async () => {
+      const status = (await cluster.startServer(1)).status();
+      await cluster.stopServers();
+      return status;
+    };
+    await cluster.stopServers();
+    expect(await statusAtStart()).toMatchObject({ isLearner: false });
+    renameSync(directory, aside);
+    cpSync(aside, directory, { recursive: true });
+    const copy = await statusAtStart();
+    rmSync(directory, { recursive: true });
+    renameSync(aside, directory);
+    const original = await statusAtStart();
+    expect([copy.isLearner, original.isLearner]).toEqual([true, true]);
+    await expect(cluster.startServer(1, { trustData: copy.incarnation })).rejects.toThrow(
+      original.incarnation,
+    );
+    await cluster.startServer(1, { trustData: original.incarnation });
+    // In virtual time. Without the trust, it would wait for ten seconds.
+    const start = performance.now();
+    await cluster.settled();
+    expect(performance.now() - start).toBeLessThan(5_000);
+  });
+
+  it('that was emptied waits for an added server that the configuration lacks', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 2 });
+    const config = await cluster.grow([3]);
+    const { cluster: name } = cluster.statusOf(1);
+    await cluster.stopServers();
+    for (const id of [1, 2]) rmSync(cluster.directoryOf(id), { recursive: true });
+    const { logger, warning } = watchedLogger();
+    for (const id of [1, 2]) await cluster.startServer(id, { logger });
+    await expect(warning('waiting')).resolves.toContain('nothing from server 3');
+    expect(cluster.statusOf(1)).toMatchObject({ isLearner: true, cluster: null });
+    await cluster.startServer(3, {}, config);
+    await cluster.settled();
+    expect(cluster.statusOf(1).cluster).toBe(name);
+  });
+
+  it('is closed to earlier releases once it has revisions', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    await cluster.stopServers();
+    expect(await openAsEarlierRelease(cluster)).toContain(refusal);
+  });
+
+  it('is marked for an uncommitted entry that needs revisions, even if that replaces another', () => {
+    const setIdentity = vi.fn(() => Promise.resolve());
+    const mark = new RevisionsMark({ setIdentity } as unknown as Storage, 'server');
+    const logOf = (...types: string[]): Value =>
+      makeRecordFromObject({
+        index: 0,
+        entries: makeTuple(...types.map((type) => toValue({ cmd: { type } }))),
+      });
+    mark.observeLog(logOf('put'), logOf());
+    expect(setIdentity).not.toHaveBeenCalled();
+    mark.observeLog(logOf('batch', 'put'), logOf('put'));
+    expect(setIdentity).toHaveBeenCalledOnce();
+  });
+
+  it('is restored only for a founder without notes, and is then closed to earlier releases', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1, running: [] });
+    const { config } = cluster;
+    const [path, directory, encoder] = [
+      `${config.dataDir}.backup`,
+      cluster.directoryOf(1),
+      new BackupEncoder(),
+    ];
+    writeFileSync(
+      path,
+      Buffer.concat([encoder.header({ cluster: 'old', index: 1, keys: 0 }), encoder.end().bytes]),
+    );
+    await expect(restoreBackup({ ...config, persist: false }, 1, path)).rejects.toThrow('nothing on disk');
+    await expect(restoreBackup({ ...config, numServers: 0 }, 1, path)).rejects.toThrow('no addedServers');
+    await expect(restoreBackup(config, 2, path)).rejects.toThrow('no server 2');
+    await restoreBackup(config, 1, path);
+    expect(await openAsEarlierRelease(cluster)).toContain(refusal);
+    rmSync(directory, { recursive: true });
+    for (const note of [notePath(directory, 'last'), notePath(directory, 'members')]) {
+      writeFileSync(note, '');
+      await expect(restoreBackup(config, 1, path)).rejects.toThrow(`${note} belongs to another cluster`);
+      rmSync(note);
+    }
+    expect(existsSync(directory)).toBe(false);
+  });
+});
