@@ -1,0 +1,187 @@
+/** The etcd API between a scripted store and streams in memory. */
+import type { ServerHttp2Stream } from 'node:http2';
+import { Duplex } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { clusterService } from '../../../systems/raftkvs/etcd/cluster.ts';
+import { Dispatcher } from '../../../systems/raftkvs/etcd/dispatcher.ts';
+import { prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
+import { kvService } from '../../../systems/raftkvs/etcd/kv.ts';
+import { leaseService } from '../../../systems/raftkvs/etcd/leases.ts';
+import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { MethodName } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { Backend } from '../../../systems/raftkvs/etcd/service.ts';
+import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
+import { watchService } from '../../../systems/raftkvs/etcd/watch.ts';
+import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
+import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
+import type { Socket } from '../../../systems/raftkvs/server/security.ts';
+import { settle, stopTheClock } from '../../waiting.ts';
+import { silentLogger } from './cluster.ts';
+
+function portOf(answer: (operation: Operation) => unknown = () => new Promise(() => undefined)) {
+  const view = { leader: 1 as number | null };
+  const codes: string[] = [];
+  const backend = {
+    server: {
+      glance: () => view,
+      security: { authorize: () => undefined },
+      recordEtcdCall: (_: string, code: string) => codes.push(code),
+    },
+    execute: (operation: Operation) => Promise.resolve(answer(operation)),
+    header: (revision: number) => ({ revision }),
+  } as unknown as Backend;
+  const service = {
+    ...kvService(backend),
+    ...leaseService(backend),
+    ...watchService(backend),
+    ...clusterService(backend),
+  };
+  const capacity = new Capacity(10_000);
+  const dispatcher = new Dispatcher(service, backend.server, capacity, silentLogger());
+  /** The stream stays open, like that of a client that does not read. */
+  const call = async (name: MethodName, requests: readonly object[], headers = {}) => {
+    const written: Buffer[] = [];
+    const stream = new Duplex({
+      read: () => undefined,
+      write: (chunk: Buffer, _encoding, done) => {
+        written.push(chunk);
+        done();
+      },
+    });
+    Object.assign(stream, {
+      respond: () => Object.assign(stream, { headersSent: true }),
+      close: () => undefined,
+    });
+    dispatcher.accept({} as Socket, stream as ServerHttp2Stream, {
+      ':method': 'POST',
+      ':path': pathOf(name),
+      'content-type': 'application/grpc',
+      ...headers,
+    });
+    for (const request of requests)
+      stream.push(withPrefix(methods[name].request.encode(request, prefixBytes)));
+    await settle();
+    return {
+      stream,
+      responses: () => written.map((frame) => methods[name].response.decode(frame.subarray(prefixBytes))),
+    };
+  };
+  return { view, codes, service, capacity, dispatcher, call };
+}
+
+function page(revision: number, more: boolean, value = ''): object {
+  const pairs = [{ key: 'a', value, created: 1, modified: 1, version: 1, lease: '' }];
+  return { kind: 'pairs', revision, count: 2, more, pairs };
+}
+
+describe('a call of the etcd API', () => {
+  it('needs the role write exactly if it changes the store', () => {
+    const writes = Object.entries(portOf().service).filter(([, { role }]) => role === 'write');
+    expect(
+      writes
+        .map(([name]) => name)
+        .sort()
+        .join(),
+    ).toBe('Compact,DeleteRange,LeaseGrant,LeaseKeepAlive,LeaseRevoke,Put');
+  });
+
+  it('holds its place and its memory until its stream closes', async () => {
+    const { capacity, call, codes } = portOf(() => page(1, false, 'x'.repeat(6_000)));
+    for (let count = 1; count < 4_096; count += 1) capacity.enter();
+    const { stream } = await call('Range', [{ key: 'a' }]);
+    await call('Range', []);
+    stream.destroy();
+    await settle();
+    await call('Range', [{ key: 'a' }]);
+    expect(codes).toEqual(['OK', 'RESOURCE_EXHAUSTED', 'OK']);
+  });
+
+  it('is never reported as refused after its write has taken effect', async () => {
+    const { call, codes } = portOf(({ op }) => {
+      const found = page(1, false, 'x'.repeat(op === 'txn' ? 16_000 : 12_000));
+      return op === 'txn' ? { kind: 'txn', revision: 1, ok: true, results: [found] } : found;
+    });
+    const requestPut = { key: 'a', prevKv: true };
+    await call('Range', [{ key: 'a' }]);
+    await call('Txn', [{ success: [{ requestPut }] }]);
+    await call('Put', [requestPut]);
+    expect(codes).toEqual(['RESOURCE_EXHAUSTED', 'UNAVAILABLE', 'OK']);
+  });
+
+  it('is reset if its client takes over a minute to send the request, or to take the end', async () => {
+    const advance = stopTheClock();
+    const { call, dispatcher } = portOf();
+    const calls = [
+      await call('Put', []),
+      await call('Put', [{ key: '' }]),
+      await call('Put', [{ key: 'a' }]),
+      await call('LeaseKeepAlive', []),
+    ];
+    const resetAfter = (milliseconds: number): boolean[] => {
+      advance(milliseconds);
+      dispatcher.review();
+      return calls.map(({ stream }) => stream.destroyed);
+    };
+    expect(resetAfter(59_999)).not.toContain(true);
+    expect(resetAfter(2)).toEqual([true, true, false, false]);
+  });
+
+  it('outlasts an election of three seconds, and a longer one unless it requires a leader', async () => {
+    const advance = stopTheClock();
+    const { call, dispatcher, view, codes } = portOf();
+    for (const headers of [{ hasleader: 'true' }, {}]) await call('LeaseKeepAlive', [], headers);
+    const ended = [9_000, 2_999, 2].map((milliseconds) => {
+      advance(milliseconds);
+      dispatcher.review();
+      view.leader = null;
+      return codes.join();
+    });
+    expect(ended).toEqual(['', '', 'UNAVAILABLE']);
+  });
+});
+
+describe('a range of several pages', () => {
+  async function read(results: object[], revision = 0) {
+    const asked: Operation[] = [];
+    const { call, codes } = portOf((operation) => results[asked.push(operation) - 1]);
+    await call('Range', [{ key: 'a', rangeEnd: 'z', revision }]);
+    return { asked, code: codes[0] };
+  }
+
+  it('keeps the revision that the caller names, or else that of its first page', async () => {
+    const revisionsAt = async (revision: number) =>
+      (await read([page(7, true), page(8, true), page(9, false)], revision)).asked.map(
+        (operation) => 'revision' in operation && operation.revision,
+      );
+    expect(await revisionsAt(0)).toEqual([0, 7, 7]);
+    expect(await revisionsAt(3)).toEqual([3, 3, 3]);
+  });
+
+  it('is unavailable if a revision that the caller has not named is compacted meanwhile', async () => {
+    const results = [page(7, true), { kind: 'error', error: 'compacted' }];
+    expect([await read(results), await read(results, 3)]).toMatchObject([
+      { code: 'UNAVAILABLE' },
+      { code: 'OUT_OF_RANGE' },
+    ]);
+  });
+
+  it('asks for fewer keys if a page is too large', async () => {
+    expect(await read([{ kind: 'error', error: 'too large' }, page(7, false)])).toMatchObject({
+      code: 'OK',
+      asked: [{ limit: 1_024 }, { limit: 64 }],
+    });
+  });
+});
+
+it('an overdue lease has the time 0, because a negative one means that it is gone', async () => {
+  const { call } = portOf(() => ({ kind: 'lease', revision: 1, ttl: 5, at: 0, keys: [] }));
+  const { responses } = await call('LeaseTimeToLive', [{ id: '00000000000000ab' }]);
+  expect(responses()).toMatchObject([{ ttl: 0, grantedTtl: 5 }]);
+});
+
+it('the keys of all watches have a limit, and a cancelled watch makes room', () => {
+  const room = new WatchRoom({ watches: 9, keyCharacters: 10, unreadBytes: 0 });
+  expect([6, 5, 4].map((characters) => room.enter(characters))).toEqual([true, false, true]);
+  room.leave(6);
+  expect(room.enter(6)).toBe(true);
+});
