@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { historiesOf } from '../../../checker/conformance/logs/histories.ts';
+import type { LogReaderOptions } from '../../../checker/conformance/logs/read-log.ts';
+import { surveyOf } from '../../../checker/conformance/steps/lanes.ts';
+import { LogReader } from '../../../checker/index.ts';
+import { logsOf } from './log-lines.ts';
+import { a, parsed, send } from './mail.ts';
+
+const step = '{"action": "Build"}';
+const read = (text: string, options?: LogReaderOptions) => new LogReader(options).read('a.log', text);
+
+describe('the lines of a recording', () => {
+  const [text = ''] = logsOf([send(a, 1), send(a, 2)]).values();
+  const [first = '', second = ''] = text.split('\n');
+
+  it.each([
+    ['event 1 of ASender("a") follows event 2', [second, first]],
+    ['The clock has no entry', [first, JSON.stringify({ ...(JSON.parse(second) as object), clock: [] })]],
+  ])('are refused with "%s"', (message, lines) => {
+    expect(() => historiesOf([read(lines.join('\n'))])).toThrow(message);
+  });
+});
+
+it('a rotated file does not continue one that was not read to its end', () => {
+  const logs = parsed(['a.log.1', 'a.log'].map((name) => [name, step]));
+  Object.assign(logs[0] ?? {}, { unread: { file: 'a.log.1', line: 2 } });
+  expect(surveyOf(logs).total).toBe(1);
+});
+
+describe('a step', () => {
+  const stepKey = 'data';
+
+  it('under a key keeps all digits of its seq, also inside a line of Docker', () => {
+    const log = '{"data": {"action": "Build", "seq": 9007199254740993}}';
+    expect(read(JSON.stringify({ log, stream: 'stdout' }), { stepKey }).steps).toMatchObject([
+      { sequence: '9007199254740993' },
+    ]);
+  });
+
+  it('may have the keys of Docker, and repeat an ignored key', () => {
+    const line = '{"action": "Build", "log": "", "stream": "", "process": 1, "process": 2}';
+    expect(read(line, { ignoredKeys: ['process'] }).steps).toMatchObject([{ label: 'Build' }]);
+  });
+
+  it('from toSteps may have Sets and Maps', () => {
+    const toSteps = () => ({ vars: { set: new Set([1]), map: new Map([['a', 1]]) } });
+    expect(read('line', { toSteps }).steps[0]?.variables).toEqual({ set: [1], map: { a: 1 } });
+  });
+
+  it.each([
+    ['{"data": {"vars": {"x": 1, "x": 2}}}', 'the key "x" twice'],
+    ['{"action": "Build", "seq": "first"}', '"seq" must be a number'],
+    ['{"actions": "Build"}', 'Did you mean "action"?'],
+  ])('such as %s is refused', (line, message) => {
+    expect(() => read(line, { stepKey })).toThrow(message);
+  });
+
+  it.each(['{"action": "Bui', '\0\0'])(
+    'may be cut to %j only on the last line, also in a long log',
+    (torn) => {
+      const tornIn = (lines: string[], readAtOnce: number): number | undefined => {
+        const parser = new LogReader().open('a.log');
+        for (const line of lines.slice(0, readAtOnce)) parser.add(line);
+        parser.defer(() => lines);
+        surveyOf([parser.log]);
+        return parser.log.torn?.line;
+      };
+      for (const readAtOnce of [1, 2]) {
+        expect(tornIn([step, torn], readAtOnce)).toBe(2);
+        expect(() => tornIn([step, torn, step], readAtOnce)).toThrow('a.log:2: The line is not');
+      }
+    },
+  );
+});
