@@ -9,6 +9,7 @@ import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsCallMutants } from './raftkvs-calls.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
+import { raftkvsServerMutants } from './raftkvs-servers.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
 import { validatorMutants } from './validator.ts';
@@ -26,6 +27,7 @@ const areas = {
   profile: profileMutants,
   'raftkvs-calls': raftkvsCallMutants,
   'raftkvs-clients': raftkvsClientMutants,
+  'raftkvs-servers': raftkvsServerMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,
   validator: validatorMutants,

@@ -1,0 +1,127 @@
+import type { CodeMutant } from '../mutant.ts';
+
+export const raftkvsServerMutants: readonly CodeMutant[] = [
+  {
+    name: 'moved-back-directory-votes',
+    promise: 'An outdated data directory does not vote until the cluster accepts it.',
+    file: 'systems/raftkvs/server/storage.ts',
+    edit: ['(exchanges ?? 0) > 0', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/data-directory.test.ts',
+        'does not vote after it was copied or moved back, unless it is trusted by its name',
+      ],
+    ],
+  },
+  {
+    name: 'emptied-server-founds',
+    promise: 'A server that had another directory never proceeds without silent servers.',
+    file: 'systems/raftkvs/server/founding.ts',
+    edit: ['hadDirectory ? Infinity', 'false ? Infinity'],
+    caughtBy: [
+      [
+        'systems/raftkvs/founding.test.ts',
+        'proceeds without silent servers only if it never had another directory',
+      ],
+    ],
+  },
+  {
+    name: 'learner-forgets-members',
+    promise: 'A server also waits for added servers that its configuration lacks.',
+    file: 'systems/raftkvs/server/contacts.ts',
+    edit: ['this.isLearner ? this.remembered : []', '[]'],
+    caughtBy: [
+      ['systems/raftkvs/founding.test.ts', 'neither forgets the noted members nor invents a lost note'],
+    ],
+  },
+  {
+    name: 'revisions-unmarked',
+    promise: 'Earlier releases refuse a directory with revisions.',
+    file: 'systems/raftkvs/server/revisions-mark.ts',
+    edit: ['entry === earlier.valueAt(former)', 'true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/data-directory.test.ts',
+        'is marked for an uncommitted entry that needs revisions, even if that replaces another',
+      ],
+    ],
+  },
+  {
+    name: 'ready-while-behind',
+    promise: 'A ready server is at most 1,024 entries behind.',
+    file: 'systems/raftkvs/server/health.ts',
+    edit: ['return isBehind', 'return false'],
+    caughtBy: [
+      ['systems/raftkvs/health.test.ts', 'is ready only if it votes, has caught up and is not stopping'],
+    ],
+  },
+  {
+    name: 'backup-of-stale-state',
+    promise: 'A backup has every write that was acknowledged before it began.',
+    file: 'systems/raftkvs/backup/source.ts',
+    edit: ["asFunction(fieldOf(machine, 'sessions')).get(node) === undefined", 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/backup-protocol.test.ts',
+        'supplies only a state that has the session of the client, and that is on disk',
+      ],
+    ],
+  },
+  {
+    name: 'backup-repeats-part',
+    promise: 'A backup holds one consistent state.',
+    file: 'systems/raftkvs/backup/transfer.ts',
+    edit: ['reply.from === from', 'true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/backup-protocol.test.ts',
+        'asks again for a lost part, and ignores a repeated part or one of another server',
+      ],
+    ],
+  },
+  {
+    name: 'http-doubt-hidden',
+    promise: 'A request whose mayHaveTakenEffect is false has changed nothing.',
+    file: 'systems/raftkvs/http/app.ts',
+    edit: ["problem, route.method !== 'GET'", 'problem, false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/http-capacity.test.ts',
+        'says that an unanswered write may take effect, even while it closes',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-write-called-refused',
+    promise: 'A write that has taken effect is not reported as refused.',
+    file: 'systems/raftkvs/etcd/call.ts',
+    edit: ['!this.isWrite', 'true'],
+    caughtBy: [
+      ['systems/raftkvs/etcd-calls.test.ts', 'is never reported as refused after its write has taken effect'],
+    ],
+  },
+  {
+    name: 'etcd-pages-change-revision',
+    promise: 'Range reads its pages at one revision.',
+    file: 'systems/raftkvs/etcd/paging.ts',
+    edit: ['revision: range.revision === 0 ?', 'revision: true ?'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-calls.test.ts',
+        'keeps the revision that the caller names, or else that of its first page',
+      ],
+    ],
+  },
+  {
+    name: 'client-accepts-any-listener',
+    promise: 'A client talks only to a peer that has proved to be a server.',
+    file: 'systems/raftkvs/client/credentials.ts',
+    edit: ["idInName('server', name) ?", 'true ?'],
+    caughtBy: [
+      [
+        'systems/raftkvs/client-guards.test.ts',
+        'takes a peer only for the server that its certificate names',
+      ],
+    ],
+  },
+];
