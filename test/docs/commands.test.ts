@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAssumptions } from '../../checker/config/assumptions.ts';
 import * as runtime from '../../runtime/index.ts';
+import { sized } from '../bulk.ts';
 import { logsOf } from '../checker/conformance/log-lines.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
@@ -55,8 +56,10 @@ async function follow(folder: string, transcript: string, shouldFail: boolean): 
   }
 }
 
+/** test/package follows the tutorial. The other two pages check large models. */
+const elsewhere = ['docs/tutorial.md', ...sized(['docs/job-queue.md', 'docs/orders.md'], [])];
 const withTranscripts = pages.filter(
-  (page) => page !== 'docs/tutorial.md' && read(page).includes('```console'),
+  (page) => !elsewhere.includes(page) && read(page).includes('```console'),
 );
 
 it.each(withTranscripts)('the commands in %s print their documented output', async (page) => {

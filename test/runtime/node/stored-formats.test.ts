@@ -3,8 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { until } from '../../../runtime/testing/index.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { add, updating } from '../resources/replicated/fixtures.ts';
 import { releasedDirectories, testNode } from './fixtures.ts';
+
+useVirtualTime();
 
 /** Nodes on the directories `PREFIX-ID`. A node that is down has the address of one that has no replicas. */
 async function group(prefix: string, ids: readonly number[]) {

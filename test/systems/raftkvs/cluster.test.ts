@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import { sized } from '../../bulk.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 
@@ -36,7 +37,7 @@ async function untilLevel({ servers }: TestCluster): Promise<void> {
 }
 
 describe('a cluster', () => {
-  it.for([1, 2, 3, 4, 5])(
+  it.for(sized([1, 2], [1, 2, 3, 4, 5]))(
     'of %d servers answers 10 puts, each followed by its get',
     async (servers, context) => {
       const [running, store] = await start(context, servers, 1);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster } from './cluster.ts';
 import { keyValueModel, newHistory, randomRequests } from './random-requests.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -6,8 +6,8 @@ import { BackupEncoder } from '../../../systems/raftkvs/backup/format.ts';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import { notePath } from '../../../systems/raftkvs/server/note-files.ts';
 import { RevisionsMark } from '../../../systems/raftkvs/server/revisions-mark.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, watchedLogger } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

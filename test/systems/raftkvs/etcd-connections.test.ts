@@ -9,10 +9,10 @@ import { connect as connectTls } from 'node:tls';
 import { credentials, status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { Authority } from '../../certificates.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { EtcdClient, etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import { access, tlsSection, tokens } from './secure-cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

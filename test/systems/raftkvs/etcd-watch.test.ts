@@ -8,9 +8,9 @@ import { pathOf, WatchRequest, WatchResponse } from '../../../systems/raftkvs/et
 import type { WatchCreateRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import type { WatchSettings } from '../../../systems/raftkvs/etcd/watch.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -6,11 +6,11 @@ import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/mes
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient, TestEtcd } from './etcd-api.ts';
 import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Resource } from '../../../runtime/index.ts';
 import { LevelStorage } from '../../../runtime/resources/durable/level-storage.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

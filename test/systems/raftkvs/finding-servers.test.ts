@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { makeRecordFromObject, makeTuple } from '../../../runtime/index.ts';
 import { Gauge } from '../../../systems/shared/gauge.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { firstAnswer, freeAddresses, TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

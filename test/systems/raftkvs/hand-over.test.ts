@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import type { RaftkvsClient, RunningServer } from '../../../systems/raftkvs/index.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { silentLogger, TestCluster } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
 import { withSite } from './simulated-site.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 /** Server 3 runs the second version, and is too slow ever to stand for election. */
 async function mixedCluster({ onTestFinished }: TestContext): Promise<readonly [TestCluster, RaftkvsClient]> {

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { encodeValue, nodeEnvironment, parseTlaValue, startHub } from '../../../runtime/index.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

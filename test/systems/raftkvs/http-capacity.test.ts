@@ -5,9 +5,9 @@ import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
 import { capacityOf } from '../../../systems/raftkvs/http/front.ts';
 import { problemOf } from '../../../systems/raftkvs/http/problems.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 import { refusal, send, TestApi } from './http-api.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -3,11 +3,11 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { loadThirdVersion } from './second-version.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -12,11 +12,11 @@ import { problems } from '../../../systems/raftkvs/http/problems.ts';
 import { Authority } from '../../certificates.ts';
 import type { CertificateFiles } from '../../certificates.ts';
 import { read } from '../../docs/pages.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, TestCluster, until } from './cluster.ts';
 import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { access, recordingLogger, tlsSection, tokens } from './secure-cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

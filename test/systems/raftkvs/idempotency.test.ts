@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { firstAnswer, quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

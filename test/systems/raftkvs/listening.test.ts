@@ -3,8 +3,8 @@ import { connect, createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseAddress } from '../../../runtime/index.ts';
 import type { ServerAddresses } from '../../../systems/raftkvs/index.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -2,8 +2,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { packageManifest } from '../../../cli/own-package.ts';
 import { statusTable } from '../../../systems/raftkvs/client/status-table.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until, watchedLogger } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -4,8 +4,8 @@ import { toValue } from '../../../runtime/index.ts';
 import type { Plain } from '../../../runtime/index.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { ResultOf } from '../../../systems/raftkvs/protocol/operations.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

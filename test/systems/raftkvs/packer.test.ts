@@ -4,8 +4,8 @@ import { Packer } from '../../../systems/raftkvs/client/packer.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Transaction } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Answer, Failure, Request } from '../../../systems/raftkvs/protocol/requests.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -6,8 +6,8 @@ import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import { Quota } from '../../../systems/raftkvs/server/quota.ts';
 import { parseSize } from '../../../systems/shared/size.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, watchedLogger } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

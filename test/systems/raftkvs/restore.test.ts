@@ -7,8 +7,8 @@ import type { BackupRow } from '../../../systems/raftkvs/backup/format.ts';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, testConfig, until, watchedLogger } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -11,9 +11,9 @@ import { lowestGuest } from '../../../systems/raftkvs/protocol/node-ids.ts';
 import { clientFrameLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 import { Authority, dayMilliseconds } from '../../certificates.ts';
 import type { CertificateFiles, CertificateOptions } from '../../certificates.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { firstAnswer, freeAddresses, TestCluster, until } from './cluster.ts';
 import { access, environmentBehind, recordingLogger, tlsSection, tokens } from './secure-cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

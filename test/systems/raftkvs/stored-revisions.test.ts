@@ -16,8 +16,8 @@ import type {
   Transaction,
 } from '../../../systems/raftkvs/index.ts';
 import { unpack } from '../../archive.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -1,8 +1,8 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { afterAll, beforeAll, expect, expectTypeOf, it } from 'vitest';
 import type { Condition, RaftkvsClient, RaftkvsStore, Transaction } from '../../../systems/raftkvs/index.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -10,10 +10,10 @@ import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient } from '../../../systems/raftkvs/index.ts';
 import { wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { unpack } from '../../archive.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
 import { secondVersion } from './second-version.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

@@ -3,8 +3,8 @@ import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
 import type { Watch } from '../../../systems/raftkvs/index.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 

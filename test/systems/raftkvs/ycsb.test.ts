@@ -3,14 +3,15 @@ import { fill, runStep } from '../../../bench/raftkvs/load.ts';
 import type { StoreClient } from '../../../bench/raftkvs/load.ts';
 import { workloadNamed } from '../../../bench/raftkvs/workloads.ts';
 import { newDummy } from '../../../runtime/index.ts';
+import { sized } from '../../bulk.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster } from './cluster.ts';
-import { useVirtualTime } from './virtual-time.ts';
 
 useVirtualTime();
 
 const clients = 5;
 const keyCount = 50;
-const stepsPerClient = 30;
+const stepsPerClient = sized(6, 30);
 
 describe('three servers under the workloads of YCSB', () => {
   let cluster: TestCluster;

@@ -7,8 +7,11 @@ import type { Plain, Value } from '../../../../runtime/index.ts';
 import * as schema from '../../../../runtime/schema/builders.ts';
 import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { useVirtualTime } from '../../../virtual-time.ts';
 import { newAuthority } from '../../net/tls/world.ts';
 import { outputTo, settle, testNode } from '../../node/fixtures.ts';
+
+useVirtualTime();
 
 type Factory = (bindings: { self: Plain; params: object; constants?: object }) => rt.MPCalContext;
 const text = readFileSync(new URL('replicas.tla', import.meta.url), 'utf8');

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { useVirtualTime } from '../virtual-time.ts';
+import { sized } from '../../../bulk.ts';
+import { useVirtualTime } from '../../../virtual-time.ts';
 import { AnswerKinds } from './answer-kinds.ts';
 import { startOurStore } from './in-process.ts';
 import { readRecording } from './recording.ts';
@@ -12,8 +13,8 @@ const sequences = readRecording();
 it.for([...sequences.keys()])(
   "gives etcd's recorded answers to sequence %i",
   async (index, { onTestFinished }) => {
-    // No sequence restarts the store, so one that waits for the disk is enough.
-    const store = await startOurStore({ persist: index === 0 });
+    // No sequence restarts the store, so `make test` need not wait for the disk.
+    const store = await startOurStore({ persist: sized(false, true) });
     const session = new Session(store.addresses[0] as string);
     onTestFinished(() => {
       session.close();

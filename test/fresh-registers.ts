@@ -1,4 +1,0 @@
-import { clearRegisters } from '../runtime/tla/modules/tlc.ts';
-
-// Runs before each test file that shares its modules with others.
-clearRegisters();
