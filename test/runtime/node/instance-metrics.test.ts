@@ -50,4 +50,21 @@ describe('the metrics of instances', () => {
     clock.advance(60_000);
     expect(await scrape()).toEqual([...counts, age(0), inMemory]);
   });
+
+  it('ignore a count that arrives after a newer one', async () => {
+    const { clock, scrape, get } = await scraped();
+    let answer!: (nothing: undefined) => void;
+    get.mockReturnValueOnce(new Promise((resolve) => (answer = resolve)));
+    void scrape();
+    clock.advance(60_000);
+    await scrape();
+    get.mockClear().mockReturnValue(new Promise(() => {}));
+    void scrape();
+    answer(undefined);
+    await settle();
+    const lines = scrape();
+    clock.advance(1000);
+    expect(await lines).toEqual([...counts, age(1), inMemory]);
+    expect(get).toHaveBeenCalledTimes(1);
+  });
 });

@@ -1,6 +1,6 @@
 /** A node passes its time, and the options of its methods, on to the resources that it creates. */
 import { getEventListeners } from 'node:events';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { schema } from '../../../runtime/generated.ts';
 import * as rt from '../../../runtime/index.ts';
 import { Harness, ManualClock } from '../../../runtime/testing/index.ts';
@@ -64,4 +64,12 @@ it('a node refuses TCP mailboxes without an address, and TLS that its transport 
   const node = await testNode();
   expect(() => node.tcpMailboxes()).toThrow('give openNode the option listen');
   await expect(testNode({ tls: { ca: 'ca.pem' }, transport: node.transport })).rejects.toThrow('not both');
+});
+
+it.each([false, true])('run passes further configurations to the context (durable: %s)', async (durable) => {
+  const node = await testNode({ storage: rt.newMemoryStorage() });
+  const config = rt.withScheduler(node.scheduler);
+  const factory = vi.fn(spec.newAFailing);
+  await node.run(factory, { durable, params: { gate: rt.newDummy(false) } }, config);
+  expect(factory.mock.calls[0]).toContain(config);
 });

@@ -1,5 +1,6 @@
 /** The metrics and the port of a program that has no node. */
-import { expect, it, onTestFinished } from 'vitest';
+import { Server } from 'node:net';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 
 it('a histogram counts up to each bound, in seconds and with its labels', async () => {
@@ -32,4 +33,16 @@ it('a port serves other pages by their path, answers HEAD, and survives a functi
   expect(await ask('GET', '/metrics')).toEqual([500, null, 'no counts\n']);
   expect(await ask('GET', '/health?deep')).toEqual([503, 'text/x-health', '/health']);
   expect(await ask('HEAD', '/health')).toEqual([503, 'text/x-health', '']);
+});
+
+it.each([
+  [{}, 64],
+  [{ maxConnections: 2 }, 2],
+])('a port with %j listens only on its host, for %i connections', async (options, most) => {
+  const listen = vi.spyOn(Server.prototype, 'listen');
+  onTestFinished(() => listen.mockRestore());
+  const port = await rt.openMetricsPort('127.0.0.1:0', { metrics: () => Promise.resolve(''), ...options });
+  onTestFinished(() => port.close());
+  const server = listen.mock.contexts[0] as Server;
+  expect([server.address(), server.maxConnections]).toMatchObject([{ address: '127.0.0.1' }, most]);
 });

@@ -216,3 +216,10 @@ it('instances that open during a grace period start no task', async () => {
   await closed;
   expect(inputs).toEqual([]);
 });
+
+it('the name of instances is free again after their options were refused', async () => {
+  const node = await testNode({ storage: lasting() });
+  const params = () => ({ api: node.endpoint(), own: rt.newDummy() });
+  await expect(node.instances('keeper', spec.newAKeep, { params, version: -1 })).rejects.toThrow('version');
+  await expect(node.instances('keeper', spec.newAKeep, { params })).resolves.toBeDefined();
+});

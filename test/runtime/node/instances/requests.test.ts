@@ -119,6 +119,7 @@ describe('call', () => {
     const closed = { reason: { code: 'RESOURCE_CLOSED' } };
     expect(await outcomes).toMatchObject([{ reason: { code: 'INSTANCE_IN_DOUBT' } }, {}, closed, closed]);
     await expect(orders.list()).rejects.toMatchObject(closed.reason);
+    await expect(orders.counts()).rejects.toMatchObject(closed.reason);
     await orders.closed;
   });
 });
@@ -167,6 +168,7 @@ describe('a failure', () => {
     storage.failNextWrite(new Error('disk full'));
     await expect(start('b')).rejects.toThrow('disk full');
     await expect(orders.closed).rejects.toMatchObject({ code: 'DURABILITY_LOST' });
+    expect(node.warnings).toContainEqual(expect.objectContaining({ code: 'DURABILITY_LOST' }));
     await expect(ask('a', 'get')).rejects.toThrow('disk full');
     await expect(node.close()).rejects.toThrow('disk full');
   });
@@ -283,4 +285,16 @@ describe('mistakes in the host', () => {
     await expect(open(node)).rejects.toThrow('open already');
     await expect(open(await testNode({}))).rejects.toThrow('needs storage');
   });
+});
+
+it('a call that is given up before its turn does not bring the instance into memory', async () => {
+  const { start, ask, pass, inMemory } = await openShop();
+  await start('a');
+  await pass(1000);
+  const caller = new AbortController();
+  const call = ask('a', 'end', caller.signal);
+  caller.abort(new Error('given up'));
+  await expect(call).rejects.toThrow('given up');
+  await pass(0);
+  expect(inMemory()).toBe(0);
 });

@@ -169,3 +169,24 @@ describe('instances that wait in a procedure', () => {
     expect(await stored(storage, factory, delay)).toMatchObject(ids.map((id) => ({ id, deadline })));
   });
 });
+
+it.each([
+  [10_000, [6, 6, 6]],
+  [10_001, [4, 4, 6]],
+])('due instances resume a page a second only above 10,000 in memory: %i', async (size, expected) => {
+  const { orders, start, pass } = await openShop();
+  await Promise.all([...'abcdef'].map((id) => start(id)));
+  await pass(1000);
+  // So many real instances would take seconds to start.
+  const { stays } = orders['share']['residents'];
+  Object.defineProperty(stays, 'size', { value: size, configurable: true });
+  await pass(day - 1000);
+  const finished = [];
+  for (const ticks of [0, 49, 1]) {
+    for (let tick = 0; tick < ticks; tick += 1) await pass(20);
+    finished.push((await orders.counts()).finished);
+  }
+  Reflect.deleteProperty(stays, 'size');
+  await pass(20);
+  expect(finished).toEqual(expected);
+});

@@ -257,3 +257,15 @@ it('a task that runs in this process is not interrupted by an archetype that res
   task.interrupt();
   expect(section(harness, task, 'read')).toEqual([{ ok: true, value: 'done' }]);
 });
+
+it('a task that closes before its section is on disk does not call its function', async () => {
+  const started: Plain[] = [];
+  const task = newTask((input) => started.push(input));
+  const effects: (() => void)[] = [];
+  task.write(new Harness().attempt(), 1);
+  task.commit({ release: (effect) => void effects.push(effect), durable: () => undefined });
+  await task.close();
+  for (const effect of effects) effect();
+  await setImmediate();
+  expect([effects.length, started]).toEqual([1, []]);
+});

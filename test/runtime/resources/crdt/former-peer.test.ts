@@ -1,5 +1,5 @@
 /** A scripted replica that speaks the first released form of the messages. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
 import * as schema from '../../../../runtime/schema/builders.ts';
@@ -110,4 +110,14 @@ it('a replica stops keeping removed elements once its former peer is upgraded', 
   const upgraded = await testNode({ self: 2, peers: { 1: node.address ?? '' } });
   await (await upgraded.crdt('x', rt.lastWriterWinsSet(), { peers: [1], lingerMilliseconds: 0 })).caughtUp();
   expect(crdt['replica'].formerPeers).toEqual([]);
+});
+
+it('a replica ignores an acknowledgement that was meant for an earlier life', async () => {
+  const { crdt, send, connect } = await setUp();
+  await connect();
+  const compared = vi.spyOn(crdt['replica'], 'checkHistory');
+  send({ kind: 'ack', to: 'an earlier life', round: 1e9, position: ['an earlier life', 7] });
+  send({ changes: [[new Map([[['a'], 3]]), []]] });
+  await until(() => crdt.data.has('a'));
+  expect(compared).not.toHaveBeenCalledWith(2, ['an earlier life', 7]);
 });

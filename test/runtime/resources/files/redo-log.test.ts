@@ -165,4 +165,18 @@ describe('a committed write to a file', () => {
     await (await rt.openNode({ self: 1, storage: storage.crash() })).close();
     expect(contents(folder, 'sub/a')).toEqual(['committed']);
   });
+
+  it('fails a finished archetype if it cannot be redone, and is redone by the next file system', async () => {
+    const folder = newFolder();
+    const access = rt.nodeFileAccess(folder);
+    const storage = await crashedWhileWriting(folder, access);
+    const failing = { ...access, stage: () => Promise.resolve(unpublishable) };
+    await expect(start(storage, 'AWrite', rt.newFileSystem(folder, failing), 'other')).rejects.toThrow(
+      'cut off',
+    );
+    const log = RedoLog.of(new rt.DurableStore(storage.crash(), new rt.Scheduler(rt.nodeEnvironment())));
+    await expect(log.redoIn(folder, failing)).rejects.toThrow('cut off');
+    await expect(log.redoIn(folder, access)).resolves.toBeUndefined();
+    expect(contents(folder, 'sub/a', 'b')).toEqual(['committed', 'committed']);
+  });
 });

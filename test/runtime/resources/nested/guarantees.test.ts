@@ -133,6 +133,18 @@ describe('a section that uses a nested resource', () => {
     expect(ended).toEqual([4, 1, 2, 3]);
   });
 
+  it("does not continue a younger section's transaction when it takes the resource", async () => {
+    const { node, heard, out, stored, pass, slow, silent } = await stillNode();
+    const shared = node.nested(register(stored, heard));
+    void node.run(spec.newAPair, { self: 1, params: { x: slow(() => node.sleep(10)), y: shared, out } });
+    await pass();
+    void node.run(spec.newAPair, { self: 2, params: { x: shared, y: silent(), out } });
+    await pass(10);
+    const beforeTheVote = heard.slice(0, 3);
+    for (let answer = 0; answer < 3; answer += 1) await pass(10);
+    expect(beforeTheVote).toEqual(['read_req', 'abort_req', 'read_req']);
+  });
+
   it.each(['x', 'y'])(
     'sends PRECOMMIT_REQ only once the other resource %s has answered too',
     async (other) => {
