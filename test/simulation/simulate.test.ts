@@ -61,6 +61,15 @@ describe('a simulation', () => {
     expect(Object.values(run?.logs ?? {}).join()).toMatch(/value \|-> \\"\d+/u);
   });
 
+  it('repeats seed 0 and every 25th seed', async () => {
+    const seeds: number[] = [];
+    await simulate({ ...quiet, seeds: 26 }, (world) => {
+      seeds.push(world.seed);
+      return world.seed === 0 && afterOneStep(Boolean)(world);
+    });
+    expect(seeds.filter((seed, at) => seeds[at - 1] === seed)).toEqual([0, 25]);
+  });
+
   it('runs only the seed in MPCAL_SEED', async () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv('MPCAL_SEED', '77');
@@ -214,6 +223,17 @@ describe('a scripted fault', () => {
       expect(await broker.call(({ status }) => status('a'))).toEqual({ state: 'waiting' });
       await broker.crash({ erase: true });
       expect(await broker.call(({ status }) => status('a'))).toEqual({ state: 'unknown' });
+    }));
+
+  it('cuts both directions of an open connection', () =>
+    simulate(quiet, async (world) => {
+      const broker = world.start('broker', openBroker);
+      const worker = world.start('w1', () => runWorker('w1'));
+      await world.sleep(300);
+      world.partition([broker], [worker], forever);
+      await broker.call(({ submit }) => submit('a'));
+      await world.sleep(250);
+      expect(await broker.call(({ status }) => status('a'))).toEqual({ state: 'waiting' });
     }));
 
   it('cuts one direction only, until the world heals', () =>

@@ -106,3 +106,19 @@ describe('random crashes find a transfer that is not atomic', () => {
     expect(message).toContain('money is lost');
   });
 });
+
+it('a situation counts once for each seed, even if its condition is false later', async () => {
+  const scenario = afterOneStep((world) => {
+    for (const holds of [true, false]) world.sometimes('once', holds);
+  });
+  expect(await simulate({ ...quiet, seeds: [0, 1] }, scenario)).toMatchObject({
+    seeds: 2,
+    sometimes: { once: 2 },
+  });
+});
+
+it('the end of the name of a label meets no demand', async () => {
+  await expect(simulate({ ...quiet, sometimes: ['serve'.slice(1)] }, loneNode)).rejects.toMatchObject({
+    code: 'NEVER_HAPPENED',
+  });
+});
