@@ -292,4 +292,55 @@ describe('the models of the resources', () => {
     const untouched = tla`pc[1] = "Done" /\ got = <<>>`;
     await expectValues(block, [untouched, 'Unread(net[0])', ['{}', remnant, '{11, 12}']], crashOf(id));
   });
+
+  it.each([
+    ['Timer', 'NewTimer', 'await r', 'v.expired', ['TRUE', 'FALSE']],
+    ['Channel', 'NewChannel(1)', 'r := 1', 'v.values', ['<<1>>', '<<>>']],
+    [
+      'IntervalChannel',
+      '[NewIntervalChannel(2, 0) EXCEPT !.values = <<1, 2>>]',
+      'await r = 1',
+      'v.values',
+      ['<<2>>', '<<>>'],
+    ],
+    ['InputChannel', 'NewInputChannel({1}, 2)', 'x := r', 'v.left', ['1', '0']],
+    ['Endpoint', 'NewEndpoint({1}, 2)', 'x := r', 'v.left', ['1', '0']],
+    ['SingleOutputChannel', '<<1>>', 'if (x # <<>>) { r := 2 }', 'v', ['<<1>>', '<<>>']],
+  ])('a crash loses the contents of a %s', async (macro, initial, body, contents, values) => {
+    await expectValues(single(macro, initial, `a: ${body}`), ['pc[1] = "Done"', contents, values], {
+      restarts: 1,
+      durable: ['A'],
+    });
+  });
+
+  const log = 'NewLog([concat |-> 1, drop |-> 2, reset |-> 3])';
+
+  it.each([
+    [
+      'ElectionTimer',
+      'restarts once it is read as expired',
+      'NewTimer',
+      'await r; b: x := r',
+      'x',
+      ['TRUE', 'FALSE'],
+    ],
+    [
+      'Endpoint',
+      'keeps the first answer',
+      'NewEndpoint({1}, 1)',
+      'x := r; r := [id |-> 1, reply |-> 1]; r := [id |-> 1, reply |-> 2]',
+      'v.calls[1].reply',
+      ['1'],
+    ],
+    [
+      'PersistentLog',
+      'counts the dropped entries',
+      log,
+      'r := [cmd |-> 3, dropped |-> 7]; r := [cmd |-> 1, entries |-> <<1, 2>>]; r := [cmd |-> 2, cnt |-> 1]',
+      'v.dropped',
+      ['8'],
+    ],
+  ])('%s %s', async (macro, _, initial, body, expression, values) => {
+    await expectValues(single(macro, initial, `a: ${body}`), ['pc[1] = "Done"', expression, values]);
+  });
 });

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { validateTrace } from '../../../checker/index.ts';
 import * as rt from '../../../runtime/index.ts';
 import type { Resource, Value } from '../../../runtime/index.ts';
+import { oneIn, sized } from '../../bulk.ts';
 import { archetypeOf, load, spec } from '../../compiler/emit/harness.ts';
 
 const tla = String.raw;
@@ -218,7 +219,10 @@ function validator(macro: string, { body, initial, isIndexed, second }: Omit<Cas
 }
 
 describe('a mapping macro of the module Resources', () => {
-  it.each(Object.entries(cases))(
+  // Validation lifts the bounds of these models.
+  const bounded = ['TcpMailbox', 'RelaxedMailbox', 'Endpoint', 'Channel'];
+
+  it.each(Object.entries(cases).filter(([macro]) => sized(bounded.includes(macro), true)))(
     '%s accepts the real resource and rejects a faulty one',
     async (macro, one) => {
       const validate = validator(macro, one);
@@ -239,25 +243,27 @@ describe('a mapping macro of the module Resources', () => {
     return channel;
   };
 
-  it.each([
-    ['InputChannel', 'NewInputChannel({0}, 1)', 'a: x := r; b: x := r; c: x := r;', inputs, 'a: r := 1;'],
-    [
-      'OutputChannel',
-      '<<>>',
-      'a: r := 1; b: r := 2;',
-      () => rt.newOutputChannel({ consumer() {} }),
-      'a: x := r;',
-    ],
-    ['SingleOutputChannel', '<<>>', 'a: r := 1;', rt.newSingleOutputChannel, 'a: r := 1; b: r := 2;'],
-    ['Placeholder', '0', 'a: if (x > 0) { x := r }', () => rt.newPlaceholder('r'), 'a: x := r;'],
-    [
-      'Task',
-      'NewTask({Ok(0)})',
-      'a: r := 1; b: x := r;',
-      () => rt.newTask(() => 5),
-      'a: r := Ok(1); b: x := r; c: x := r;',
-    ],
-  ])(
+  it.each(
+    oneIn<[string, string, string, () => Resource, string]>(5, [
+      ['InputChannel', 'NewInputChannel({0}, 1)', 'a: x := r; b: x := r; c: x := r;', inputs, 'a: r := 1;'],
+      [
+        'OutputChannel',
+        '<<>>',
+        'a: r := 1; b: r := 2;',
+        () => rt.newOutputChannel({ consumer() {} }),
+        'a: x := r;',
+      ],
+      ['SingleOutputChannel', '<<>>', 'a: r := 1;', rt.newSingleOutputChannel, 'a: r := 1; b: r := 2;'],
+      ['Placeholder', '0', 'a: if (x > 0) { x := r }', () => rt.newPlaceholder('r'), 'a: x := r;'],
+      [
+        'Task',
+        'NewTask({Ok(0)})',
+        'a: r := 1; b: x := r;',
+        () => rt.newTask(() => 5),
+        'a: r := Ok(1); b: x := r; c: x := r;',
+      ],
+    ]),
+  )(
     '%s rejects a resource that allows what the real one refuses',
     async (macro, initial, body, make, misuse) => {
       const only = (resource: () => Resource) => () => Promise.resolve([resource()]);
