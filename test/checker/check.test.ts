@@ -100,3 +100,35 @@ Bump(r) == [r EXCEPT !.hits = @ + 1]
     expect(await warningsOf(() => simulateModel(value, walks))).toEqual(wanted);
   });
 });
+
+describe('a search for cycles', () => {
+  const text = String.raw`---- MODULE Spec ----
+    EXTENDS Naturals, TLC
+    VARIABLE x
+    Next == x < 5 /\ x' = x + 1
+    Spec == x = 0 /\ [][Next]_x /\ WF_x(Next)
+    Arrives == <>(x = 5)
+    Sets == TLCSet(1, x)
+    Gets == TLCGet("distinct") < 9 + x
+    ====`;
+  const config = 'SPECIFICATION Spec PROPERTY Arrives CHECK_DEADLOCK FALSE';
+
+  it.each([1, 2])(
+    'does not take the limit on depth for the end of a behaviour, with %i workers',
+    async (workers) => {
+      const report = await checked(text, config, { maximumDepth: 3, workers });
+      expect(report.notes.join()).not.toContain('no behaviour');
+      expect(report).toMatchObject({
+        result: 'incomplete',
+        distinct: 3,
+      });
+    },
+  );
+
+  it.each(['Sets', 'Gets'])('cannot be saved if the invariant %s uses a register', async (name) => {
+    const checkpoint = { save: () => Promise.resolve(), resumed: undefined };
+    await expect(checked(text, `${config} INVARIANT ${name}`, { checkpoint })).rejects.toMatchObject({
+      code: 'CHECKPOINT_UNSUPPORTED',
+    });
+  });
+});

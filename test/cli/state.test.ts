@@ -4,7 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { unpack } from '../archive.ts';
-import { releasedDirectories } from '../runtime/node/fixtures.ts';
+import { releasedDirectories, testNode } from '../runtime/node/fixtures.ts';
+import type { Factory } from '../runtime/node/fixtures.ts';
+import { load, spec } from '../compiler/emit/harness.ts';
+import { eventually } from '../waiting.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 import { due, shop } from './state-fixture.ts';
 
@@ -171,6 +174,36 @@ describe('mpcal-ts state', () => {
     expect((await runIn(folder, 'state', 'ledger', '--count', '--status', 'running')).out).toBe(
       'NAME  RUNNING\nmain  1\n',
     );
+  });
+
+  it('shows the innermost label of an archetype, and only the variables that have a value', async () => {
+    const compiled = load(
+      spec(`
+        procedure Inner() variables unset, known = 1; { stay: await FALSE; return; }
+        procedure Outer() { enter: call Inner(); leave: return; }
+        archetype ADeep() { first: call Outer(); last: skip; }`),
+    );
+    const folder = temporaryFolder();
+    const node = await testNode({ directory: join(folder, 'data') });
+    void node.run(compiled['newADeep'] as Factory, { durable: true, params: {} });
+    await eventually(() => node.inspect()[0]?.status === 'waiting');
+    await node.close();
+    const { out } = await runIn(folder, 'state', 'data', '1');
+    expect.soft(out).toMatch(/^label +Inner.stay$/mu);
+    expect(out).toMatch(/Inner at stay\n +known = 1\n$/u);
+  });
+
+  it.each([
+    ['--label Confirm.confirm --status running --name main --after a', true],
+    ['--label other', false],
+    ['--status finished', false],
+    ['--name main --after ledger', false],
+    ['ledger --label other', false],
+    ['ledger --status failed', false],
+    ['other', false],
+  ])('filters a durable archetype by %s', async (args, isShown) => {
+    const { out } = await runIn(releasedDirectories(), 'state', 'ledger', ...args.split(' '));
+    expect(out.includes('Confirm.confirm')).toBe(isShown);
   });
 
   it('finds nothing in a directory of raftkvs, and points to it from its parent', async () => {

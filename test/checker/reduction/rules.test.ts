@@ -378,6 +378,7 @@ describe('the report', () => {
     ['the temporal property Ends needs every behaviour', 'Ends == <>(done = 3)', 'PROPERTY Ends'],
     ['a POSTCONDITION can read the counts of states', 'Many == TLCGet("distinct") > 8', 'POSTCONDITION Many'],
     ['the VIEW decides which states are equal', 'Look == <<pc, done>>', 'VIEW Look'],
+    ['TLCGet and TLCSet could see the difference', 'Noted == TLCSet(1, done)', 'INVARIANT Noted'],
     ['TLCGet and TLCSet could see the difference', 'Near == TLCGet("level") < 5', 'CONSTRAINT Near'],
     [
       'invariant Alive may read any variable, through ENABLED, vars or an action of the algorithm',
