@@ -2,6 +2,18 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const crdtMutants: readonly CodeMutant[] = [
   {
+    name: 'crdt-takes-old-acknowledgement',
+    promise: 'An acknowledgement counts only for the life that asked for it.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['to === replica.life && round', 'round'],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/former-peer.test.ts',
+        'a replica ignores an acknowledgement that was meant for an earlier life',
+      ],
+    ],
+  },
+  {
     name: 'crdt-merge-unstored',
     promise: "A durable replica keeps its peers' changes.",
     file: 'runtime/resources/crdt/crdt.ts',

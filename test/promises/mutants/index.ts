@@ -12,6 +12,7 @@ import { raftkvsClientMutants } from './raftkvs-clients.ts';
 import { raftkvsServerMutants } from './raftkvs-servers.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
+import { simulationMutants } from './simulation.ts';
 import { validatorMutants } from './validator.ts';
 import { verdictMutants } from './verdicts.ts';
 
@@ -30,6 +31,7 @@ const areas = {
   'raftkvs-servers': raftkvsServerMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,
+  simulation: simulationMutants,
   validator: validatorMutants,
   verdicts: verdictMutants,
 };

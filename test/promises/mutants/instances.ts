@@ -5,6 +5,25 @@ const [requests, resuming] = [`${folder}/requests.test.ts`, `${folder}/resuming.
 
 export const instancesMutants: readonly CodeMutant[] = [
   {
+    name: 'crowd-not-throttled',
+    promise: 'Due instances resume slowly while over 10,000 are in memory.',
+    file: 'runtime/node/instances/share.ts',
+    edit: ['step < crowdedSteps && this.isCrowded()', 'false'],
+    caughtBy: [
+      [
+        'runtime/node/instances/sweeps.test.ts',
+        'due instances resume a page a second only above 10,000 in memory: %i',
+      ],
+    ],
+  },
+  {
+    name: 'census-takes-late-count',
+    promise: 'A scrape gives the last counts.',
+    file: 'runtime/node/instances/census.ts',
+    edit: [' && time >= this.last.time', ''],
+    caughtBy: [['runtime/node/instance-metrics.test.ts', 'ignore a count that arrives after a newer one']],
+  },
+  {
     name: 'instance-start-unsynced',
     promise: 'A method resolves once its change is on disk.',
     file: `${folder}/share.ts`,

@@ -2,6 +2,18 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const kernelMutants: readonly CodeMutant[] = [
   {
+    name: 'kept-set-replaces-read',
+    promise: 'A kept set is valid while an attempt repeats the reads of the last.',
+    file: 'runtime/kernel/kept-values.ts',
+    edit: [' && this.position === this.recalledAt', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/kept-values.test.ts',
+        'a set that reads a resource is computed in each attempt, and a later set is kept',
+      ],
+    ],
+  },
+  {
     name: 'tasks-not-saved',
     promise: 'Only a task whose result was not read counts as interrupted.',
     file: 'runtime/kernel/durable-state/keeper.ts',

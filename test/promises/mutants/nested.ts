@@ -2,6 +2,18 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const nestedMutants: readonly CodeMutant[] = [
   {
+    name: 'nested-shares-transaction',
+    promise: 'A transaction belongs to one section.',
+    file: 'runtime/resources/nested/transaction.ts',
+    edit: [' && this.section === section', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/guarantees.test.ts',
+        "does not continue a younger section's transaction when it takes the resource",
+      ],
+    ],
+  },
+  {
     name: 'nested-youngest-first',
     promise: 'The section that has waited longest gets the transaction first.',
     file: 'runtime/resources/nested/arbiter.ts',

@@ -2,6 +2,18 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const networkMutants: readonly CodeMutant[] = [
   {
+    name: 'monitor-without-limit',
+    promise: 'A monitor limits its connections.',
+    file: 'runtime/net/monitor/server.ts',
+    edit: [' || this.watchers.size >= this.connectionLimit', ''],
+    caughtBy: [
+      [
+        'runtime/net/monitor.test.ts',
+        'refuses connections beyond its limit, until it has dropped a silent one',
+      ],
+    ],
+  },
+  {
     name: 'own-message-before-sync',
     promise: 'Messages are sent only after the earlier durable changes are on disk.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',

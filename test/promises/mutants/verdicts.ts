@@ -2,6 +2,25 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const verdictMutants: readonly CodeMutant[] = [
   {
+    name: 'depth-ends-behaviour',
+    promise: 'A search that a limit has cut short does not claim that no behaviour is fair.',
+    file: 'checker/explore.ts',
+    edit: ['isIncomplete, ', 'isIncomplete: false, '],
+    caughtBy: [
+      [
+        'checker/check.test.ts',
+        'does not take the limit on depth for the end of a behaviour, with %i workers',
+      ],
+    ],
+  },
+  {
+    name: 'channel-survives-crash',
+    promise: 'In the model, a crash empties a channel.',
+    file: 'compiler/resolve/library-resources.ts',
+    edit: ['Becomes(channel, [channel EXCEPT !.values = <<>>], crash)', '{channel}'],
+    caughtBy: [['compiler/library/resources.test.ts', 'a crash loses the contents of a %s']],
+  },
+  {
     name: 'changing-reads-split',
     promise: 'Instances that share a changed variable are judged together.',
     file: 'checker/conformance/instances/sharing.ts',
