@@ -1,11 +1,11 @@
 /** A server and its clients in simulated time, so that no result depends on the machine's speed. */
-import { simulate } from 'mpcal-ts/testing';
 import type { SimulatedNode, World } from 'mpcal-ts/testing';
 import { expect, it } from 'vitest';
 import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
 import type { LockOptions, RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
+import { play } from '../../simulation/play.ts';
 import { Site } from './simulated-site.ts';
 
 export type Client = SimulatedNode<Connection>;
@@ -60,8 +60,8 @@ class Scene {
   }
 }
 
-export function scenario(title: string, play: (scene: Scene, world: World) => Promise<void>): void {
-  it(title, () => simulate({ spec: false, faults: [], seeds: 1 }, (world) => play(new Scene(world), world)));
+export function scenario(title: string, script: (scene: Scene, world: World) => Promise<void>): void {
+  it(title, () => play((world) => script(new Scene(world), world)));
 }
 
 export const coded = (code: string) => ({ code: `RAFTKVS_${code}` });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { pino } from 'pino';
-import { simulate, SimulationError } from 'mpcal-ts/testing';
+import { SimulationError } from 'mpcal-ts/testing';
 import type { SimulatedNode, World } from 'mpcal-ts/testing';
 import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
@@ -8,6 +8,7 @@ import { parseConfig, RaftkvsError, startServer } from '../../../systems/raftkvs
 import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
 import type { Interpose } from '../../../systems/raftkvs/protocol/interpose.ts';
 import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
+import { play } from '../../simulation/play.ts';
 import { ask, newHistory, randomRequest } from './random-requests.ts';
 import type { Request } from './random-requests.ts';
 
@@ -255,7 +256,7 @@ export async function withSite(
   settings: object,
   scene: (site: Site, client: SimulatedNode<RaftkvsClient>) => Promise<void>,
 ): Promise<void> {
-  await simulate({ spec: false, faults: [], seeds: [1] }, async (world) => {
+  await play(async (world) => {
     const site = new Site(world, [1, 2, 3], { settings });
     const client = site.startClient('client1', 1);
     await site.allVote();
