@@ -152,11 +152,12 @@ racetest: $(DIST)
 
 # Test only the build and the prompts: a short check of another Node version.
 test-dist: $(DIST)
-	npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts
+	MPCAL_TEST_BULK=1 npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts
+	npx vitest run --project long test/package/{bundle,killed-search}
 
 # Also install the package, and test that.
 test-package: test-dist
-	npx vitest run --project long test/package
+	npx vitest run --project long test/package/pack.
 
 # Fail if the compiled specs are out of date.
 check-generated: $(MODULES)

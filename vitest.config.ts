@@ -14,7 +14,7 @@ const sources = new RegExp(
 const ordinary = {
   // Loading the sources takes as long as most tests, so each worker loads them only once.
   isolate: false,
-  setupFiles: ['test/loading/shared-worker.ts', 'test/loading/bundled-threads.ts'],
+  setupFiles: ['shared-worker', 'bundled-threads', 'slowdown'].map((name) => `test/loading/${name}.ts`),
   // Extra certificates slow down every start of Node, and these tests reach nothing but loopback.
   env: { NODE_EXTRA_CA_CERTS: '' },
 };

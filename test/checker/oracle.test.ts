@@ -38,7 +38,7 @@ describe('the oracle', () => {
     expect(foundBy(entry, outcome, false)).toEqual(expectedOf(entry, false));
   });
 
-  it.each(oneIn(2, named))(
+  it.each(oneIn(4, named, 2))(
     "a reduced check has TLC's verdict, and a trace that replays: %s",
     async (_, entry) => {
       const prepared = preparedEntry(entry);
@@ -61,7 +61,7 @@ describe('the oracle', () => {
   const wholeChecks = isLong ? ways : ways.filter(({ workers }) => workers === 1);
 
   describe.each(wholeChecks)('a full check, $order, with $workers workers', ({ workers, order }) => {
-    it.each(isLong ? named : withWorkers)('the report matches TLC: %s', async (_, entry) => {
+    it.each(isLong ? named : oneIn(2, withWorkers))('the report matches TLC: %s', async (_, entry) => {
       const { report } = await checkModel(preparedEntry(entry), { workers, order });
       const isBreadthFirst = order === 'breadth-first';
       expect(reported(entry, report, isBreadthFirst)).toEqual(expectedReport(entry, isBreadthFirst));

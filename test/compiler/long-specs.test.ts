@@ -10,6 +10,7 @@ import {
   Source,
 } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
+import { itInBulk } from '../bulk.ts';
 
 const times = (count: number, text: (number: number) => string): string =>
   Array.from({ length: count }, (_, index) => text(index + 1)).join('\n');
@@ -54,12 +55,12 @@ describe('long, shallow specs do not overflow the stack', () => {
     expect(lower(value).algorithm?.archetypes[0]?.sections).toHaveLength(3000);
   });
 
-  it('a LET can chain thousands of definitions', () => {
+  itInBulk('a LET can chain thousands of definitions', () => {
     const definitions = times(1500, (i) => `a${i} == ${i === 1 ? '1' : `a${i - 1}`}`);
     expect(compiled(`---- MODULE Long ----\nL == LET ${definitions} IN a1500\n====\n`)).toEqual([]);
   });
 
-  it('a step can assign thousands of variables, also in the PlusCal form', () => {
+  itInBulk('a step can assign thousands of variables, also in the PlusCal form', () => {
     const variables = `${times(2000, (i) => `v${i} = 0,`)} w = 0`;
     const text = algorithm(`l: skip;\n${times(2000, (i) => `v${i} := x;`)}`, variables);
     expect(pluscalOf(new Source('Long.tla', text), { findModule }).value?.algorithm).toContain('v2000 := ');
@@ -74,7 +75,7 @@ describe('excessive depth is reported with its position', () => {
     expect(told(diagnostics)).toEqual(['MP109 8:1']);
   });
 
-  it('a step with too many branches for its PlusCal form is reported', () => {
+  itInBulk('a step with too many branches for its PlusCal form is reported', () => {
     const text = algorithm(
       `l: skip;\n${times(1500, (i) => `if (v > ${i}) { with (c \\in {1, 2}) { v := c; }; };`)}`,
     );

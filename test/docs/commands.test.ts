@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAssumptions } from '../../checker/config/assumptions.ts';
 import * as runtime from '../../runtime/index.ts';
-import { sized } from '../bulk.ts';
+import { itInBulk, sized } from '../bulk.ts';
 import { logsOf } from '../checker/conformance/log-lines.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
@@ -151,24 +151,27 @@ describe('docs/hosting/from-pgo.md', () => {
   });
 });
 
-it('the test in docs/testing/model-based-tests.md fails as documented under node:test, and passes once repaired', () => {
-  const page = 'docs/testing/model-based-tests.md';
-  const folder = projectFor(page);
-  const runTest = (): string => {
-    shell(folder, 'node_modules/mpcal-ts/node_modules/.bin/esbuild *.ts --outdir=. --log-level=error');
-    return shell(folder, 'FORCE_COLOR=0 node --test-reporter=spec cache.test.js || true').replace(
-      /\s+/gu,
-      ' ',
-    );
-  };
-  const [failure, summary] = blocksOf(read(page))
-    .filter(({ language }) => language === 'text')
-    .map(({ text }) => text.replace(/\s+/gu, ' '));
-  expect(runTest()).toContain(failure);
-  const repaired = savedFiles(page)['cache.ts']?.replace('if (', 'if (!this.entries.has(key) && ');
-  writeFileSync(join(folder, 'cache.ts'), repaired ?? '');
-  expect(runTest()).toContain(summary);
-});
+itInBulk(
+  'the test in docs/testing/model-based-tests.md fails as documented under node:test, and passes once repaired',
+  () => {
+    const page = 'docs/testing/model-based-tests.md';
+    const folder = projectFor(page);
+    const runTest = (): string => {
+      shell(folder, 'node_modules/mpcal-ts/node_modules/.bin/esbuild *.ts --outdir=. --log-level=error');
+      return shell(folder, 'FORCE_COLOR=0 node --test-reporter=spec cache.test.js || true').replace(
+        /\s+/gu,
+        ' ',
+      );
+    };
+    const [failure, summary] = blocksOf(read(page))
+      .filter(({ language }) => language === 'text')
+      .map(({ text }) => text.replace(/\s+/gu, ' '));
+    expect(runTest()).toContain(failure);
+    const repaired = savedFiles(page)['cache.ts']?.replace('if (', 'if (!this.entries.has(key) && ');
+    writeFileSync(join(folder, 'cache.ts'), repaired ?? '');
+    expect(runTest()).toContain(summary);
+  },
+);
 
 describe('docs/testing/validating.md', () => {
   it('the example test accepts a recording of the countdown', async () => {

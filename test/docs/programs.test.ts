@@ -6,6 +6,7 @@ import { buildSync } from 'esbuild';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 import * as resources from '../../runtime/resources/index.ts';
+import { itInBulk } from '../bulk.ts';
 import { pages, read } from './pages.ts';
 
 /** The folder is inside the project, so that `mpcal-ts/runtime` resolves to the sources. */
@@ -126,7 +127,7 @@ describe('docs/resources/your-own.md', () => {
     expect(announced).not.toBe('');
   });
 
-  it('the resource passes its tests under node:test', async () => {
+  itInBulk('the resource passes its tests under node:test', async () => {
     // Not named *.test.ts, or a concurrent run of vitest would collect it.
     writeFileSync(`${folder}/publisher-tests.ts`, tests.join('\n'));
     // The other tests of crashes only take time.

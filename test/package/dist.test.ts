@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { itInBulk } from '../bulk.ts';
 import { manifest, named } from './manifest.ts';
 
 /** These tests inspect the output of `make build`. */
@@ -127,7 +128,7 @@ describe('the build', () => {
     expect(run(process.execPath, file, '--version')).toBe(`${manifest.version}\n`);
   });
 
-  it('shares classes between entry points', () => {
+  itInBulk('shares classes between entry points', () => {
     const found = run(process.execPath, '--input-type=module', '--eval', identities);
     expect(JSON.parse(found)).toEqual([true, '<<3, 4>>', true, true, true]);
   });
@@ -138,7 +139,7 @@ describe('the build', () => {
     expect(run(process.execPath, '--print', loaded)).toBe(`${entries.join()}\n`);
   });
 
-  it('preserves class names', () => {
+  itInBulk('preserves class names', () => {
     const lines = run(process.execPath, '--input-type=module', '--eval', misnamed).trim().split('\n');
     expect(lines).toContain('TlaTuple TlaTuple');
     expect(lines.filter((line) => !/^(\w+) \1$/u.test(line))).toEqual([]);
@@ -160,6 +161,13 @@ describe('the build', () => {
     expect(built.flatMap((file) => importsOf(file, statically).libraries)).toContain('protobufjs/minimal.js');
   });
 
+  it.each([
+    ['dist/systems/raftkvs/index.js', 'specs/raftkvs/raftkvs.tla'],
+    ['dist/runtime/index.js', 'specs/replication/replication.tla'],
+  ])('the source maps of %s lead to %s', (entry, spec) => {
+    expect(loadedWith(entry).files.flatMap(modulesIn)).toContain(spec);
+  });
+
   it('a search thread does not load the parser', () => {
     const hasParser = (name: string): boolean =>
       readFileSync(join(root, `dist/programs/${name}.cjs`), 'utf8').includes('performSelfAnalysis');
@@ -174,7 +182,7 @@ describe('the build', () => {
     expect(scripts.filter((text) => /[\x80-\xff]/.test(text))).toHaveLength(0);
   });
 
-  it('compile and check run their own scripts, and load no locale data', () => {
+  itInBulk('compile and check run their own scripts, and load no locale data', () => {
     const folder = join(process.env['MPCAL_TEST_FOLDER'] as string, 'own-scripts');
     const withoutLocales =
       'data:text/javascript,Number.prototype.toLocaleString = globalThis.Intl = undefined';
@@ -193,7 +201,7 @@ describe('the build', () => {
     ).toEqual(['check', 'compile']);
   });
 
-  it('concurrent first runs fill the code cache, with one file for each set of flags', async () => {
+  itInBulk('concurrent first runs fill the code cache, with one file for each set of flags', async () => {
     const folder = join(process.env['MPCAL_TEST_FOLDER'] as string, 'first-runs');
     const options = { cwd: root, env: { ...process.env, MPCAL_CODE_CACHE: folder } };
     const evaluate = async (...flags: readonly string[]): Promise<string> =>
@@ -211,7 +219,7 @@ describe('the build', () => {
     expect(written()).toEqual(before);
   });
 
-  it('threads start when Node has options for the whole process', () => {
+  itInBulk('threads start when Node has options for the whole process', () => {
     const command = ['simulate', 'bench/checker/Counters.tla', '--num', '4', '--workers', '2', '--json'];
     const report = run(process.execPath, '--max-old-space-size=1000', 'dist/cli/main.js', ...command);
     expect(JSON.parse(report)).toMatchObject({ workers: 2 });

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { itInBulk } from '../bulk.ts';
 import { eventually } from '../waiting.ts';
 import { argumentsOf, campaignsIn } from './campaigns.ts';
 import type { Campaign } from './campaigns.ts';
@@ -43,7 +44,7 @@ function soakFor(rounds: number, campaigns: readonly Campaign[]): Promise<boolea
   return soak(campaigns, { signal: end.signal, logs: join(folder, 'logs'), say });
 }
 
-it('a soak gives each round a new seed, and names the campaigns that could not run', async () => {
+itInBulk('a soak gives each round a new seed, and names the campaigns that could not run', async () => {
   const needy = { ...scripted('needy', ''), needs: 'NO_SUCH_VARIABLE' };
   expect(await soakFor(2, [scripted('sound', ''), needy])).toBe(true);
   expect(new Set(lines.slice(0, 2).map((line) => /seed \d+/u.exec(line)?.[0])).size).toBe(2);
@@ -51,7 +52,7 @@ it('a soak gives each round a new seed, and names the campaigns that could not r
   expect(readdirSync(join(folder, 'logs'))).toEqual([]);
 });
 
-it('a soak fails with a round, and prints the command that repeats it', async () => {
+itInBulk('a soak fails with a round, and prints the command that repeats it', async () => {
   const faulty = scripted(
     'faulty',
     'console.log(`SEED=${process.env.SEED} COUNT=${process.env.COUNT}`); process.exit(1)',

@@ -3,6 +3,7 @@ import { describeFormula } from '../../../checker/liveness/index.ts';
 import type { LivenessOptions, LivenessResult } from '../../../checker/liveness/index.ts';
 import type { Formula } from '../../../checker/model/index.ts';
 import { TlaEvaluationError } from '../../../runtime/index.ts';
+import { sized } from '../../bulk.ts';
 import {
   always,
   and,
@@ -252,7 +253,7 @@ describe('formulas as text', () => {
 });
 
 describe('large graphs', () => {
-  const size = 200_000;
+  const size = sized(30_000, 200_000);
 
   it('a large graph does not overflow the stack', () => {
     const edges = Array.from({ length: size }, (_, state): ToyEdge => [state, a, (state + 1) % size]);

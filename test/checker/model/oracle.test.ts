@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { StepFailure } from '../../../checker/model/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../../runtime/index.ts';
+import { oneIn } from '../../bulk.ts';
 import { explore, modelOf } from './specs.ts';
 
 interface Expected {
@@ -31,7 +32,7 @@ const modelFor = ({ spec, cfg }: Expected): ReturnType<typeof modelOf> =>
   modelOf({ spec: read(spec), config: read(cfg) });
 
 describe('a model has the same states as in TLC', () => {
-  test.each(explored.map((expected) => [expected.cfg, expected] as const))('%s', (_, expected) => {
+  test.each(oneIn(3, explored).map((expected) => [expected.cfg, expected] as const))('%s', (_, expected) => {
     const { distinct, depth, initial, violated: found } = explore(modelFor(expected));
     expect({ distinct, depth, initial }).toEqual({
       distinct: expected.distinct,

@@ -5,6 +5,7 @@ import type { Model } from '../../../checker/model/index.ts';
 import { parallelSearch } from '../../../checker/parallel/index.ts';
 import type { SearchOutcome, StateGraph } from '../../../checker/search/index.ts';
 import { OUTSIDE, search } from '../../../checker/search/index.ts';
+import { sized } from '../../bulk.ts';
 import type { OracleEntry } from '../oracle-entries.ts';
 import { expectedReport, modelOfEntry, oracleEntries, preparedEntry, reported } from '../oracle-entries.ts';
 import { pathOfIds } from '../search/path-of-ids.ts';
@@ -31,7 +32,7 @@ it('two workers record the same graph as one', async () => {
   const { model, recipe } = modelOfEntry(
     oracleEntries.find(({ cfg }) => cfg === 'pluscal/RingTerminationP.cfg') as OracleEntry,
   );
-  const options = { recordGraph: true, maximumDepth: 14 };
+  const options = { recordGraph: true, maximumDepth: sized(11, 14) };
   const supervision = { now: () => performance.now(), pause: () => sleep(1) };
   const shared = await parallelSearch(
     model,
@@ -39,7 +40,7 @@ it('two workers record the same graph as one', async () => {
     { ...options, workers: 2, waitsForAll: true },
     supervision,
   );
-  expect(shared.graph?.stateCount).toBeGreaterThan(5000);
+  expect(shared.graph?.stateCount).toBeGreaterThan(sized(1000, 5000));
   expect(linesOf(model, shared)).toBe(linesOf(model, search(model, options)));
 });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { WorkerFailure, parallelSearch } from '../../../checker/parallel/index.ts';
 import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { search } from '../../../checker/search/index.ts';
-import { sized } from '../../bulk.ts';
+import { itInBulk, sized } from '../../bulk.ts';
 import { referenceSearch } from '../search/reference-search.ts';
 import { namedToyModel, randomGraph } from '../toy-models.ts';
 import { toyRecipe } from './toy-recipe.ts';
@@ -16,7 +16,7 @@ function inParallel(workers: number, ...toy: [string, ...number[]]): Promise<Sea
 }
 
 describe('a parallel search', () => {
-  it.each([1, 3])('%i workers get the same counts as one thread', async (workers) => {
+  it.each(sized([3], [1, 3]))('%i workers get the same counts as one thread', async (workers) => {
     const { verdict, statistics } = await inParallel(workers, 'lattice', 5, 6);
     const alone = search(namedToyModel(['lattice', 5, 6])).statistics;
     expect(verdict).toEqual({ kind: 'ok' });
@@ -71,7 +71,7 @@ describe('a parallel search', () => {
     });
   });
 
-  it('matches the reference search on random graphs', async () => {
+  itInBulk('matches the reference search on random graphs', async () => {
     for (let seed = 1; seed <= 2; seed++) {
       const toy: [string, ...number[]] = ['random', seed, 300, 3, 0.001];
       const expected = referenceSearch(randomGraph(seed, 300, 3, 0.001));

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FingerprintSet, newFingerprintMemory } from '../../../checker/search/fingerprint-set.ts';
+import { itInBulk } from '../../bulk.ts';
 import { seededRandom } from '../../seeded-random.ts';
 
 const word = fc.oneof(
@@ -61,7 +62,7 @@ describe('a fingerprint set', () => {
     expect([set.smallestGap(), restored.smallestGap()]).toEqual([300, 300]);
   });
 
-  it('takes at most 16 bytes per fingerprint once it has a million and a half', () => {
+  itInBulk('takes at most 16 bytes per fingerprint once it has a million and a half', () => {
     const random = seededRandom(6);
     const set = new FingerprintSet();
     let most = 0;

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { runProgram } from '../../../cli/program.ts';
+import { itInBulk } from '../../bulk.ts';
 import { counterConfig, counterSpec, folderWith } from '../check-spec.ts';
 import { runIn } from '../harness.ts';
 import type { Outcome } from '../harness.ts';
@@ -128,7 +129,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('exits with 1 when the coordinator never starts', async () => {
+  itInBulk('exits with 1 when the coordinator never starts', async () => {
     const folder = playedIn('exec sleep 60');
     const { code, error } = await runIn(folder, ...distributed, '1', '--tlc-wait', '1');
     expect(code).toBe(1);

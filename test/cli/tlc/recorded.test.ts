@@ -14,7 +14,7 @@ describe.each(versions)('the recorded output of TLC %s gives the report of our e
     ([, { needsNewTlc }]) => version === '2026' || !needsNewTlc,
   );
 
-  it.each(version === '2026' ? supported : oneIn(4, supported))('%s', async (name, scenario) => {
+  it.each(oneIn(2, supported, versions.indexOf(version)))('%s', async (name, scenario) => {
     await expectAgreement(scenario, folderWithRecording(scenario.files, recording(name, version)), []);
   });
 

@@ -5,7 +5,7 @@ import { ExpressionParser, expressionDepthLimit } from '../../../compiler/syntax
 import { parseExpression, parseModule } from '../../../compiler/syntax/index.ts';
 import { readTokens } from '../../../compiler/syntax/lexer.ts';
 import { statementDepthLimit } from '../../../compiler/syntax/statement-grammar.ts';
-import { sized } from '../../bulk.ts';
+import { itInBulk, sized } from '../../bulk.ts';
 import { below, mutated, mutatedBy, oneOf, symbols, wordsOf } from '../../fuzz/mutate.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { algorithmProblems, brief, oracleSpecs, oracleText, problems } from './helpers.ts';
@@ -126,7 +126,7 @@ describe('damaged specifications', () => {
     }
   });
 
-  it('one edit rarely causes many diagnostics', () => {
+  itInBulk('one edit rarely causes many diagnostics', () => {
     const changes = ['delete', 'double', 'insert', 'misspell', 'bracket', 'indent'] as const;
     const counts = Array.from({ length: 250 }, (_, seed) => {
       const random = seededRandom(seed);

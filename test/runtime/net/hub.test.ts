@@ -6,6 +6,7 @@ import { buildHello, frameKinds } from '../../../runtime/net/wire/protocol.ts';
 import type { ConnectionHandler } from '../../../runtime/net/transport.ts';
 import { encodeValue } from '../../../runtime/tla/index.ts';
 import { codeOf } from '../../../runtime/testing/index.ts';
+import { itInBulk } from '../../bulk.ts';
 import { HubWorld, TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
 
 const A = 'a:1';
@@ -268,7 +269,7 @@ describe('a hub', () => {
     world.time.run(() => inbox.texts.length === 1);
   });
 
-  it('resumes a disconnected sender after thousands of others have connected', async () => {
+  itInBulk('resumes a disconnected sender after thousands of others have connected', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const a = await world.hub(A);

@@ -5,6 +5,7 @@ import { nodeEnvironment } from '../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../runtime/net/index.ts';
 import type { Hub, HubOptions } from '../../../runtime/net/index.ts';
 import { readingInto } from '../../../runtime/net/tcp-transport.ts';
+import { itInBulk } from '../../bulk.ts';
 import { eventually } from '../../waiting.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
@@ -71,30 +72,33 @@ class Proxy {
 }
 
 describe('over TCP', () => {
-  it('many messages arrive exactly once and in order through a proxy that keeps breaking connections', async () => {
-    const [a, b] = [await hub({ backoffMilliseconds: 1 }), await hub()];
-    const proxy = new Proxy(b.address ?? '');
-    open.push(proxy);
-    const through = await proxy.listen();
-    const random = seededRandom(42);
-    proxy.breaks = () => random() < 0.06;
-    const inbox = new TextInbox({ capacityMessages: 100 });
-    b.register(2, inbox);
-    const channel = a.openReliable(through, 2, channelOptions);
-    const expected = texts(2_000);
-    let sent = 0;
-    const fill = (): void => {
-      while (sent < expected.length && channel.hasRoom()) {
-        sendText(channel, expected[sent] ?? '');
-        sent += 1;
-      }
-    };
-    channel.subscribe(fill);
-    fill();
-    await eventually(() => inbox.texts.length >= expected.length);
-    expect(inbox.texts).toEqual(expected);
-    expect(a.counters.reconnects).toBeGreaterThan(3);
-  });
+  itInBulk(
+    'many messages arrive exactly once and in order through a proxy that keeps breaking connections',
+    async () => {
+      const [a, b] = [await hub(), await hub()];
+      const proxy = new Proxy(b.address ?? '');
+      open.push(proxy);
+      const through = await proxy.listen();
+      const random = seededRandom(42);
+      proxy.breaks = () => random() < 0.06;
+      const inbox = new TextInbox({ capacityMessages: 100 });
+      b.register(2, inbox);
+      const channel = a.openReliable(through, 2, channelOptions);
+      const expected = texts(2_000);
+      let sent = 0;
+      const fill = (): void => {
+        while (sent < expected.length && channel.hasRoom()) {
+          sendText(channel, expected[sent] ?? '');
+          sent += 1;
+        }
+      };
+      channel.subscribe(fill);
+      fill();
+      await eventually(() => inbox.texts.length >= expected.length);
+      expect(inbox.texts).toEqual(expected);
+      expect(a.counters.reconnects).toBeGreaterThan(3);
+    },
+  );
 
   it('a 16 MB message arrives, followed by a small one', async () => {
     const [a, b] = [await hub(), await hub()];

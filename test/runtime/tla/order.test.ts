@@ -15,6 +15,7 @@ import {
   secondHashOf,
   seqSet,
 } from '../../../runtime/tla/index.ts';
+import { sized } from '../../bulk.ts';
 import { agrees } from './oracle.ts';
 import { anyValue } from './values.ts';
 import {
@@ -26,7 +27,7 @@ import {
   makeFunction,
 } from '../../../runtime/tla/index.ts';
 
-const parameters = { seed: 23, numRuns: 500 };
+const parameters = { seed: 23, numRuns: sized(200, 500) };
 const record = makeRecordFromObject;
 
 describe('the total order', () => {

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openServer, withLock } from '../../../systems/locksvc/nodes.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
+import { itInBulk } from '../../bulk.ts';
 import { blocksOf } from '../../package/tutorial.ts';
 
 async function freeAddresses(clients: number): Promise<readonly string[]> {
@@ -91,7 +92,7 @@ describe('the walk through locksvc in docs/hosting/host-programs.md', () => {
     },
   );
 
-  it('has commands that serve two clients', async () => {
+  itInBulk('has commands that serve two clients', async () => {
     const script = blocks.find(({ language }) => language === 'sh')?.text ?? '';
     const onFreePorts = script.replace(/^NODES=.*/u, `NODES=${(await freeAddresses(2)).join()}`);
     const { stdout, stderr } = await promisify(execFile)('sh', ['-c', onFreePorts], { cwd: root });

@@ -2,12 +2,13 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { limitCents, soldOutItem } from '../../../systems/orders/books.ts';
+import { itInBulk } from '../../bulk.ts';
 import { Shop } from './shop.ts';
 
 const tea = { item: 'tea', cents: 450 };
 const [confirm, cancel] = [{ op: 'confirm' }, { op: 'cancel' }];
 
-it('the server ships, refunds and declines orders, and refuses bad requests', async () => {
+itInBulk('the server ships, refunds and declines orders, and refuses bad requests', async () => {
   const shop = await Shop.create();
   const { child, send, reaches } = await shop.startServer();
   const orders = { a: tea, b: tea, c: { ...tea, item: soldOutItem }, d: { ...tea, cents: limitCents + 1 } };
@@ -45,7 +46,7 @@ it('the server ships, refunds and declines orders, and refuses bad requests', as
   expect([await shop.stop(child, 'SIGINT'), shop.errors]).toEqual([0, '']);
 });
 
-it('a kill repeats the call to the provider, and SIGTERM lets it end', async () => {
+itInBulk('a kill repeats the call to the provider, and SIGTERM lets it end', async () => {
   const shop = await Shop.create();
   let server = await shop.startServer();
   await Promise.all([shop.holdAnswer(), server.send('PUT', 'a', tea)]);

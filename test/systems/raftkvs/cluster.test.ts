@@ -90,7 +90,7 @@ describe('a cluster', () => {
     expect(await store.get('key2')).toBe('value2');
   });
 
-  it.for([3, 5])('answers %d concurrent clients with 50 puts each', async (clients, context) => {
+  it.for(sized([3], [3, 5]))('answers %d concurrent clients with 50 puts each', async (clients, context) => {
     const [running, store] = await start(context, 3, clients);
     const work = Array.from({ length: clients }, async (_, client) => {
       for (let index = 0; index < 50; index += 1) {

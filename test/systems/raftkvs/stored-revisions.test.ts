@@ -16,6 +16,7 @@ import type {
   Transaction,
 } from '../../../systems/raftkvs/index.ts';
 import { unpack } from '../../archive.ts';
+import { itInBulk } from '../../bulk.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
 
@@ -128,7 +129,7 @@ describe('an upgrade from 0.2.0', () => {
     await expectPairsAndLeases(started);
   });
 
-  it('rebuilds the cluster from the directory whose snapshot came from the leader', async (context) => {
+  itInBulk('rebuilds the cluster from the directory whose snapshot came from the leader', async (context) => {
     const started = await startSample(context, [3]);
     await expectReceipts(started);
     await expectPairsAndLeases(started);

@@ -10,6 +10,7 @@ import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient } from '../../../systems/raftkvs/index.ts';
 import { wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { unpack } from '../../archive.ts';
+import { oneIn } from '../../bulk.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
@@ -98,7 +99,7 @@ describe('an upgrade from the first version', () => {
 });
 
 describe('an upgrade from the second version', () => {
-  it.for([[1, 2, 3], [1], [2], [3]].map((kept) => ({ kept })))(
+  it.for(oneIn(3, [[1, 2, 3], [1], [2], [3]]).map((kept) => ({ kept })))(
     'opens the directories $kept whole',
     async ({ kept }, context) => {
       const cluster = await withStoredData(context, 2);

@@ -7,6 +7,7 @@ import { compileSpec } from '../../../../checker/conformance/index.ts';
 import type { LoggedSpec } from '../../../../checker/conformance/index.ts';
 import { Search } from '../../../../checker/conformance/search/search.ts';
 import { StepRunner } from '../../../../checker/conformance/search/step-runner.ts';
+import { sized } from '../../../bulk.ts';
 import { seededRandom } from '../../../seeded-random.ts';
 import type { Attempt } from '../log-lines.ts';
 import { logsOf } from '../log-lines.ts';
@@ -90,7 +91,7 @@ it('the search of interleavings agrees with brute force on random logs', { timeo
   const [initial = []] = runner.initialStates();
   const verdicts = new Set<boolean>();
   const first = Number(process.env['SEED'] ?? 1);
-  for (let seed = first; seed < first + Number(process.env['COUNT'] ?? 400); seed += 1) {
+  for (let seed = first; seed < first + Number(process.env['COUNT'] ?? sized(150, 400)); seed += 1) {
     const { events, parts } = bindLogs(parsed(logsOf(randomRun(seededRandom(seed)))), spec, runner, {});
     runner.begin(initial);
     const expected = bruteForce(runner, events, [0, 0, 0], new Set());

@@ -4,7 +4,7 @@ import { StepOracle } from '../../../../checker/model/machine/step-oracle.ts';
 import { PackedCompiler } from '../../../../checker/model/packed/index.ts';
 import { Speculation } from '../../../../checker/model/rows/index.ts';
 import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
-import { sized } from '../../../bulk.ts';
+import { itInBulk } from '../../../bulk.ts';
 import type { SpecTexts } from '../specs.ts';
 import { explore, modelOf, pluscal } from '../specs.ts';
 import { procedureSpecs, withAction, withValue } from './corner-specs.ts';
@@ -264,10 +264,8 @@ describe('packed code avoids work that the runtime does not do', () => {
     },
   );
 
-  it('limits the garbage of one evaluation', () => {
-    const { cells } = costOf(
-      tla`\A a, b \in 1..${sized(220, 300)} : Len([i \in 1..200 |-> 1000 * a + b]) > x`,
-    );
+  itInBulk('limits the garbage of one evaluation', () => {
+    const { cells } = costOf(tla`\A a, b \in 1..300 : Len([i \in 1..200 |-> 1000 * a + b]) > x`);
     expect(cells).toBeLessThan(1.1 * CELLS_PER_RUN);
   });
 });

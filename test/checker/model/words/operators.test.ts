@@ -105,7 +105,7 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
         for (const item of items) heap.push(pack(heap, item));
         expect(attempt(() => sets.popSet(heap, start))).toBe(attempt(() => pack(heap, tla.makeSet(items))));
       }),
-      { seed: 3, numRuns: sized(100, 200) },
+      { seed: 3, numRuns: sized(50, 200) },
     );
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sized } from '../../../bulk.ts';
 import { HubWorld, TextInbox, sendText, texts } from '../hub-world.ts';
 
 const A = 'a:1';
@@ -97,7 +98,7 @@ describe('a reliable link', () => {
     expect(a.counters.reconnects).toBe(1);
   });
 
-  for (let seed = 1; seed <= 12; seed += 1) {
+  for (let seed = 1; seed <= sized(4, 12); seed += 1) {
     it(`delivers exactly once and in order despite disconnects and corruption (seed ${seed})`, async () => {
       const world = new HubWorld(seed);
       world.network.faults = { cut: 0.03, garble: seed % 2 === 0 ? 0.02 : 0 };

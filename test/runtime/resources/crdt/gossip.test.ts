@@ -1,13 +1,12 @@
 /** Scripted faults in virtual time. crdt.long.ts has the random ones. */
 import * as rt from 'mpcal-ts/runtime';
-import { simulate } from 'mpcal-ts/testing';
 import type { World } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
+import { play } from '../../../simulation/play.ts';
 import { add, agreed, remove, startCluster, startMember, upAndDown } from './cluster.ts';
 import type { Member } from './cluster.ts';
 
-const scripted = (scenario: (world: World) => Promise<unknown>) => () =>
-  simulate({ spec: false, seeds: [0] }, scenario);
+const scripted = (scenario: (world: World) => Promise<unknown>) => () => play(scenario);
 const forGood = { milliseconds: Infinity };
 
 /** Cuts each member off from all others while `during` runs. */

@@ -8,6 +8,7 @@ import * as rt from '../../../../runtime/index.ts';
 import { model } from '../../../../runtime/protocols/replication.ts';
 import { Backoff } from '../../../../runtime/resources/replicated/ports.ts';
 import { Harness, ManualClock, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { sized } from '../../../bulk.ts';
 import { Authority } from '../../../certificates.ts';
 import { Shared } from '../../kernel/archetypes.ts';
 import { testNode } from '../../node/fixtures.ts';
@@ -139,7 +140,7 @@ describe('a replicated variable', () => {
 
   // Strict turns give 11 commits. The simulation delays sections at random, which can cost an archetype a turn.
   it('lets every archetype of a node commit while others contend', () =>
-    simulate({ spec: false, faults: [], seeds: 20 }, async (world) => {
+    simulate({ spec: false, faults: [], seeds: sized(5, 20) }, async (world) => {
       const commits = [0, 0, 0];
       const contend = async (x: object, index: number): Promise<void> => {
         for (; Math.min(...commits) < 5; (commits[index] as number) += 1) await run({ x }, add);

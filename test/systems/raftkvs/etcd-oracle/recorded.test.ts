@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sized } from '../../../bulk.ts';
+import { oneIn, sized } from '../../../bulk.ts';
 import { useVirtualTime } from '../../../virtual-time.ts';
 import { AnswerKinds } from './answer-kinds.ts';
 import { startOurStore } from './in-process.ts';
@@ -10,7 +10,7 @@ useVirtualTime();
 
 const sequences = readRecording();
 
-it.for([...sequences.keys()])(
+it.for(oneIn(2, [...sequences.keys()]))(
   "gives etcd's recorded answers to sequence %i",
   async (index, { onTestFinished }) => {
     // No sequence restarts the store, so `make test` need not wait for the disk.

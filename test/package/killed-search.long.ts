@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { oneIn } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
@@ -24,16 +23,10 @@ Ends == <>(x + y + z = 117)
 const killer = `data:text/javascript,import { existsSync } from 'node:fs';
   setInterval(() => existsSync('saved') && process.kill(process.pid, 'SIGKILL'), 1).unref();`;
 
-it.each(
-  oneIn(
-    2,
-    [
-      { before: '1', after: '2', property: '' },
-      { before: '2', after: '1', property: 'PROPERTY Ends' },
-    ],
-    1,
-  ),
-)('a search by $before workers survives SIGKILL: $property', async ({ before, after, property }) => {
+it.each([
+  { before: '1', after: '2', property: '' },
+  { before: '2', after: '1', property: 'PROPERTY Ends' },
+])('a search by $before workers survives SIGKILL: $property', async ({ before, after, property }) => {
   const cwd = folderWith({
     'Cube.tla': cube,
     'Cube.cfg': `SPECIFICATION Spec INVARIANT Slow CHECK_DEADLOCK FALSE ${property}`,
