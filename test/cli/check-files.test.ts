@@ -184,3 +184,14 @@ describe('mpcal-ts check --init-cfg', () => {
     expect(existsSync(join(folder, 'models/A.cfg'))).toBe(true);
   });
 });
+
+it.each([
+  ['Counter.cfg', 'models/Counter.cfg'],
+  ['models/Counter.cfg', 'models/MC.cfg'],
+])('check prefers the configuration %s to %s', async (first, second) => {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'models'));
+  const files = { 'Counter.tla': counterSpec, [first]: counterConfig, [second]: 'SPECIFICATION Missing' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  expect(await runIn(folder, 'check', 'Counter.tla')).toMatchObject({ code: 0 });
+});

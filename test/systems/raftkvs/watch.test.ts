@@ -43,6 +43,15 @@ describe('a watch of the library', () => {
     await Promise.all([key, prefix, range].map((watch) => watch.return()));
   });
 
+  it('has the previous pair of a key whose value was empty', async () => {
+    const { store } = connection;
+    await store.put('empty', '');
+    const watch = await store.watch('empty', { previous: true });
+    await store.delete('empty');
+    expect((await watch.next()).value?.events[0]?.previous).toMatchObject({ key: 'empty', value: '' });
+    await watch.return();
+  });
+
   it('starts in the past or in the future, and has previous pairs on request', async () => {
     const { store, operations } = connection;
     const { revision } = await operations.execute(plainPut('b', '1'));

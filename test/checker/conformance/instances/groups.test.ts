@@ -48,6 +48,17 @@ describe('nine instances', () => {
     expect([result, message]).toEqual(['differs', expect.stringContaining(`violates ${formula}`)]);
   });
 
+  it('are rejected for a formula from which only an earlier group was excused', () => {
+    const resumes =
+      '[version |-> 1, archetype |-> "AGuest", self |-> 1, label |-> "act", variables |-> [n |-> 0], calls |-> <<>>, tasks |-> <<>>]';
+    const twice = (id: number): string[] => [0, 1].map((from) => raise(`cell[${id}]`, from));
+    const stored = stay('1@a_s1', [{ resumes }, ...twice(1), end], { fresh: false, resumed: true });
+    const withLast = (lines: string[]) =>
+      judged([stored, ...crowd((id) => (id === 9 ? lines : [count(1)])).slice(1)]);
+    expect(withLast([count(1)]).notes.join()).toContain('Not judged: OneUse');
+    expect(withLast(twice(9)).result).toBe('differs');
+  });
+
   it('get no verdict if one depends on a process without a log, unless another group fails', () => {
     const doubtful = `${count(1)} | AGuest(10)@b_s1:1`;
     expect(judged(crowd((id) => [id === 2 ? doubtful : count(1)])).result).toBe('undecided');
