@@ -1,5 +1,5 @@
 /** With SLOWDOWN=n, a worker's clock and timers run n times as fast. Its tests then see a machine that is n times as slow. */
-import { afterAll } from 'vitest';
+import { afterAll, vi } from 'vitest';
 
 const factor = Number(process.env['SLOWDOWN'] ?? 1);
 
@@ -10,6 +10,8 @@ if (factor !== 1) {
     real.setTimeout(action, delay / factor, ...values);
   globalThis.setTimeout = hurried as typeof setTimeout;
   afterAll(() => {
+    // vitest does this after the file, when a spy on the clock would bring back the hurried one.
+    vi.restoreAllMocks();
     performance.now = real.now;
     globalThis.setTimeout = real.setTimeout;
   });
