@@ -35,7 +35,7 @@ export class Session {
   /** The time by which the current request must be answered. Undefined while there is none. */
   private dueAt: number | undefined = undefined;
   private heartbeat: NodeJS.Timeout | undefined = undefined;
-  /** Statements that restore the fixed settings. */
+  /** Expressions that restore the fixed settings. */
   private settings = '';
   /** The commit level that a pooler or a login trigger has set for this session, if any, as SQL. */
   private floors: readonly string[] = [];
@@ -134,14 +134,16 @@ export class Session {
   async transaction<T>(ours: () => Promise<T>, hosts?: () => Promise<void>): Promise<T> {
     const { settings, floors } = this;
     try {
-      // This drops a level that earlier statements left. It stands apart, as `set transaction` must precede any query.
-      await this.rows(`begin; select ${setCommitLevel('session', floors)}; end; begin; ${plannerForHost}`);
+      // This drops the level and cursors of the last commit. It stands apart, as `set transaction` must precede any query.
+      await this.rows(
+        `begin; close all; select ${setCommitLevel('session', floors)}; end; begin; ${plannerForHost}`,
+      );
       await hosts?.();
-      const [[asked] = []] = await this.rows(`${settings}; show synchronous_commit`);
+      const [[asked] = []] = await this.rows(`select ${currentLevel}, ${settings}`);
       const result = await ours();
       const level = setCommitLevel('transaction', [...floors, `'${asked}'`, currentLevel]);
-      // Deferred triggers can change settings too, so they run first.
-      await this.rows(`set constraints all immediate; ${settings}; select ${level}; commit`);
+      // Deferred triggers can change settings too, and the commit fills a held cursor after they have run.
+      await this.rows(`declare mpcal_last cursor with hold for select ${level}, ${settings}; commit`);
       return result;
     } catch (error) {
       await this.rows('rollback').catch((failure: unknown) => this.lose(failure));
@@ -245,11 +247,11 @@ export class Session {
     database.noteFsync(fsync === 'on');
     if (level !== null) this.floors = [`'${level}'`];
     this.settings = fixedSettings(database.timeoutMilliseconds, silenceMilliseconds);
-    await this.rows(this.settings);
+    await this.rows(`select ${this.settings}`);
     // This frees the locks of a killed process during a long statement. A server on Windows refuses it.
-    const check = `set client_connection_check_interval = ${heartbeatMilliseconds}`;
-    await this.rows(check).then(
-      () => (this.settings += `;${check}`),
+    const check = `set_config('client_connection_check_interval', '${heartbeatMilliseconds}', false)`;
+    await this.rows(`select ${check}`).then(
+      () => (this.settings += `,${check}`),
       (error: unknown) => {
         if (sqlStateOf(error) !== '22023') throw error;
       },

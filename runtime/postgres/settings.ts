@@ -13,7 +13,7 @@ export const plannerForHost = Object.keys(planner)
   .map((name) => `set local ${name} to default`)
   .join(';');
 
-/** Statements that set our fixed values. A reload does not override a value that the session has set. */
+/** Expressions that set our fixed values. A reload does not override a value that the session has set. */
 export function fixedSettings(timeoutMilliseconds: number, silenceMilliseconds: number): string {
   const settings = {
     ...planner,
@@ -31,8 +31,8 @@ export function fixedSettings(timeoutMilliseconds: number, silenceMilliseconds: 
     tcp_keepalives_interval: 1,
   };
   return Object.entries(settings)
-    .map(([name, value]) => `set ${name} = '${value}'`)
-    .join(';');
+    .map(([name, value]) => `set_config('${name}', '${value}', false)`)
+    .join();
 }
 
 /** The durable values of `synchronous_commit`, from the weakest to the strongest. */

@@ -23,7 +23,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-trigger-keeps-settings',
     promise: 'A change to a setting of ours is undone before the commit.',
     file: `${folder}/session.ts`,
-    edit: ['set constraints all immediate; ', ''],
+    edit: ['declare mpcal_last cursor with hold for ', ''],
     caughtBy: [[tests, 'our settings outlast the statements and their deferred triggers']],
   },
 ];

@@ -75,6 +75,28 @@ it('a crash loses no answered write after a reload turns synchronous_commit off'
   expect(await (await database.open({ name: 'shop' })).get?.('k')).toEqual(Uint8Array.of(50));
 });
 
+it('a crash loses no write whose deferred triggers turn synchronous_commit off', async () => {
+  const storage = await database.open({ name: 'shop' });
+  const deferred = await deferring();
+  const again = `set constraints all deferred; insert into ${database.at}.later values ('set local synchronous_commit = off')`;
+  for (let byte = 1; byte <= 5; byte += 1) await storage.write(put(byte), running(deferred(again)));
+  await server.stop('immediate');
+  await server.start();
+  expect(await (await database.open({ name: 'shop' })).get?.('k')).toEqual(Uint8Array.of(5));
+});
+
+it('deferred triggers keep deferred constraints, and have no time limit', async () => {
+  const { at, sql } = database;
+  const storage = await database.open({ name: 'shop', timeoutMilliseconds: 1000 });
+  const deferred = await deferring();
+  await sql(
+    `create table ${at}.tree (id int primary key, parent int references ${at}.tree initially deferred)`,
+  );
+  const childFirst = `insert into ${at}.tree values (2, 1); insert into ${at}.tree values (1, null)`;
+  await storage.write(put(1), running(deferred(`${childFirst}; select pg_sleep(1.2)`)));
+  expect(await sql(`select id from ${at}.tree order by id`)).toEqual([{ id: 1 }, { id: 2 }]);
+});
+
 it('each commit follows the reloaded level, with and without statements', async () => {
   await reload('synchronous_commit', 'off');
   const { storage, accounts, ask } = await openAccounts(database, { name: 'shop' });
@@ -111,13 +133,9 @@ it.each([
   await reload('synchronous_commit', level);
   const session = await openSession();
   const deferred = await deferring();
-  // A held cursor is filled during the commit itself, after all triggers.
-  const probe = running("declare probe cursor with hold for select current_setting('synchronous_commit')");
   const levelAfter = async (statement: string): Promise<unknown> => {
-    await commit(session, [...probe, ...running(statement)], () => writeOn(session));
-    const [[found] = []] = await session.rows('fetch probe');
-    await session.rows('close probe');
-    return found;
+    await commit(session, running(statement), () => writeOn(session));
+    return (await session.rows('fetch mpcal_last'))[0]?.[0];
   };
   for (const statement of [text, deferred(text)]) {
     expect(await levelAfter(statement), statement).toBe(used);
