@@ -25,8 +25,16 @@ const aliases = new Map([
   ['chevrotain', new URL('../chevrotain.mjs', pathToFileURL(require.resolve('chevrotain')))],
 ]);
 
+/** The manual's programs import `x.ts` as `x.js`. */
+function sourceAt(specifier, parent) {
+  if (specifier.endsWith('.ts')) return new URL(specifier, parent);
+  if (!specifier.endsWith('.js') || !parent?.endsWith('.ts')) return undefined;
+  const source = new URL(specifier.replace(/js$/u, 'ts'), parent);
+  return existsSync(source) ? source : undefined;
+}
+
 export function resolve(specifier, context, next) {
-  const url = /^\..*\.ts$/u.test(specifier) ? new URL(specifier, context.parentURL) : aliases.get(specifier);
+  const url = specifier.startsWith('.') ? sourceAt(specifier, context.parentURL) : aliases.get(specifier);
   return url === undefined ? next(specifier, context) : { url: url.href, shortCircuit: true };
 }
 
