@@ -165,7 +165,7 @@ check-generated: $(MODULES)
 
 # Fail if a golden file, the table of operators or a mutant is out of date.
 check-current: $(MODULES)
-	VITEST_MAX_WORKERS=1 npx vitest run promises/mutants.test specs/mutants/files.test emit/golden.test compiler/catalogue.test
+	VITEST_MAX_WORKERS=1 npx vitest run --reporter=dot promises/mutants.test specs/mutants/files.test emit/golden.test compiler/catalogue.test
 
 # The mutants of the specs (SYSTEM=raftkvs for those of one).
 check-spec-mutants: mutants

@@ -29,9 +29,16 @@ function update(path: string, text: string): void {
   if (path.endsWith('.ts')) console.error(`wrote ${path}`);
 }
 
+const orphans = new Set(
+  readdirSync('generated', { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts'))
+    .map((path) => `generated/${path.replaceAll('\\', '/')}`),
+);
+
 for (const spec of specs) {
   const isProtocol = protocols.includes(basename(spec));
   const output = isProtocol ? `runtime/protocols/${basename(spec)}.ts` : `generated/${spec}.ts`;
+  orphans.delete(output);
   const { value, diagnostics } = compile(sourceAt(`specs/${spec}.tla`), {
     checksSyntax: false,
     fileName: basename(output),
@@ -57,3 +64,9 @@ for (const spec of specs) {
     process.exitCode = 1;
   }
 }
+
+if (process.argv.includes('--check'))
+  for (const path of orphans) {
+    console.error(`No spec in specs/ compiles to ${path}. Delete it.`);
+    process.exitCode = 1;
+  }

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { compile, Source } from '../../../compiler/index.ts';
@@ -23,7 +23,13 @@ describe('golden output of the compiler', () => {
   it.each(names)('%s', (name) => {
     const text = compiled(name);
     if (rewrites) writeFileSync(path(`${name}.ts`), text);
-    expect(text).toBe(readFileSync(path(`${name}.ts`), 'utf8'));
+    const stored = existsSync(path(`${name}.ts`)) ? readFileSync(path(`${name}.ts`), 'utf8') : '';
+    expect(text, `test/golden/${name}.ts is stale. See test/golden/README.md`).toBe(stored);
+  });
+
+  it('has no file without a spec', () => {
+    const outputs = readdirSync(folder).filter((file) => file.endsWith('.ts'));
+    expect(outputs.filter((file) => !names.includes(file.slice(0, -3)))).toEqual([]);
   });
 
   it.each(names)('%s compiles to the same text every time', (name) => {

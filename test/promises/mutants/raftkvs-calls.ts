@@ -116,4 +116,11 @@ export const raftkvsCallMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'previous-pair-needs-a-value',
+    promise: 'An event has the previous pair, if the key existed.',
+    file: 'systems/raftkvs/client/watch.ts',
+    edit: ['before.version > 0', "before.value !== ''"],
+    caughtBy: [['systems/raftkvs/watch.test.ts', 'has the previous pair of a key whose value was empty']],
+  },
 ];

@@ -213,4 +213,16 @@ export const verdictMutants: readonly CodeMutant[] = [
     edit: ['value === undefined || !matchesJson', 'value !== undefined && !matchesJson'],
     caughtBy: [['checker/conformance/step-limits.test.ts', 'a line with the missing element %s is rejected']],
   },
+  {
+    name: 'excuse-outlives-its-group',
+    promise: 'The invariants are checked in each group of instances.',
+    file: 'checker/conformance/invariants.ts',
+    edit: ['this.skipped.clear();', ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/groups.test.ts',
+        'are rejected for a formula from which only an earlier group was excused',
+      ],
+    ],
+  },
 ];
