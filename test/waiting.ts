@@ -10,6 +10,15 @@ export function eventually<T>(find: () => T | Promise<T>): Promise<NonNullable<T
   return vi.waitUntil(find, { interval: 2, timeout: hangMilliseconds }) as Promise<NonNullable<T>>;
 }
 
+/** Like `eventually`, but it first looks after each turn of the event loop. The runtime's `until` gives up too soon. */
+export async function until(condition: () => boolean): Promise<void> {
+  for (let turn = 0; turn < 100; turn += 1) {
+    if (condition()) return;
+    await setImmediate();
+  }
+  await eventually(condition);
+}
+
 let settling: Promise<void> | undefined;
 
 /**

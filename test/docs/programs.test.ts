@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 import * as resources from '../../runtime/resources/index.ts';
 import { itInBulk } from '../bulk.ts';
@@ -12,8 +12,8 @@ import { pages, read } from './pages.ts';
 /** The folder is inside the project, so that `mpcal-ts/runtime` resolves to the sources. */
 const folder = mkdtempSync(fileURLToPath(new URL('.programs-', import.meta.url)));
 const startFolder = process.cwd();
-process.chdir(folder);
 
+beforeAll(() => process.chdir(folder));
 afterAll(() => {
   process.chdir(startFolder);
   rmSync(folder, { recursive: true });

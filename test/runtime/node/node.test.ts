@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { schema } from '../../../runtime/generated.ts';
 import * as rt from '../../../runtime/index.ts';
-import { ManualClock, until } from '../../../runtime/testing/index.ts';
-import { eventually } from '../../waiting.ts';
+import { ManualClock } from '../../../runtime/testing/index.ts';
+import { eventually, until } from '../../waiting.ts';
 import { outputTo, settle, spec, testNode } from './fixtures.ts';
 
 const listen = '127.0.0.1:0';

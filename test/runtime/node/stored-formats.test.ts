@@ -2,8 +2,8 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
-import { until } from '../../../runtime/testing/index.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
+import { until } from '../../waiting.ts';
 import { add, updating } from '../resources/replicated/fixtures.ts';
 import { releasedDirectories, testNode } from './fixtures.ts';
 

@@ -7,9 +7,10 @@ import { unlessAborted } from '../../../systems/raftkvs/client/waiting.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
 import type { Lock, RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import { temporaryFolder } from '../../cli/harness.ts';
+import { hangMilliseconds } from '../../waiting.ts';
 import { startCommand } from './client-command.ts';
 
-const patiently = { interval: 5, timeout: 25_000 };
+const patiently = { interval: 5, timeout: hangMilliseconds };
 
 function start(words: readonly string[], acquire?: RaftkvsStore['lock']) {
   // The client's listeners stay off the test's own process.

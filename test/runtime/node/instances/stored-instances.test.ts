@@ -57,8 +57,7 @@ async function openAt(start: number, self: string, directory: string) {
     clock.advance(2000);
     return settle();
   };
-  const eventually = (read: () => unknown) =>
-    expect.poll(() => pass().then(read), { timeout: 20_000, interval: 1 });
+  const eventually = (read: () => unknown) => expect.poll(() => pass().then(read), { interval: 1 });
   return { node, time, pass, eventually };
 }
 

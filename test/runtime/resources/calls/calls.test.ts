@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { schema } from '../../../../runtime/generated.ts';
 import { fieldOf, fromValue, newEndpoint, newTask, toValue } from '../../../../runtime/index.ts';
 import type { Plain, Resource, Value } from '../../../../runtime/index.ts';
-import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 
 /** Runs one section, and returns what it read. Undefined stands for a blocked read or write. */
 function section(

@@ -5,8 +5,9 @@ import { newPersistentValue } from '../../../../runtime/resources/durable/persis
 import { newMemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 import { newSingleOutputChannel } from '../../../../runtime/resources/channels/single-output-channel.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { codeOf, Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { codeOf, Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
 import type { TestAttempt } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { makeWorld } from '../../kernel/world.ts';
 
 resourceSuite(

@@ -5,9 +5,10 @@ import type { ADeviceBindings } from '../../../../generated/cart/cart.ts';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain, Value } from '../../../../runtime/index.ts';
 import * as schema from '../../../../runtime/schema/builders.ts';
-import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
 import { useVirtualTime } from '../../../virtual-time.ts';
+import { until } from '../../../waiting.ts';
 import { newAuthority } from '../../net/tls/world.ts';
 import { outputTo, settle, testNode } from '../../node/fixtures.ts';
 

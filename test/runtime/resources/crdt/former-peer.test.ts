@@ -3,7 +3,8 @@ import { expect, it, vi } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
 import * as schema from '../../../../runtime/schema/builders.ts';
-import { Harness, until } from '../../../../runtime/testing/index.ts';
+import { Harness } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { testNode } from '../../node/fixtures.ts';
 
 const long = 'an element that is longer than a digest';

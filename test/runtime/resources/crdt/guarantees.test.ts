@@ -4,7 +4,7 @@ import { simulate } from 'mpcal-ts/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { keyOf } from '../../../../runtime/resources/crdt/element-keys.ts';
-import { until } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { outputTo, settle, spec, testNode } from '../../node/fixtures.ts';
 import { updating } from '../replicated/fixtures.ts';
 import { add, agreed, startMember } from './cluster.ts';

@@ -4,8 +4,8 @@ import { join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { RedoLog } from '../../../../runtime/resources/files/redo-log.ts';
-import { until } from '../../../../runtime/testing/index.ts';
 import { archetypeOf, load, spec } from '../../../compiler/emit/harness.ts';
+import { until } from '../../../waiting.ts';
 
 const compiled = load(
   spec(`

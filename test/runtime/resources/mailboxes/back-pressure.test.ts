@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
-import { until } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { closeAll, lengthOf, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);

@@ -3,7 +3,8 @@ import { mailboxLength } from '../../../../runtime/resources/mailboxes/mailbox-l
 import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Mailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { hub, send } from './world.ts';
 
 describe.each([

@@ -13,7 +13,8 @@ import {
   sameValue,
 } from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { codeOf, until } from '../../../../runtime/testing/index.ts';
+import { codeOf } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { closeAll, lengthOf, open, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);

@@ -8,8 +8,9 @@ import type {
 import { newMonitor } from '../../../../runtime/resources/mailboxes/monitor.ts';
 import type { Monitor } from '../../../../runtime/resources/mailboxes/monitor.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
+import { until } from '../../../waiting.ts';
 import { ScriptedNetwork, ScriptedTime } from '../../net/scripted-network.ts';
-import { codeOf, Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { codeOf, Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
 
 const M = 'm:1';
 

@@ -3,7 +3,7 @@ import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts'
 import { startHub } from '../../../../runtime/net/index.ts';
 import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { until } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { closeAll, open, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { mailboxLength } from '../../../../runtime/resources/mailboxes/mailbox-length.ts';
 import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
-import { codeOf, until } from '../../../../runtime/testing/index.ts';
+import { codeOf } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { closeAll, lengthOf, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);

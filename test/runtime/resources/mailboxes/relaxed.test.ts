@@ -3,7 +3,8 @@ import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts'
 import { startHub } from '../../../../runtime/net/index.ts';
 import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { codeOf, Harness, TestAttempt, until } from '../../../../runtime/testing/index.ts';
+import { codeOf, Harness, TestAttempt } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { closeAll, hub, lengthOf, open, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);

@@ -5,8 +5,9 @@ import type { Hub } from '../../../../runtime/net/index.ts';
 import { mailboxLength } from '../../../../runtime/resources/mailboxes/mailbox-length.ts';
 import type { Mailboxes, MailboxesOptions } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { Harness, until } from '../../../../runtime/testing/index.ts';
+import { Harness } from '../../../../runtime/testing/index.ts';
 import type { TestAttempt } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 
 /** Hubs and mailboxes that `closeAll` closes, in reverse order. */
 export const open: { close(): Promise<void> }[] = [];

@@ -1,7 +1,8 @@
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
-import { Harness, ManualClock, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { Harness, ManualClock, resourceSuite } from '../../../../runtime/testing/index.ts';
+import { until } from '../../../waiting.ts';
 import { outputTo, settle, testNode } from '../../node/fixtures.ts';
 import { register, registers as spec, replicas, runTestRig } from './hosts.ts';
 import { runRandomSections } from './random-sections.ts';
