@@ -87,7 +87,7 @@ const arrows = {
   'runtime/tla': ['catalogue'],
   'runtime/tracing': ['runtime/tla'],
   'runtime/schema': ['runtime/tla'],
-  'runtime/kernel': ['runtime/schema', 'runtime/tracing', 'runtime/tla'],
+  'runtime/kernel': ['catalogue', 'runtime/schema', 'runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
   'runtime/protocols': [],
   'runtime/resources': [
@@ -98,7 +98,14 @@ const arrows = {
     'runtime/tracing',
     'runtime/tla',
   ],
-  'runtime/node': ['runtime/resources', 'runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tla'],
+  'runtime/node': [
+    'catalogue',
+    'runtime/resources',
+    'runtime/kernel',
+    'runtime/net',
+    'runtime/schema',
+    'runtime/tla',
+  ],
   'runtime/postgres': [
     'runtime/node',
     'runtime/resources',

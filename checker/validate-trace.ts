@@ -125,6 +125,7 @@ export function withAssumptions(options: ValidationOptions, listed: Assumptions)
     ...listed,
     ...options,
     inputs: [...(listed.inputs ?? []), ...(options.inputs ?? [])],
+    waive: [...(listed.waive ?? []), ...(options.waive ?? [])],
     knownDifferences: [...(listed.knownDifferences ?? []), ...(options.knownDifferences ?? [])],
   };
 }

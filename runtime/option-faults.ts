@@ -42,3 +42,7 @@ export function unknownFault(
   const near = nearestWord(unknown, names);
   return `${place}${unknown} is not an option. ${near === undefined ? `Use ${names.join(', ')}.` : `Did you mean ${near}?`}`;
 }
+
+export function isNames(names: unknown): names is readonly string[] {
+  return Array.isArray(names) && names.every((name) => typeof name === 'string');
+}

@@ -1,3 +1,4 @@
+import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
 import { numberFault } from '../runtime/option-faults.ts';
 import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
 import { refuse, refuseUnknown } from './errors.ts';
@@ -38,6 +39,8 @@ export interface Outcome extends SimulatedRun {
   readonly sightings: Sightings;
   /** A clock has followed a fault that set the time far back. */
   readonly isSetBack: boolean;
+  /** The assumptions of the check that the nodes could not confirm. */
+  readonly doubts: readonly Finding[];
 }
 
 export type Scenario = (world: World) => unknown;
@@ -65,6 +68,7 @@ export class Run {
   readonly databases = new Map<string, Machine>();
   /** See `Outcome`. */
   isSetBack = false;
+  readonly doubts: Finding[] = [];
   private readonly settings: Settings;
   /** The faults that wait for their count of sections or steps, in order. */
   private readonly waiting: Record<'sections' | 'steps', PlannedFault[]> = { sections: [], steps: [] };
@@ -133,6 +137,7 @@ export class Run {
       milliseconds: time.nowMilliseconds(),
       problem: this.problem,
       plan: this.struck,
+      doubts: this.doubts,
       steps,
       isSetBack: this.isSetBack,
       sightings: {

@@ -36,6 +36,8 @@ export interface Assumptions {
   readonly inputs?: readonly string[];
   readonly knownDifferences?: readonly KnownDifference[];
   readonly restarts?: RestartRules;
+  /** For validation: the `ref` parameters and ASSUMEs that the program need not satisfy. */
+  readonly waive?: readonly string[];
 }
 
 /** `Did you mean x?`, or the list of valid names. */
@@ -71,7 +73,9 @@ export function parseAssumptions(file: string, text: string): Assumptions {
     inputs = [],
     knownDifferences = [],
     restarts = {},
-  } = objectIn(json, 'assumptions', ['inputs', 'knownDifferences', 'restarts']);
+    waive = [],
+  } = objectIn(json, 'assumptions', ['inputs', 'knownDifferences', 'restarts', 'waive']);
+  checkNames(waive, 'waive');
   checkNames(inputs, 'inputs');
   for (const [index, entry] of listIn(knownDifferences, 'knownDifferences', file).entries()) {
     const field = `knownDifferences[${index}]`;

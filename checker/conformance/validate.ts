@@ -1,6 +1,7 @@
 import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
+import { RunAudit } from './audit.ts';
 import { groupsOf } from './instances/groups.ts';
 import { Sharing } from './instances/sharing.ts';
 import { withEntries } from './instances/with-entries.ts';
@@ -136,7 +137,9 @@ export function validateLogs(
   const sharing = new Sharing(spec, given);
   const entered = withEntries(given, sharing, options.restarts?.rollback === true);
   const { logs } = entered;
-  const parts = partsOf(spec, logs, Array.isArray(loggedIds) ? loggedIds : [], sharing);
+  const idNames = typeof loggedIds === 'boolean' ? [] : loggedIds;
+  const audit = new RunAudit(spec.compiled, given, options.waive, idNames).withBindings(spec);
+  const parts = partsOf(spec, logs, idNames, sharing);
   const judgements: Judgement[] = [];
   let skipped = 0;
   for (const part of parts) {
@@ -202,7 +205,7 @@ export function validateLogs(
       ]),
     ],
   });
-  return { ...report, seconds: (performance.now() - begin) / 1000 };
+  return { ...audit.appliedTo(report), seconds: (performance.now() - begin) / 1000 };
 }
 
 function isFailed({ result, violation }: Judgement): boolean {

@@ -234,6 +234,7 @@ class AlgorithmLowering {
       archetype: instance.archetype.text,
       args,
       mappings: instance.args.map((_, position) => mappingAt(instance, position)?.macro.text),
+      mappingSpans: instance.args.map((_, position) => mappingAt(instance, position)?.macro.span),
     };
   }
 }

@@ -2,13 +2,13 @@
 // Comments and the names of sites ($line_column) give positions in cart.tla.
 
 import {
-  BLOCKED, Frame, Str, defaultInitValue, emptySet, emptyTuple, equals, except, fieldOf, fromValue,
-  makeRecord, makeRecordSet, makeSet, newBoundContext, notEquals, plainOperators, powerSet,
-  recordMaker, recordShape, schema, setFilter, setMap, site, withConstants,
+  BLOCKED, Frame, Str, defaultInitValue, emptySet, emptyTuple, equals, except, fail, fieldOf,
+  fromValue, linkFactory, makeRecord, makeRecordSet, makeSet, newBoundContext, notEquals,
+  plainOperators, powerSet, recordMaker, recordShape, schema, setFilter, setMap, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of cart. */
@@ -19,6 +19,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['Devices', 'Goods', 'MostCalls'],
   memoSize: 3,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -41,6 +42,12 @@ export interface ADeviceBindings<Data$ = Value> {
       & Writable<{ readonly id: number; readonly reply: Items }>;
     readonly cart: Readable<Items> & Writable<{ readonly cmd: 1 | 2; readonly elem: Item }>;
     readonly screen: Writable<Items>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    api: { model: 'Endpoint'; reads: Request; writes: Items };
+    cart: { model: 'Crdt'; writes: Item; constants: 'Devices' };
+    screen: { model: 'SharedVariable' };
   };
 }
 
@@ -99,6 +106,11 @@ const shape$2 = recordShape(['id', 'reply']);
 const record$2 = (id: Value, reply: Value): Value => makeRecord(shape$2, [id, reply]);
 
 const label$ADevice_serve = 0;
+
+/** The constant Devices. */
+function devices(iface: ArchetypeInterface): Value {
+  return iface.constants[0] ?? fail('no-value', 'the constant Devices has no value');
+}
 
 /** NewAddWinsSet, Resources.tla:62 */
 function newAddWinsSet(_iface: ArchetypeInterface): Value {
@@ -220,6 +232,37 @@ export const ADevice: MPCalArchetype = {
   locals: ['shown'],
   newFrame: () => new ADeviceFrame(),
   preAmble: ADevice_preAmble,
+};
+
+linkFactory(newADevice, ADevice);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'Device',
+      archetype: 'ADevice',
+      place: 'cart.tla:40',
+      ids: (iface) => devices(iface),
+      values: {},
+      mappings: {
+        api: {
+          place: 'cart.tla:42', macro: 'Endpoint', uses: 'rw',
+          reads: () => Request,
+          writes: () => Items
+        },
+        cart: {
+          place: 'cart.tla:43', macro: 'Crdt', variable: 'basket', uses: 'rw',
+          initial: (iface) => durableCrdt(iface, newAddWinsSet(iface)),
+          writes: () => Item
+        },
+        screen: { place: 'cart.tla:41', uses: 'w', initial: () => emptySet },
+      },
+    },
+  ],
+  environment: [],
 };
 
 const $9_10 = site('cart.tla', 9, 10, 'SUBSET Item');

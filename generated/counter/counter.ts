@@ -3,12 +3,12 @@
 
 import {
   BLOCKED, DONE, Frame, Nat, add, applyFunction, asSet, cardinality, equals, except, exceptPath,
-  fieldOf, functionSet, lessThan, makeFunction, makeRecord, makeRecordSet, multiply, newBoundContext,
-  plainOperators, recordShape, schema, site, withConstants,
+  fieldOf, functionSet, lessThan, linkFactory, makeFunction, makeRecord, makeRecordSet, multiply,
+  newBoundContext, plainOperators, recordShape, schema, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of counter. */
@@ -18,6 +18,7 @@ export const mpcalModule: MPCalModule = {
   constantNames: ['Nodes', 'Times'],
   constantOperatorNames: [],
   memoSize: 3,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -36,6 +37,10 @@ export interface ANodeBindings<Data$ = Value> {
   readonly constants: Constants;
   readonly params: {
     readonly counter: Readable<Counter> & Writable<Counter>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    counter: { model: 'Replicated'; reads: Counter; constants: 'Nodes' };
   };
 }
 
@@ -191,6 +196,31 @@ export const ANode: MPCalArchetype = {
   locals: [],
   newFrame: () => new ANodeFrame(),
   preAmble: () => undefined,
+};
+
+linkFactory(newANode, ANode);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'Node',
+      archetype: 'ANode',
+      place: 'counter.tla:28',
+      ids: (iface) => nodes(iface),
+      values: {},
+      mappings: {
+        counter: {
+          place: 'counter.tla:29', macro: 'Replicated', variable: 'shared', uses: 'rw', constants: ['Nodes'],
+          initial: (iface) => zero(iface),
+          reads: (iface) => set$schemas(iface)['Counter']
+        },
+      },
+    },
+  ],
+  environment: [],
 };
 
 const $9_12 = site('counter.tla', 9, 12, '[total: Nat, added: [Nodes -> Nat]]');

@@ -2,13 +2,14 @@
 // Comments and the names of sites ($line_column) give positions in dqueue.tla.
 
 import {
-  BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
-  elementCount, emptySet, emptyTuple, equals, fail, fromValue, interval, makeFunction, makeRecord,
-  makeTuple, newBoundContext, plainOperators, recordShape, schema, setMapMany, site, withConstants,
+  BLOCKED, Frame, Nat, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
+  elementCount, emptySet, emptyTuple, equals, fail, fromValue, greaterThan, interval, linkFactory,
+  makeFunction, makeRecord, makeTuple, memberOf, newBoundContext, plainOperators, recordShape, schema,
+  setMapMany, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of dqueue. */
@@ -19,6 +20,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['NumProducers', 'NumConsumers', 'BufferSize', 'NumItems'],
   memoSize: 3,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -120,6 +122,11 @@ function numProducers(iface: ArchetypeInterface): Value {
 /** The constant NumConsumers. */
 function numConsumers(iface: ArchetypeInterface): Value {
   return iface.constants[1] ?? fail('no-value', 'the constant NumConsumers has no value');
+}
+
+/** The constant BufferSize. */
+function bufferSize(iface: ArchetypeInterface): Value {
+  return iface.constants[2] ?? fail('no-value', 'the constant BufferSize has no value');
 }
 
 /** The constant NumItems. */
@@ -264,6 +271,76 @@ export const AConsumer: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+linkFactory(newAProducer, AProducer);
+linkFactory(newAConsumer, AConsumer);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [
+    {
+      place: 'dqueue.tla:14', text: 'NumProducers \\in Nat', constants: ['NumProducers'], isMembership: true,
+      value: (iface) => memberOf(numProducers(iface), Nat, $14_8)
+    },
+    {
+      place: 'dqueue.tla:14', text: 'NumConsumers \\in Nat', constants: ['NumConsumers'], isMembership: true,
+      value: (iface) => memberOf(numConsumers(iface), Nat, $14_32)
+    },
+    {
+      place: 'dqueue.tla:14', text: 'NumItems \\in Nat', constants: ['NumItems'], isMembership: true,
+      value: (iface) => memberOf(numItems(iface), Nat, $14_56)
+    },
+    {
+      place: 'dqueue.tla:15', text: 'BufferSize \\in Nat', constants: ['BufferSize'], isMembership: true,
+      value: (iface) => memberOf(bufferSize(iface), Nat, $15_8)
+    },
+    {
+      place: 'dqueue.tla:15', text: 'BufferSize > 0', constants: ['BufferSize'],
+      value: (iface) => greaterThan(bufferSize(iface), 0, $15_30)
+    },
+  ],
+  processes: [
+    {
+      name: 'Producer',
+      archetype: 'AProducer',
+      place: 'dqueue.tla:87',
+      ids: (iface) => producerSet(iface),
+      values: {
+        consumers: { value: (iface) => consumerSet(iface) },
+      },
+      mappings: {
+        net: {
+          place: 'dqueue.tla:88', macro: 'BoundedFIFOLinks', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        stream: {
+          place: 'dqueue.tla:89', macro: 'InputStream', isOwnMacro: true, variable: 'streams', arity: 1, uses: 'r'
+        },
+      },
+    },
+    {
+      name: 'Consumer',
+      archetype: 'AConsumer',
+      place: 'dqueue.tla:91',
+      ids: (iface) => consumerSet(iface),
+      values: {},
+      mappings: {
+        net: {
+          place: 'dqueue.tla:92', macro: 'BoundedFIFOLinks', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        out: {
+          place: 'dqueue.tla:93', macro: 'OutputStream', isOwnMacro: true, variable: 'outputs', arity: 1, uses: 'w'
+        },
+      },
+    },
+  ],
+  environment: [],
+};
+
+const $14_8 = site('dqueue.tla', 14, 8, 'NumProducers \\in Nat');
+const $14_32 = site('dqueue.tla', 14, 32, 'NumConsumers \\in Nat');
+const $14_56 = site('dqueue.tla', 14, 56, 'NumItems \\in Nat');
+const $15_8 = site('dqueue.tla', 15, 8, 'BufferSize \\in Nat');
+const $15_30 = site('dqueue.tla', 15, 30, 'BufferSize > 0');
 const $18_16 = site('dqueue.tla', 18, 16, '1..NumProducers');
 const $19_16 = site('dqueue.tla', 19, 16, '(NumProducers + 1)..(NumProducers + NumConsumers)');
 const $19_17 = site('dqueue.tla', 19, 17, 'NumProducers + 1');

@@ -4,14 +4,14 @@
 import {
   BLOCKED, Frame, Str, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
   elementAt, elementCount, emptySet, emptyTuple, equals, exceptPath, fail, fieldOf, fromValue,
-  greaterOrEqual, head, inDomain, lazy, makeFunction, makeRecord, makeRecordSet, makeSet, memberOf,
-  mergeFunctions, narrowChoice, newBoundContext, notEquals, plainOperators, recordMaker, recordShape,
-  schema, selectSeq, setFilter, singletonFunction, site, tail, timedComparison, union, unionWith,
-  withConstants,
+  greaterOrEqual, head, inDomain, lazy, linkFactory, makeFunction, makeRecord, makeRecordSet, makeSet,
+  memberOf, mergeFunctions, narrowChoice, newBoundContext, notEquals, plainOperators, recordMaker,
+  recordShape, schema, selectSeq, setFilter, singletonFunction, site, tail, timedComparison, union,
+  unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of jobqueue. */
@@ -22,6 +22,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['Workers', 'JobIds', 'MostCalls', 'LeaseTime', 'EndOfTime'],
   memoSize: 5,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -48,6 +49,12 @@ export interface ABrokerBindings<Data$ = Value> {
     readonly clock: Readable;
     readonly leaseTime: number;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    api: { model: 'Endpoint'; reads: Request; writes: Status };
+    net: { model: 'RelaxedMailbox'; reads: ToBroker };
+    clock: { model: 'Clock' };
+  };
 }
 
 /** Creates a context that runs ABroker. */
@@ -67,6 +74,12 @@ export interface AWorkerBindings<Data$ = Value> {
         | { readonly ok: false; readonly error: string }>
       & Writable<Job>;
     readonly timeout: Readable & Writable;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    net: { model: 'RelaxedMailbox'; reads: Job };
+    work: { model: 'Task'; reads: Output; writes: Job };
+    timeout: { model: 'Timer' };
   };
 }
 
@@ -246,6 +259,11 @@ function jobIds(iface: ArchetypeInterface): Value {
 /** The constant MostCalls. */
 function mostCalls(iface: ArchetypeInterface): Value {
   return iface.constants[2] ?? fail('no-value', 'the constant MostCalls has no value');
+}
+
+/** The constant LeaseTime. */
+function leaseTime(iface: ArchetypeInterface): Value {
+  return iface.constants[3] ?? fail('no-value', 'the constant LeaseTime has no value');
 }
 
 /** The constant EndOfTime. */
@@ -618,6 +636,56 @@ export const AWorker: MPCalArchetype = {
   preAmble: AWorker_preAmble,
 };
 
+linkFactory(newABroker, ABroker);
+linkFactory(newAWorker, AWorker);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'TheBroker',
+      archetype: 'ABroker',
+      place: 'jobqueue.tla:118',
+      ids: (iface) => makeSet([broker(iface)], $118_29),
+      values: {
+        leaseTime: { constant: 'LeaseTime', value: (iface) => leaseTime(iface) },
+      },
+      mappings: {
+        api: {
+          place: 'jobqueue.tla:120', macro: 'Endpoint', variable: 'calls', uses: 'rw',
+          reads: () => Request,
+          writes: () => Status
+        },
+        net: {
+          place: 'jobqueue.tla:121', macro: 'RelaxedMailbox', variable: 'network', arity: 1, uses: 'rw',
+          elements: (iface) => [makeSet([iface.self], $62_23)],
+          reads: () => ToBroker
+        },
+        clock: { place: 'jobqueue.tla:122', macro: 'Clock', variable: 'time', uses: 'r' },
+      },
+    },
+    {
+      name: 'Worker',
+      archetype: 'AWorker',
+      place: 'jobqueue.tla:124',
+      ids: (iface) => workers(iface),
+      values: {},
+      mappings: {
+        net: {
+          place: 'jobqueue.tla:126', macro: 'RelaxedMailbox', variable: 'network', arity: 1, uses: 'rw',
+          elements: (iface) => [makeSet([iface.self], $101_25)],
+          reads: () => Job
+        },
+        work: { place: 'jobqueue.tla:127', macro: 'Task', uses: 'rw', reads: () => Output, writes: () => Job },
+        timeout: { place: 'jobqueue.tla:128', macro: 'Timer', uses: 'rw' },
+      },
+    },
+  ],
+  environment: [],
+};
+
 const $Resources_4_39 = site('Resources.tla', 4, 39, '[id \\in ids |-> [unread |-> {}, capacity |-> capacity]]');
 const $10_12 = site('jobqueue.tla', 10, 12, '[op: {"submit"}, id: STRING, payload: STRING]');
 const $10_12b = site('jobqueue.tla', 10, 12, '[op: {"submit"}, id: STRING, payload: STRING] \\cup [op: {"status"}, i...');
@@ -653,6 +721,7 @@ const $56_49 = site('jobqueue.tla', 56, 49, 'c.request');
 const $56_49b = site('jobqueue.tla', 56, 49, 'c.request.payload');
 const $57_22 = site('jobqueue.tla', 57, 22, 'Append(queue, id)');
 const $59_26 = site('jobqueue.tla', 59, 26, 'c.id');
+const $62_23 = site('jobqueue.tla', 62, 23, 'self');
 const $63_15 = site('jobqueue.tla', 63, 15, 'm.type');
 const $63_15b = site('jobqueue.tla', 63, 15, 'm.type = "claim"');
 const $64_17 = site('jobqueue.tla', 64, 17, 'queue # <<>>');
@@ -689,11 +758,13 @@ const $84_16 = site('jobqueue.tla', 84, 16, 'lease.id');
 const $85_20 = site('jobqueue.tla', 85, 20, 'Append(queue, lease.id)');
 const $85_34 = site('jobqueue.tla', 85, 34, 'lease.id');
 const $86_21 = site('jobqueue.tla', 86, 21, 'leases \\ {lease}');
+const $101_25 = site('jobqueue.tla', 101, 25, 'self');
 const $101_40 = site('jobqueue.tla', 101, 40, 'job.id');
 const $104_15 = site('jobqueue.tla', 104, 15, 'timeout');
 const $114_25 = site('jobqueue.tla', 114, 25, '[op: {"submit"}, id: JobIds, payload: {"p"}]');
 const $115_35 = site('jobqueue.tla', 115, 35, '{Broker}');
 const $115_35b = site('jobqueue.tla', 115, 35, '{Broker} \\cup Workers');
+const $118_29 = site('jobqueue.tla', 118, 29, 'Broker');
 const $132_23 = site('jobqueue.tla', 132, 23, 'status.state');
 const $132_23b = site('jobqueue.tla', 132, 23, 'status.state \\in {"done", "failed"}');
 //# sourceMappingURL=jobqueue.ts.map

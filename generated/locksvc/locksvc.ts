@@ -2,13 +2,14 @@
 // Comments and the names of sites ($line_column) give positions in locksvc.tla.
 
 import {
-  BLOCKED, Frame, append, asSet, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf,
-  fromValue, head, interval, makeFunction, makeRecord, makeRecordSet, makeSet, newBoundContext,
-  notEquals, plainOperators, recordShape, schema, site, tail, union, withConstants,
+  BLOCKED, Frame, Nat, append, asSet, defaultInitValue, emptyTuple, equals, fail, failAssertion,
+  fieldOf, fromValue, head, interval, linkFactory, makeFunction, makeRecord, makeRecordSet, makeSet,
+  memberOf, newBoundContext, notEquals, plainOperators, recordShape, schema, site, tail, union,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of locksvc. */
@@ -19,6 +20,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['NumClients'],
   memoSize: 4,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -57,6 +59,10 @@ export interface AClientBindings<Data$ = Value> {
     readonly net: Indexed<never, Readable<ToClient> & Writable<ToServer>>;
     readonly hasLock: Indexed<never, Writable<boolean>>;
     readonly server: Data$;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    hasLock: { model: 'SharedVariable' };
   };
 }
 
@@ -334,6 +340,54 @@ export const AClient: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+linkFactory(newAServer, AServer);
+linkFactory(newAClient, AClient);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [
+    {
+      place: 'locksvc.tla:9', text: 'NumClients \\in Nat', constants: ['NumClients'], isMembership: true,
+      value: (iface) => memberOf(numClients(iface), Nat, $9_8)
+    },
+  ],
+  processes: [
+    {
+      name: 'Server',
+      archetype: 'AServer',
+      place: 'locksvc.tla:83',
+      ids: (iface) => makeSet([serverId(iface)], $83_28),
+      values: {},
+      mappings: {
+        net: {
+          place: 'locksvc.tla:84', macro: 'FIFOLinks', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+      },
+    },
+    {
+      name: 'Client',
+      archetype: 'AClient',
+      place: 'locksvc.tla:86',
+      ids: (iface) => clientSet(iface),
+      values: {
+        server: { value: (iface) => serverId(iface) },
+      },
+      mappings: {
+        net: {
+          place: 'locksvc.tla:87', macro: 'FIFOLinks', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        hasLock: {
+          place: 'locksvc.tla:86', variable: 'hasLock', arity: 1, uses: 'w', isOwnElement: true,
+          initial: () => false
+        },
+      },
+    },
+  ],
+  environment: [],
+};
+
+const $9_8 = site('locksvc.tla', 9, 8, 'NumClients \\in Nat');
 const $13_14 = site('locksvc.tla', 13, 14, '1..NumClients');
 const $14_14 = site('locksvc.tla', 14, 14, '{ServerId}');
 const $14_14b = site('locksvc.tla', 14, 14, '{ServerId} \\cup ClientSet');
@@ -358,6 +412,7 @@ const $69_24b = site('locksvc.tla', 69, 24, 'm.mtype = LockGranted');
 const $80_19 = site('locksvc.tla', 80, 19, '[dst \\in NodeSet |-> [src \\in NodeSet |-> <<>>]]');
 const $80_40 = site('locksvc.tla', 80, 40, '[src \\in NodeSet |-> <<>>]');
 const $81_19 = site('locksvc.tla', 81, 19, '[c \\in ClientSet |-> FALSE]');
+const $83_28 = site('locksvc.tla', 83, 28, 'ServerId');
 const $98_13 = site('locksvc.tla', 98, 13, '[mtype: {LockRequest, UnlockRequest}, msource: ClientSet]');
 const $98_21 = site('locksvc.tla', 98, 21, '{LockRequest, UnlockRequest}');
 const $99_13 = site('locksvc.tla', 99, 13, '[mtype: {LockGranted}, msource: {ServerId}]');

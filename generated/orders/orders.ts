@@ -4,12 +4,12 @@
 import {
   BLOCKED, DONE, Frame, Str, add, applyFunction, asBoolean, assertThat, defaultInitValue, domain,
   equals, exists, fail, fieldOf, fromValue, greaterOrEqual, greaterThan, inDomain, interval, lessThan,
-  makeRecord, makeRecordSet, makeSet, newBoundContext, plainOperators, recordShape, schema, setMap,
-  site, subtract, timedComparison, withConstants,
+  linkFactory, makeRecord, makeRecordSet, makeSet, newBoundContext, plainOperators, recordMaker,
+  recordShape, schema, setMap, site, subtract, timedComparison, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of orders. */
@@ -20,6 +20,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['Ids', 'MostCalls', 'EndOfTime'],
   memoSize: 3,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -64,6 +65,14 @@ export interface AOrderBindings<Data$ = Value> {
       & Writable<Command>;
     readonly clock: Readable;
     readonly order: Order;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    api: { model: 'Endpoint'; reads: Signal; writes: State };
+    charge: { model: 'Task'; reads: Answer; writes: Command };
+    ship: { model: 'Task'; reads: Answer; writes: Command };
+    refund: { model: 'Task'; reads: Receipt; writes: Command };
+    clock: { model: 'Clock' };
   };
 }
 
@@ -166,6 +175,7 @@ const record$3 = (key: Value, order_2: Value): Value => makeRecord(shape$3, [key
 const rates$1 = { clock: [1, 1] } as const;
 const shape$4 = recordShape(['id', 'reply']);
 const record$4 = (id: Value, reply: Value): Value => makeRecord(shape$4, [id, reply]);
+const literal$5 = recordMaker(['item', 'cents'])(['tea', 100]);
 
 const label$AOrder_charging = 1;
 const label$AOrder_paid = 2;
@@ -190,6 +200,11 @@ function pause(iface: ArchetypeInterface): Value {
 /** The constant Patience. */
 function patience(iface: ArchetypeInterface): Value {
   return iface.constants[2] as Value;
+}
+
+/** The constant Ids. */
+function ids(iface: ArchetypeInterface): Value {
+  return iface.constants[3] ?? fail('no-value', 'the constant Ids has no value');
 }
 
 /** The constant EndOfTime. */
@@ -539,6 +554,49 @@ export const AOrder: MPCalArchetype = {
   locals: ['state', 'deadline', 'result'],
   newFrame: () => new AOrderFrame(),
   preAmble: AOrder_preAmble,
+};
+
+linkFactory(newAOrder, AOrder);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'TheOrder',
+      archetype: 'AOrder',
+      place: 'orders.tla:72',
+      ids: (iface) => ids(iface),
+      values: {
+        order: { value: () => literal$5 },
+      },
+      mappings: {
+        api: {
+          place: 'orders.tla:78', macro: 'Endpoint', uses: 'rw',
+          reads: () => Signal,
+          writes: () => State
+        },
+        charge: {
+          place: 'orders.tla:79', macro: 'Task', uses: 'rw',
+          reads: () => Answer,
+          writes: () => Command
+        },
+        ship: {
+          place: 'orders.tla:80', macro: 'Task', uses: 'rw',
+          reads: () => Answer,
+          writes: () => Command
+        },
+        refund: {
+          place: 'orders.tla:81', macro: 'Task', uses: 'rw',
+          reads: () => Receipt,
+          writes: () => Command
+        },
+        clock: { place: 'orders.tla:82', macro: 'Clock', variable: 'time', uses: 'r' },
+      },
+    },
+  ],
+  environment: [],
 };
 
 const $8_10 = site('orders.tla', 8, 10, '[item: STRING, cents: 1..1000000]');

@@ -4,14 +4,14 @@
 import {
   BLOCKED, Frame, Nat, Str, add, applyFunction, asBoolean, asSet, cardinality, choose,
   defaultInitValue, differenceWith, elementAt, elementCount, emptySet, emptyTuple, equals, except,
-  fieldOf, fromValue, functionSet, greaterOrEqual, greaterThan, inDomain, lazy, makeFunction,
-  makeRecord, makeRecordSet, makeSet, memberOf, mergeFunctions, newBoundContext, notEquals,
-  plainOperators, powerSet, recordMaker, recordShape, schema, singletonFunction, site, subsetOf, union,
-  unionWith, withConstants,
+  fieldOf, fromValue, functionSet, greaterOrEqual, greaterThan, inDomain, lazy, linkFactory,
+  makeFunction, makeRecord, makeRecordSet, makeSet, memberOf, mergeFunctions, newBoundContext,
+  notEquals, plainOperators, powerSet, recordMaker, recordShape, schema, singletonFunction, site,
+  subsetOf, union, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of pbstore. */
@@ -22,6 +22,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: [],
   optionalConstantNames: ['MostEpochs', 'MostMessages'],
   memoSize: 7,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -47,6 +48,15 @@ export interface AServerBindings<Data$ = Value> {
     readonly store: Readable<Store> & Writable<Store>;
     readonly beat: Readable & Writable;
     readonly silence: Readable & Writable;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    api: { model: 'Endpoint'; reads: Request; writes: Reply };
+    net: { model: 'RelaxedMailbox'; reads: Message; constants: 'Servers' };
+    view: { model: 'Replicated'; reads: View; constants: 'Servers' };
+    store: { model: 'Persistent' };
+    beat: { model: 'Timer' };
+    silence: { model: 'Timer' };
   };
 }
 
@@ -671,6 +681,44 @@ export const AServer: MPCalArchetype = {
   preAmble: AServer_preAmble,
 };
 
+linkFactory(newAServer, AServer);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'Server',
+      archetype: 'AServer',
+      place: 'pbstore.tla:137',
+      ids: (iface) => servers(iface),
+      values: {},
+      mappings: {
+        api: {
+          place: 'pbstore.tla:140', macro: 'Endpoint', uses: 'rw',
+          reads: () => Request,
+          writes: () => Reply
+        },
+        net: {
+          place: 'pbstore.tla:141', macro: 'RelaxedMailbox', variable: 'network', arity: 1, uses: 'rw', constants: ['Servers'],
+          elements: (iface) => [makeSet([iface.self], $92_23)],
+          reads: (iface) => set$schemas(iface)['Message']
+        },
+        view: {
+          place: 'pbstore.tla:142', macro: 'Replicated', variable: 'shared', uses: 'rw', constants: ['Servers'],
+          initial: (iface) => record$6(/* epoch: */ 0, /* holders: */ servers(iface)),
+          reads: (iface) => set$schemas(iface)['View']
+        },
+        store: { place: 'pbstore.tla:143', macro: 'Persistent', uses: 'rw', initial: (iface) => empty(iface) },
+        beat: { place: 'pbstore.tla:144', macro: 'Timer', uses: 'rw' },
+        silence: { place: 'pbstore.tla:145', macro: 'Timer', uses: 'rw' },
+      },
+    },
+  ],
+  environment: [],
+};
+
 const $Resources_4_39 = site('Resources.tla', 4, 39, '[id \\in ids |-> [unread |-> {}, capacity |-> capacity]]');
 const $9_9 = site('pbstore.tla', 9, 9, '[epoch: Nat, holders: SUBSET Servers]');
 const $9_31 = site('pbstore.tla', 9, 31, 'SUBSET Servers');
@@ -758,6 +806,7 @@ const $83_19 = site('pbstore.tla', 83, 19, 'Servers \\ {self}');
 const $86_15 = site('pbstore.tla', 86, 15, 'unsent # {}');
 const $87_20 = site('pbstore.tla', 87, 20, 'CHOOSE id \\in unsent : TRUE');
 const $89_21 = site('pbstore.tla', 89, 21, 'unsent \\ {to}');
+const $92_23 = site('pbstore.tla', 92, 23, 'self');
 const $93_15 = site('pbstore.tla', 93, 15, 'm.epoch');
 const $93_15b = site('pbstore.tla', 93, 15, 'm.epoch > s.epoch');
 const $93_25 = site('pbstore.tla', 93, 25, 's.epoch');

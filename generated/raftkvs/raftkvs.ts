@@ -7,16 +7,17 @@ import {
   difference, differenceWith, divide, domain, elementAt, elementCount, emptyBag, emptySet, emptyTuple,
   equals, except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, fromValue, functionSet,
   greaterOrEqual, greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len,
-  lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeRestriction, makeSet, makeTuple,
-  memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate, newBoundContext, notEquals,
-  notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema, selectSeq, seqSet,
-  setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, sortSeq, subSeq, subsetOf,
-  subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap, unionWith,
-  withConstants,
+  lessOrEqual, lessThan, linkFactory, makeFunction, makeRecord, makeRecordSet, makeRestriction,
+  makeSet, makeTuple, memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate,
+  newBoundContext, notEquals, notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema,
+  selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, sortSeq,
+  subSeq, subsetOf, subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap,
+  unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, MPCalVariable, Plain, Readable, Resource, Schema, Value,
+  Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs. */
@@ -67,6 +68,7 @@ export const mpcalModule: MPCalModule = {
     'BufferSize'
   ],
   memoSize: 96,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -155,6 +157,31 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     readonly isHandingOver: Indexed<never, Readable>;
     readonly nomination: Indexed<never, Readable>;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    cluster: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
+    isLearner: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    heard: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    reachable: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    preVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    learnerVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    origins: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nomination: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+  };
 }
 
 /** Creates a context that runs AServerRequestVote. */
@@ -200,6 +227,27 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly heard: Indexed<never, Writable>;
     readonly reachable: Indexed<never, Writable>;
     readonly learnerVotes: Indexed<never, Readable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    isLearner: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    joining: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    heard: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    reachable: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    learnerVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -248,6 +296,27 @@ export interface AServerAppendEntriesBindings<Data$ = Value> {
     readonly transfers: Indexed<never, Readable>;
     readonly spare: Indexed<never, Readable>;
     readonly isAnswering: Indexed<never, Readable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    cluster: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    snapshot: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    transfers: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    spare: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    isAnswering: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -302,6 +371,25 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
     readonly spare: Indexed<never, Readable & Writable>;
     readonly isAnswering: Indexed<never, Writable>;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    joining: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    spare: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    isAnswering: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+  };
 }
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
@@ -324,6 +412,10 @@ export interface AClientBindings<Data$ = Value> {
     readonly timeout: Readable & Writable;
     readonly servers: Readable;
     readonly isAbandoned: Readable;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    servers: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -352,6 +444,14 @@ export interface AServerExpireLeasesBindings<Data$ = Value> {
     readonly isHandingOver: Indexed<never, Readable>;
     readonly clock: Readable;
     readonly quota: Readable;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    quota: { model: 'SharedVariable' };
   };
 }
 
@@ -384,6 +484,17 @@ export interface AServerTakeSnapshotBindings<Data$ = Value> {
     readonly snapshot: Indexed<never, Readable & Writable>;
     readonly compaction: Indexed<never, Readable>;
     readonly isHandingOver: Indexed<never, Readable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    snapshot: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -420,6 +531,21 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     readonly incarnation: Indexed<never, Readable>;
     readonly versions: Readable;
     readonly isHandingOver: Indexed<never, Readable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    joining: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    heard: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    reachable: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -487,6 +613,21 @@ export interface AServerJoinBindings<Data$ = Value> {
     readonly snapshot: Indexed<never, Writable>;
     readonly sm: Indexed<never, Readable & Writable>;
     readonly smDomain: Indexed<never, Readable & Writable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    cluster: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
+    isLearner: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    origins: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    isVouchedFor: { model: 'SharedVariable'; constants: 'NumServers' };
+    snapshot: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -562,6 +703,33 @@ export interface AServerBindings<Data$ = Value> {
     readonly isHandingOver: Indexed<never, Readable>;
     readonly nomination: Indexed<never, Writable>;
     readonly askTimeout: Readable & Writable;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    cluster: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
+    isLearner: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    members: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    joining: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    origins: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    heard: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    snapshot: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    transfers: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    preVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    learnerVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nomination: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -19521,6 +19689,806 @@ export const AServerCrasher: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+linkFactory(newAServerRequestVote, AServerRequestVote);
+linkFactory(newAServerBecomeLeader, AServerBecomeLeader);
+linkFactory(newAServerAppendEntries, AServerAppendEntries);
+linkFactory(newAServerAdvanceCommitIndex, AServerAdvanceCommitIndex);
+linkFactory(newAClient, AClient);
+linkFactory(newAServerExpireLeases, AServerExpireLeases);
+linkFactory(newAServerTakeSnapshot, AServerTakeSnapshot);
+linkFactory(newAServerReconfigure, AServerReconfigure);
+linkFactory(newARestore, ARestore);
+linkFactory(newAServerJoin, AServerJoin);
+linkFactory(newAServer, AServer);
+linkFactory(newAServerCrasher, AServerCrasher);
+
+// -------- what the check assumed --------
+
+const variable$state: MPCalVariable = {
+  variable: 'state', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, follower(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $304_24)]
+};
+const variable$currentTerm: MPCalVariable = {
+  variable: 'currentTerm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, initialTerm(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1194_57)]
+};
+const variable$log: MPCalVariable = {
+  variable: 'log', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => initialLogs(iface),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $575_47)]
+};
+const variable$commitIndex: MPCalVariable = {
+  variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, 0),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $516_102)]
+};
+const variable$nextIndex: MPCalVariable = {
+  variable: 'nextIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 1))),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $852_19)]
+};
+const variable$matchIndex: MPCalVariable = {
+  variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 0))),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1191_37)]
+};
+const variable$votedFor: MPCalVariable = {
+  variable: 'votedFor', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, nil(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $277_16)]
+};
+const variable$votesResponded: MPCalVariable = {
+  variable: 'votesResponded', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $291_20)]
+};
+const variable$votesGranted: MPCalVariable = {
+  variable: 'votesGranted', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $295_22)]
+};
+const variable$knownLeader: MPCalVariable = {
+  variable: 'knownLeader', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, nil(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $669_69)]
+};
+const variable$sm: MPCalVariable = {
+  variable: 'sm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptyStateMachine(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1207_65)]
+};
+const variable$smDomain: MPCalVariable = {
+  variable: 'smDomain', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1207_82)]
+};
+const variable$cluster: MPCalVariable = {
+  variable: 'cluster', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, unknown_(iface)),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1194_94)]
+};
+const variable$incarnation: MPCalVariable = {
+  variable: 'incarnation', arity: 1, constants: ['NumServers'],
+  initial: (iface) => initialIncarnations(iface)
+};
+const variable$isLearner: MPCalVariable = {
+  variable: 'isLearner', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(
+    serverSet(iface),
+    (i) => memberOf(i, emptiedServers(iface), $80_42),
+    $80_21
+  ),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $106_20)]
+};
+const variable$members: MPCalVariable = {
+  variable: 'members', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => initialConfigurations(iface),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1193_46)]
+};
+const variable$joining: MPCalVariable = {
+  variable: 'joining', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptyTuple),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $983_15)]
+};
+const variable$origins: MPCalVariable = {
+  variable: 'origins', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptyTuple),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $991_13)]
+};
+const variable$heard: MPCalVariable = {
+  variable: 'heard', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $1122_36)]
+};
+const variable$snapshot: MPCalVariable = {
+  variable: 'snapshot', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => emptySnapshot(iface))),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $822_12)]
+};
+const variable$transfers: MPCalVariable = {
+  variable: 'transfers', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptyTuple),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $855_19)]
+};
+const variable$preVotes: MPCalVariable = {
+  variable: 'preVotes', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $315_14)]
+};
+const variable$learnerVotes: MPCalVariable = {
+  variable: 'learnerVotes', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $285_46)]
+};
+const variable$nomination: MPCalVariable = {
+  variable: 'nomination', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, 0),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $191_35)]
+};
+const variable$nextIndex_2: MPCalVariable = {
+  variable: 'nextIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 1))),
+  elements: () => []
+};
+const variable$matchIndex_2: MPCalVariable = {
+  variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 0))),
+  elements: () => []
+};
+const variable$sm_2: MPCalVariable = {
+  variable: 'sm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptyStateMachine(iface)),
+  elements: () => []
+};
+const variable$smDomain_2: MPCalVariable = {
+  variable: 'smDomain', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: () => []
+};
+const variable$reachable: MPCalVariable = {
+  variable: 'reachable', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer$lazy(iface, lazy(() => founders(iface))),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $162_13)]
+};
+const variable$votedFor_2: MPCalVariable = {
+  variable: 'votedFor', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, nil(iface)),
+  elements: () => []
+};
+const variable$votesResponded_2: MPCalVariable = {
+  variable: 'votesResponded', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: () => []
+};
+const variable$votesGranted_2: MPCalVariable = {
+  variable: 'votesGranted', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: () => []
+};
+const variable$knownLeader_2: MPCalVariable = {
+  variable: 'knownLeader', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, nil(iface)),
+  elements: () => []
+};
+const variable$spare: MPCalVariable = {
+  variable: 'spare', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, emptySet),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $427_32)]
+};
+const variable$isAnswering: MPCalVariable = {
+  variable: 'isAnswering', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, false),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $438_28)]
+};
+const variable$commitIndex_2: MPCalVariable = {
+  variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, 0),
+  elements: () => []
+};
+const variable$knownServers: MPCalVariable = {
+  variable: 'knownServers', constants: ['NumServers'],
+  initial: (iface) => initialKnownServers(iface)
+};
+const spec$system: MPCalSystem = {
+  assumptions: [
+    {
+      place: 'RaftConstants.tla:34', text: 'NumServers \\in Nat', constants: ['NumServers'], isMembership: true,
+      value: (iface) => memberOf(numServers(iface), Nat, $RaftConstants_34_8)
+    },
+    {
+      place: 'RaftConstants.tla:34', text: 'NumServers > 0', constants: ['NumServers'],
+      value: (iface) => greaterThan(numServers(iface), 0, $RaftConstants_34_30)
+    },
+    {
+      place: 'RaftConstants.tla:35', text: 'NumClients \\in Nat', constants: ['NumClients'], isMembership: true,
+      value: (iface) => memberOf(numClients(iface), Nat, $RaftConstants_35_8)
+    },
+    {
+      place: 'RaftConstants.tla:36', text: 'MaxAppendEntries \\in Nat', constants: ['MaxAppendEntries'], isMembership: true,
+      value: (iface) => memberOf(maxAppendEntries(iface), Nat, $RaftConstants_36_8)
+    },
+    {
+      place: 'RaftConstants.tla:36', text: 'MaxAppendEntries > 0', constants: ['MaxAppendEntries'],
+      value: (iface) => greaterThan(maxAppendEntries(iface), 0, $RaftConstants_36_36)
+    },
+    {
+      place: 'RaftConstants.tla:37', text: 'MaxApply \\in Nat', constants: ['MaxApply'], isMembership: true,
+      value: (iface) => memberOf(maxApply(iface), Nat, $RaftConstants_37_8)
+    },
+    {
+      place: 'RaftConstants.tla:37', text: 'MaxApply > 0', constants: ['MaxApply'],
+      value: (iface) => greaterThan(maxApply(iface), 0, $RaftConstants_37_28)
+    },
+    {
+      place: 'RaftConstants.tla:38', text: 'MaxSessions \\in Nat', constants: ['MaxSessions'], isMembership: true,
+      value: (iface) => memberOf(maxSessions(iface), Nat, $RaftConstants_38_8)
+    },
+  ],
+  processes: [
+    {
+      name: 'server',
+      archetype: 'AServer',
+      place: 'raftkvs.tla:1315',
+      ids: (iface) => serverSet(iface),
+      values: {
+        srvId: { value: (iface) => iface.self },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1323', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1323', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1323', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1324', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1316', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1316', uses: 'rw' },
+        log: { ...variable$log, place: 'raftkvs.tla:1316', uses: 'rw' },
+        plog: {
+          place: 'raftkvs.tla:1324', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1317', uses: 'rw' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs.tla:1317', uses: 'rw' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1317', uses: 'rw' },
+        votedFor: { ...variable$votedFor, place: 'raftkvs.tla:1317', uses: 'rw' },
+        votesResponded: { ...variable$votesResponded, place: 'raftkvs.tla:1317', uses: 'rw' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs.tla:1318', uses: 'rw' },
+        leader: { ...variable$knownLeader, place: 'raftkvs.tla:1318', uses: 'rw' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1318', uses: 'rw' },
+        smDomain: { ...variable$smDomain, place: 'raftkvs.tla:1318', uses: 'rw' },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1325', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: 'w'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1327', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs.tla:1327', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'w'
+        },
+        leaseTimeout: {
+          place: 'raftkvs.tla:1325', macro: 'Timer', isOwnMacro: true, variable: 'leaseTimeout', uses: 'rw'
+        },
+        foundingTimeout: {
+          place: 'raftkvs.tla:1325', macro: 'Timer', isOwnMacro: true, variable: 'foundingTimeout', uses: 'w'
+        },
+        changesCh: {
+          place: 'raftkvs.tla:1327', macro: 'Channel', isOwnMacro: true, variable: 'changesCh', arity: 1, uses: 'w'
+        },
+        cluster: { ...variable$cluster, place: 'raftkvs.tla:1319', uses: 'r' },
+        incarnation: { ...variable$incarnation, place: 'raftkvs.tla:1319', uses: 'r' },
+        isLearner: { ...variable$isLearner, place: 'raftkvs.tla:1320', uses: 'rw' },
+        versions: {
+          place: 'raftkvs.tla:1326', macro: 'Announcements', isOwnMacro: true, variable: 'versions', uses: 'r'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1320', uses: 'rw' },
+        joining: { ...variable$joining, place: 'raftkvs.tla:1320', uses: 'rw' },
+        origins: { ...variable$origins, place: 'raftkvs.tla:1320', uses: 'rw' },
+        heard: { ...variable$heard, place: 'raftkvs.tla:1320', uses: 'rw' },
+        snapshot: { ...variable$snapshot, place: 'raftkvs.tla:1320', uses: 'rw' },
+        transfers: { ...variable$transfers, place: 'raftkvs.tla:1321', uses: 'rw' },
+        preVotes: { ...variable$preVotes, place: 'raftkvs.tla:1321', uses: 'rw' },
+        learnerVotes: { ...variable$learnerVotes, place: 'raftkvs.tla:1321', uses: 'rw' },
+        isFull: {
+          place: 'raftkvs.tla:1324', macro: 'Sometimes', isOwnMacro: true, variable: 'isFull', arity: 1, uses: 'r'
+        },
+        isHandingOver: {
+          place: 'raftkvs.tla:1321', variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+        nomination: { ...variable$nomination, place: 'raftkvs.tla:1321', uses: 'w' },
+        askTimeout: {
+          place: 'raftkvs.tla:1326', macro: 'Timer', isOwnMacro: true, variable: 'askTimeout', uses: 'rw'
+        },
+      },
+    },
+    {
+      name: 'serverRequestVote',
+      archetype: 'AServerRequestVote',
+      place: 'raftkvs.tla:1329',
+      ids: (iface) => serverRequestVoteSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(1, numServers(iface), $1330_23), $1330_3) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1336', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1336', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1336', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1337', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1330', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1331', uses: 'rw' },
+        log: { ...variable$log, place: 'raftkvs.tla:1331', uses: 'r' },
+        plog: {
+          place: 'raftkvs.tla:1331', variable: 'plog', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1324 maps plog via PersistentLog'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1331', uses: 'r' },
+        nextIndex: { ...variable$nextIndex_2, place: 'raftkvs.tla:1331', uses: '' },
+        matchIndex: { ...variable$matchIndex_2, place: 'raftkvs.tla:1331', uses: '' },
+        votedFor: { ...variable$votedFor, place: 'raftkvs.tla:1331', uses: 'w' },
+        votesResponded: { ...variable$votesResponded, place: 'raftkvs.tla:1332', uses: 'w' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs.tla:1332', uses: 'w' },
+        leader: { ...variable$knownLeader, place: 'raftkvs.tla:1332', uses: 'rw' },
+        sm: { ...variable$sm_2, place: 'raftkvs.tla:1332', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs.tla:1332', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1338', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: 'rw'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1337', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs.tla:1337', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'w'
+        },
+        quorumTimeout: {
+          place: 'raftkvs.tla:1338', macro: 'Timer', isOwnMacro: true, variable: 'quorumTimeout', uses: 'rw'
+        },
+        cluster: { ...variable$cluster, place: 'raftkvs.tla:1333', uses: 'r' },
+        incarnation: { ...variable$incarnation, place: 'raftkvs.tla:1333', uses: 'r' },
+        isLearner: { ...variable$isLearner, place: 'raftkvs.tla:1334', uses: 'r' },
+        versions: {
+          place: 'raftkvs.tla:1334', variable: 'versions', uses: 'r', obstacle: 'raftkvs.tla:1326 maps versions via Announcements'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1334', uses: 'r' },
+        heard: { ...variable$heard, place: 'raftkvs.tla:1334', uses: 'rw' },
+        reachable: { ...variable$reachable, place: 'raftkvs.tla:1334', uses: 'w' },
+        preVotes: { ...variable$preVotes, place: 'raftkvs.tla:1334', uses: 'rw' },
+        learnerVotes: { ...variable$learnerVotes, place: 'raftkvs.tla:1334', uses: 'rw' },
+        origins: { ...variable$origins, place: 'raftkvs.tla:1335', uses: 'r' },
+        foundingTimeout: {
+          place: 'raftkvs.tla:1338', macro: 'Timer', isOwnMacro: true, variable: 'foundingTimeout', uses: 'r'
+        },
+        isHandingOver: {
+          place: 'raftkvs.tla:1335', variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+        nomination: { ...variable$nomination, place: 'raftkvs.tla:1335', uses: 'r' },
+      },
+    },
+    {
+      name: 'serverAppendEntries',
+      archetype: 'AServerAppendEntries',
+      place: 'raftkvs.tla:1340',
+      ids: (iface) => serverAppendEntriesSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(2, numServers(iface), $1341_25), $1341_3) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1346', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1346', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1346', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1347', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1341', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1342', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1342', uses: 'r' },
+        plog: {
+          place: 'raftkvs.tla:1347', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1342', uses: 'r' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs.tla:1342', uses: 'rw' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1342', uses: 'rw' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs.tla:1342', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs.tla:1343', uses: '' },
+        votesGranted: { ...variable$votesGranted_2, place: 'raftkvs.tla:1343', uses: '' },
+        leader: { ...variable$knownLeader_2, place: 'raftkvs.tla:1343', uses: '' },
+        sm: { ...variable$sm_2, place: 'raftkvs.tla:1343', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs.tla:1343', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1343', variable: 'elections', uses: '', isShared: true, obstacle: 'raftkvs.tla:1325 maps elections via LeaderTimeout'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1348', macro: 'CustomInChan', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'r'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs.tla:1344', variable: 'becomeLeaderCh', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1327 maps becomeLeaderCh via Channel'
+        },
+        bulkTimeout: {
+          place: 'raftkvs.tla:1348', macro: 'Timer', isOwnMacro: true, variable: 'bulkTimeout', uses: 'rw'
+        },
+        cluster: { ...variable$cluster, place: 'raftkvs.tla:1344', uses: 'r' },
+        members: { ...variable$members, place: 'raftkvs.tla:1344', uses: 'r' },
+        snapshot: { ...variable$snapshot, place: 'raftkvs.tla:1344', uses: 'r' },
+        transfers: { ...variable$transfers, place: 'raftkvs.tla:1345', uses: 'r' },
+        spare: { ...variable$spare, place: 'raftkvs.tla:1345', uses: 'r' },
+        isAnswering: { ...variable$isAnswering, place: 'raftkvs.tla:1345', uses: 'r' },
+      },
+    },
+    {
+      name: 'serverAdvanceCommitIndex',
+      archetype: 'AServerAdvanceCommitIndex',
+      place: 'raftkvs.tla:1350',
+      ids: (iface) => serverAdvanceCommitIndexSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(3, numServers(iface), $1351_30), $1351_3) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1355', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1351', variable: 'network', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1323 maps network via ReliableLink'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1355', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1351', variable: 'fd', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1324 maps fd via UnreliableFD'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1351', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1352', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1352', uses: 'r' },
+        plog: {
+          place: 'raftkvs.tla:1352', variable: 'plog', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1324 maps plog via PersistentLog'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1352', uses: 'rw' },
+        nextIndex: { ...variable$nextIndex_2, place: 'raftkvs.tla:1352', uses: '' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1352', uses: 'r' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs.tla:1352', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs.tla:1353', uses: '' },
+        votesGranted: { ...variable$votesGranted_2, place: 'raftkvs.tla:1353', uses: '' },
+        leader: { ...variable$knownLeader_2, place: 'raftkvs.tla:1353', uses: '' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1353', uses: 'rw' },
+        smDomain: { ...variable$smDomain, place: 'raftkvs.tla:1353', uses: 'rw' },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1353', variable: 'elections', uses: '', isShared: true, obstacle: 'raftkvs.tla:1325 maps elections via LeaderTimeout'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1354', variable: 'appendEntriesCh', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1327 maps appendEntriesCh via Channel'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs.tla:1354', variable: 'becomeLeaderCh', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1327 maps becomeLeaderCh via Channel'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1354', uses: 'r' },
+        joining: { ...variable$joining, place: 'raftkvs.tla:1354', uses: 'r' },
+        spare: { ...variable$spare, place: 'raftkvs.tla:1354', uses: 'rw' },
+        isAnswering: { ...variable$isAnswering, place: 'raftkvs.tla:1354', uses: 'w' },
+      },
+    },
+    {
+      name: 'serverBecomeLeader',
+      archetype: 'AServerBecomeLeader',
+      place: 'raftkvs.tla:1357',
+      ids: (iface) => serverBecomeLeaderSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(4, numServers(iface), $1358_24), $1358_3) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1358', variable: 'network', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1323 maps network via ReliableLink'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1358', variable: 'network', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1323 maps network via ReliableLink'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1363', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1358', variable: 'fd', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1324 maps fd via UnreliableFD'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1358', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1359', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1359', uses: 'rw' },
+        plog: {
+          place: 'raftkvs.tla:1359', variable: 'plog', arity: 1, uses: '', isShared: true, obstacle: 'raftkvs.tla:1324 maps plog via PersistentLog'
+        },
+        commitIndex: { ...variable$commitIndex_2, place: 'raftkvs.tla:1359', uses: '' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs.tla:1359', uses: 'w' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1359', uses: 'w' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs.tla:1359', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs.tla:1360', uses: '' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs.tla:1360', uses: 'r' },
+        leader: { ...variable$knownLeader, place: 'raftkvs.tla:1360', uses: 'w' },
+        sm: { ...variable$sm_2, place: 'raftkvs.tla:1360', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs.tla:1360', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1360', variable: 'elections', uses: '', isShared: true, obstacle: 'raftkvs.tla:1325 maps elections via LeaderTimeout'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1364', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs.tla:1364', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'r'
+        },
+        quorumTimeout: {
+          place: 'raftkvs.tla:1363', macro: 'Timer', isOwnMacro: true, variable: 'quorumTimeout', uses: 'w'
+        },
+        isLearner: { ...variable$isLearner, place: 'raftkvs.tla:1361', uses: 'w' },
+        members: { ...variable$members, place: 'raftkvs.tla:1361', uses: 'r' },
+        joining: { ...variable$joining, place: 'raftkvs.tla:1361', uses: 'w' },
+        heard: { ...variable$heard, place: 'raftkvs.tla:1362', uses: 'w' },
+        reachable: { ...variable$reachable, place: 'raftkvs.tla:1362', uses: 'w' },
+        learnerVotes: { ...variable$learnerVotes, place: 'raftkvs.tla:1362', uses: 'r' },
+      },
+    },
+    {
+      name: 'serverReconfigure',
+      archetype: 'AServerReconfigure',
+      place: 'raftkvs.tla:1366',
+      ids: (iface) => serverReconfigureSet(iface),
+      values: {
+        srvId: { value: (iface) => negate(iface.self, $1367_3) },
+      },
+      mappings: {
+        netEnabled: {
+          place: 'raftkvs.tla:1370', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1367', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1367', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1367', uses: 'rw' },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1367', uses: 'r' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs.tla:1368', uses: 'rw' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1368', uses: 'rw' },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1370', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1368', uses: 'rw' },
+        joining: { ...variable$joining, place: 'raftkvs.tla:1368', uses: 'r' },
+        changesCh: {
+          place: 'raftkvs.tla:1370', macro: 'Channel', isOwnMacro: true, variable: 'changesCh', arity: 1, uses: 'r'
+        },
+        heard: { ...variable$heard, place: 'raftkvs.tla:1369', uses: 'rw' },
+        reachable: { ...variable$reachable, place: 'raftkvs.tla:1369', uses: 'r' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1369', uses: 'r' },
+        incarnation: { ...variable$incarnation, place: 'raftkvs.tla:1369', uses: 'r' },
+        versions: {
+          place: 'raftkvs.tla:1371', macro: 'Announcements', isOwnMacro: true, variable: 'versions', uses: 'r'
+        },
+        isHandingOver: {
+          place: 'raftkvs.tla:1369', variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+      },
+    },
+    {
+      name: 'serverJoin',
+      archetype: 'AServerJoin',
+      place: 'raftkvs.tla:1373',
+      ids: (iface) => serverJoinSet(iface),
+      values: {
+        srvId: {
+          value: (iface) => subtract(
+            negate(iface.self, $1374_3),
+            multiply(2, numServers(iface), $1374_17),
+            $1374_3b
+          )
+        },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1378', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netEnabled: {
+          place: 'raftkvs.tla:1378', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1379', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        leaderTimeout: {
+          place: 'raftkvs.tla:1380', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: 'w'
+        },
+        joinTimeout: {
+          place: 'raftkvs.tla:1380', macro: 'Timer', isOwnMacro: true, variable: 'joinTimeout', uses: 'rw'
+        },
+        foundingTimeout: {
+          place: 'raftkvs.tla:1380', macro: 'Timer', isOwnMacro: true, variable: 'foundingTimeout', uses: 'r'
+        },
+        log: { ...variable$log, place: 'raftkvs.tla:1375', uses: 'rw' },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1375', uses: 'rw' },
+        votedFor: { ...variable$votedFor, place: 'raftkvs.tla:1375', uses: 'w' },
+        cluster: { ...variable$cluster, place: 'raftkvs.tla:1375', uses: 'rw' },
+        incarnation: { ...variable$incarnation, place: 'raftkvs.tla:1375', uses: 'r' },
+        isLearner: { ...variable$isLearner, place: 'raftkvs.tla:1376', uses: 'rw' },
+        versions: {
+          place: 'raftkvs.tla:1376', variable: 'versions', uses: 'r', obstacle: 'raftkvs.tla:1326 maps versions via Announcements'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1376', uses: 'rw' },
+        origins: { ...variable$origins, place: 'raftkvs.tla:1376', uses: 'r' },
+        isVouchedFor: {
+          place: 'raftkvs.tla:1376', variable: 'isVouchedFor', arity: 1, uses: 'r', constants: ['NumServers'],
+          initial: (iface) => perServer(iface, false)
+        },
+        plog: {
+          place: 'raftkvs.tla:1379', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        snapshot: { ...variable$snapshot, place: 'raftkvs.tla:1376', uses: 'w' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1377', uses: 'rw' },
+        smDomain: { ...variable$smDomain, place: 'raftkvs.tla:1377', uses: 'rw' },
+      },
+    },
+    {
+      name: 'serverTakeSnapshot',
+      archetype: 'AServerTakeSnapshot',
+      place: 'raftkvs.tla:1382',
+      ids: (iface) => serverTakeSnapshotSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(negate(iface.self, $1383_3), numServers(iface), $1383_3b) },
+      },
+      mappings: {
+        netEnabled: {
+          place: 'raftkvs.tla:1386', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1383', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1383', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1383', uses: 'rw' },
+        plog: {
+          place: 'raftkvs.tla:1386', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs.tla:1384', uses: 'r' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs.tla:1384', uses: 'r' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1384', uses: 'r' },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1387', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        members: { ...variable$members, place: 'raftkvs.tla:1384', uses: 'r' },
+        snapshot: { ...variable$snapshot, place: 'raftkvs.tla:1384', uses: 'rw' },
+        compaction: {
+          place: 'raftkvs.tla:1387', macro: 'Compaction', isOwnMacro: true, variable: 'compaction', arity: 1, uses: 'r'
+        },
+        isHandingOver: {
+          place: 'raftkvs.tla:1385', variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+      },
+    },
+    {
+      name: 'serverExpireLeases',
+      archetype: 'AServerExpireLeases',
+      place: 'raftkvs.tla:1389',
+      ids: (iface) => serverExpireLeasesSet(iface),
+      values: {
+        srvId: {
+          value: (iface) => subtract(
+            negate(iface.self, $1390_3),
+            multiply(3, numServers(iface), $1390_25),
+            $1390_3b
+          )
+        },
+      },
+      mappings: {
+        netEnabled: {
+          place: 'raftkvs.tla:1392', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs.tla:1390', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs.tla:1390', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs.tla:1390', uses: 'rw' },
+        sm: { ...variable$sm, place: 'raftkvs.tla:1390', uses: 'r' },
+        appendEntriesCh: {
+          place: 'raftkvs.tla:1392', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        isHandingOver: {
+          place: 'raftkvs.tla:1391', variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+        clock: {
+          place: 'raftkvs.tla:1392', macro: 'Stopwatch', isOwnMacro: true, variable: 'clock', uses: 'r'
+        },
+        quota: {
+          place: 'raftkvs.tla:1391', variable: 'quota', uses: 'r',
+          initial: (iface) => multiply(3, maxHistory(iface), $89_96)
+        },
+      },
+    },
+    {
+      name: 'crasher',
+      archetype: 'AServerCrasher',
+      place: 'raftkvs.tla:1394',
+      ids: (iface) => serverCrasherSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(5, numServers(iface), $1394_77), $1394_67) },
+      },
+      mappings: {
+        netEnabled: {
+          place: 'raftkvs.tla:1395', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        fd: {
+          place: 'raftkvs.tla:1395', macro: 'PerfectFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'w'
+        },
+      },
+    },
+    {
+      name: 'client',
+      archetype: 'AClient',
+      place: 'raftkvs.tla:1401',
+      ids: (iface) => clientSet(iface),
+      values: {},
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1403', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1403', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1403', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        reqCh: {
+          place: 'raftkvs.tla:1404', macro: 'Requests', isOwnMacro: true, variable: 'requests', uses: 'r'
+        },
+        respCh: {
+          place: 'raftkvs.tla:1404', macro: 'Responses', isOwnMacro: true, variable: 'responses', uses: 'w'
+        },
+        timeout: {
+          place: 'raftkvs.tla:1405', macro: 'ClientTimeout', isOwnMacro: true, variable: 'clientTimeouts', uses: 'rw'
+        },
+        servers: { ...variable$knownServers, place: 'raftkvs.tla:1402', uses: 'r' },
+        isAbandoned: {
+          place: 'raftkvs.tla:1405', macro: 'Sometimes', isOwnMacro: true, variable: 'isAbandoned', uses: 'r'
+        },
+      },
+    },
+    {
+      name: 'guest',
+      archetype: 'AClient',
+      place: 'raftkvs.tla:1407',
+      ids: (iface) => guestSet(iface),
+      values: {},
+      mappings: {
+        net: {
+          place: 'raftkvs.tla:1409', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        netLen: {
+          place: 'raftkvs.tla:1409', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs.tla:1409', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        reqCh: {
+          place: 'raftkvs.tla:1410', macro: 'GuestRequests', isOwnMacro: true, variable: 'requests', uses: 'r'
+        },
+        respCh: {
+          place: 'raftkvs.tla:1410', macro: 'Responses', isOwnMacro: true, variable: 'responses', uses: 'w'
+        },
+        timeout: {
+          place: 'raftkvs.tla:1411', macro: 'ClientTimeout', isOwnMacro: true, variable: 'clientTimeouts', uses: 'rw'
+        },
+        servers: { ...variable$knownServers, place: 'raftkvs.tla:1408', uses: 'r' },
+        isAbandoned: {
+          place: 'raftkvs.tla:1411', macro: 'Sometimes', isOwnMacro: true, variable: 'isAbandoned', uses: 'r'
+        },
+      },
+    },
+  ],
+  environment: [
+    { name: 'operator', place: 'raftkvs.tla:1397', changes: ['isHandingOver'] },
+  ],
+};
+
 const $RaftReplication_7_33 = site('RaftReplication.tla', 7, 33, 'prev + 1');
 const $RaftRanges_8_19 = site('RaftRanges.tla', 8, 19, 'Rank({a}, b) = 1');
 const $RaftRanges_8_24 = site('RaftRanges.tla', 8, 24, '{a}');
@@ -20088,12 +21056,14 @@ const $RaftWatches_33_88 = site('RaftWatches.tla', 33, 88, 'history.next');
 const $RaftWatches_33_88b = site('RaftWatches.tla', 33, 88, 'history.next - 1');
 const $RaftLeases_37_13 = site('RaftLeases.tla', 37, 13, '1..Cardinality(ends)');
 const $RaftLeases_37_16 = site('RaftLeases.tla', 37, 16, 'Cardinality(ends)');
+const $RaftConstants_34_8 = site('RaftConstants.tla', 34, 8, 'NumServers \\in Nat');
 const $RaftBatches_33_37 = site('RaftBatches.tla', 33, 37, 'ops[done + 1]');
 const $RaftSnapshots_37_3 = site('RaftSnapshots.tla', 37, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
 const $RaftRanges_45_32 = site('RaftRanges.tla', 45, 32, 'pair[test.field]');
 const $RaftRanges_45_32b = site('RaftRanges.tla', 45, 32, 'pair[test.field] # test.operand');
 const $RaftBatches_33_41 = site('RaftBatches.tla', 33, 41, 'done + 1');
 const $RaftLeases_37_38 = site('RaftLeases.tla', 37, 38, 'KeyAt(ends, n)[4]');
+const $RaftConstants_34_30 = site('RaftConstants.tla', 34, 30, 'NumServers > 0');
 const $RaftRanges_45_37 = site('RaftRanges.tla', 45, 37, 'test.field');
 const $RaftTypes_44_3 = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat]');
 const $RaftTypes_44_3b = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
@@ -20102,6 +21072,7 @@ const $RaftWatches_34_24 = site('RaftWatches.tla', 34, 24, 'cmd.start');
 const $RaftRanges_45_51 = site('RaftRanges.tla', 45, 51, 'test.operand');
 const $RaftWatches_34_24b = site('RaftWatches.tla', 34, 24, 'cmd.start <= xsm.revision');
 const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
+const $RaftConstants_35_8 = site('RaftConstants.tla', 35, 8, 'NumClients \\in Nat');
 const $RaftOperations_49_3 = site('RaftOperations.tla', 49, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
 const $RaftWatches_34_37 = site('RaftWatches.tla', 34, 37, 'xsm.revision');
 const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
@@ -20110,6 +21081,7 @@ const $RaftSnapshots_37_45 = site('RaftSnapshots.tla', 37, 45, 'transfer.to');
 const $RaftReceipts_41_102 = site('RaftReceipts.tla', 41, 102, 'had.recent');
 const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
 const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "done"');
+const $RaftConstants_36_8 = site('RaftConstants.tla', 36, 8, 'MaxAppendEntries \\in Nat');
 const $RaftBatches_34_37 = site('RaftBatches.tla', 34, 37, 'next[1]');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
@@ -20122,6 +21094,7 @@ const $RaftWatches_35_27 = site('RaftWatches.tla', 35, 27, 'watched + 1');
 const $RaftWatches_35_27b = site('RaftWatches.tla', 35, 27, 'watched + 1 < history.oldest');
 const $RaftReplication_38_14 = site('RaftReplication.tla', 38, 14, 'Len(entries)');
 const $RaftBatches_34_62 = site('RaftBatches.tla', 34, 62, 'next[2]');
+const $RaftConstants_36_36 = site('RaftConstants.tla', 36, 36, 'MaxAppendEntries > 0');
 const $RaftReceipts_42_30 = site('RaftReceipts.tla', 42, 30, 'cmd.once');
 const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest');
 const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'pair[test.field]');
@@ -20142,6 +21115,7 @@ const $RaftClients_41_19b = site('RaftClients.tla', 41, 19, 'cmd.type = Get');
 const $RaftRanges_46_69 = site('RaftRanges.tla', 46, 69, 'test.operand');
 const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[op: {"revoke"}, id: STRING]');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
+const $RaftConstants_37_8 = site('RaftConstants.tla', 37, 8, 'MaxApply \\in Nat');
 const $RaftReplication_39_11 = site('RaftReplication.tla', 39, 11, 'prev + known');
 const $RaftReplication_39_11b = site('RaftReplication.tla', 39, 11, 'prev + known = LastIndex(xlog)');
 const $RaftClients_41_37 = site('RaftClients.tla', 41, 37, 'cmd.key');
@@ -20155,6 +21129,7 @@ const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unu
 const $RaftWatches_36_27 = site('RaftWatches.tla', 36, 27, 'xsm.revision');
 const $RaftWatches_36_27b = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start');
 const $RaftWatches_36_27c = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
+const $RaftConstants_37_28 = site('RaftConstants.tla', 37, 28, 'MaxApply > 0');
 const $RaftClients_41_49 = site('RaftClients.tla', 41, 49, 'DOMAIN xsm.data');
 const $RaftLeases_41_16 = site('RaftLeases.tla', 41, 16, 'xsm.leases');
 const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.pairs');
@@ -20166,6 +21141,7 @@ const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessio
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
+const $RaftConstants_38_8 = site('RaftConstants.tla', 38, 8, 'MaxSessions \\in Nat');
 const $RaftReplication_39_47 = site('RaftReplication.tla', 39, 47, 'prev + known');
 const $RaftRanges_47_39 = site('RaftRanges.tla', 47, 39, 'test.field');
 const $ModelEnvironment_68_94 = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i]');
@@ -21584,6 +22560,7 @@ const $RaftTypes_161_8 = site('RaftTypes.tla', 161, 8, '[data: FiniteMap(STRING,
 const $ModelEnvironment_176_72 = site('ModelEnvironment.tla', 176, 72, '[i \\in ServerSet |-> Unknown]');
 const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
 const $106_10 = site('raftkvs.tla', 106, 10, 'isLearner[srvId]');
+const $106_20 = site('raftkvs.tla', 106, 20, 'srvId');
 const $RaftTypes_161_72 = site('RaftTypes.tla', 161, 72, 'Seq(Any)');
 const $ModelEnvironment_177_34 = site('ModelEnvironment.tla', 177, 34, '[i \\in ServerSet |-> NoIncarnation]');
 const $RaftRevisions_146_36 = site('RaftRevisions.tla', 146, 36, 'n + 1');
@@ -21728,6 +22705,7 @@ const $RaftTypes_196_3b = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapsho
 const $RaftTypes_196_3c = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
 const $RaftTypes_196_3d = site('RaftTypes.tla', 196, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
 const $RaftTypes_196_11 = site('RaftTypes.tla', 196, 11, '{InstallSnapshotRequest}');
+const $162_13 = site('raftkvs.tla', 162, 13, 'srvId');
 const $RaftTypes_198_8 = site('RaftTypes.tla', 198, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
 const $RaftTypes_198_16 = site('RaftTypes.tla', 198, 16, '{InstallSnapshotRequest}');
 const $RaftTypes_201_8 = site('RaftTypes.tla', 201, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
@@ -21761,6 +22739,7 @@ const $184_12 = site('raftkvs.tla', 184, 12, 'AnnouncedLevel(versions, j, FirstL
 const $RaftTypes_210_8 = site('RaftTypes.tla', 210, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
 const $RaftTypes_210_16 = site('RaftTypes.tla', 210, 16, '{JoinResponse}');
 const $186_29 = site('raftkvs.tla', 186, 29, 'm.mterm');
+const $191_35 = site('raftkvs.tla', 191, 35, 'srvId');
 const $191_45 = site('raftkvs.tla', 191, 45, 'm.mterm');
 const $191_45b = site('raftkvs.tla', 191, 45, 'm.mterm + 1');
 const $RaftTypes_216_3 = site('RaftTypes.tla', 216, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
@@ -21850,20 +22829,25 @@ const $273_20b = site('raftkvs.tla', 273, 20, 'm.mterm = currentTerm[srvId]');
 const $274_20 = site('raftkvs.tla', 274, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
 const $274_40 = site('raftkvs.tla', 274, 40, '{Nil, m.msource}');
 const $274_46 = site('raftkvs.tla', 274, 46, 'm.msource');
+const $277_16 = site('raftkvs.tla', 277, 16, 'srvId');
 const $277_26 = site('raftkvs.tla', 277, 26, 'm.msource');
 const $280_67 = site('raftkvs.tla', 280, 67, 'm.msource');
 const $285_7 = site('raftkvs.tla', 285, 7, 'LearnerOf(m) # Unknown');
+const $285_46 = site('raftkvs.tla', 285, 46, 'srvId');
 const $285_56 = site('raftkvs.tla', 285, 56, 'learnerVotes[srvId] \\cup {m.msource}');
 const $285_82 = site('raftkvs.tla', 285, 82, 'm.msource');
 const $290_7 = site('raftkvs.tla', 290, 7, 'm.mterm');
 const $290_7b = site('raftkvs.tla', 290, 7, 'm.mterm = currentTerm[srvId]');
 const $290_39 = site('raftkvs.tla', 290, 39, 'state[srvId] = Candidate');
+const $291_20 = site('raftkvs.tla', 291, 20, 'srvId');
 const $291_30 = site('raftkvs.tla', 291, 30, 'votesResponded[srvId] \\cup {m.msource}');
 const $291_58 = site('raftkvs.tla', 291, 58, 'm.msource');
 const $292_9 = site('raftkvs.tla', 292, 9, 'm.mvoteGranted');
 const $294_23 = site('raftkvs.tla', 294, 23, 'votesGranted[srvId] \\cup {m.msource}');
 const $294_49 = site('raftkvs.tla', 294, 49, 'm.msource');
+const $295_22 = site('raftkvs.tla', 295, 22, 'srvId');
 const $304_18 = site('raftkvs.tla', 304, 18, 'state[srvId] # Leader');
+const $304_24 = site('raftkvs.tla', 304, 24, 'srvId');
 const $304_44 = site('raftkvs.tla', 304, 44, 'leader[srvId] = Nil');
 const $304_67 = site('raftkvs.tla', 304, 67, 'leaseTimeout');
 const $305_27 = site('raftkvs.tla', 305, 27, 'm.mterm');
@@ -21877,6 +22861,7 @@ const $313_25 = site('raftkvs.tla', 313, 25, 'm.masked');
 const $313_25b = site('raftkvs.tla', 313, 25, 'm.masked = currentTerm[srvId] + 1');
 const $313_36 = site('raftkvs.tla', 313, 36, 'currentTerm[srvId] + 1');
 const $313_62 = site('raftkvs.tla', 313, 62, 'preVotes[srvId] # {}');
+const $315_14 = site('raftkvs.tla', 315, 14, 'srvId');
 const $315_24 = site('raftkvs.tla', 315, 24, 'preVotes[srvId] \\cup {m.msource}');
 const $315_46 = site('raftkvs.tla', 315, 46, 'm.msource');
 const $333_11 = site('raftkvs.tla', 333, 11, 'signal');
@@ -21941,6 +22926,7 @@ const $423_19 = site('raftkvs.tla', 423, 19, 'Len(matchIndex[srvId])');
 const $425_11 = site('raftkvs.tla', 425, 11, 'idx = srvId');
 const $425_26 = site('raftkvs.tla', 425, 26, 'state[srvId] # Leader');
 const $427_18 = site('raftkvs.tla', 427, 18, 'idx \\in spare[srvId]');
+const $427_32 = site('raftkvs.tla', 427, 32, 'srvId');
 const $427_43 = site('raftkvs.tla', 427, 43, 'heartbeat');
 const $427_57 = site('raftkvs.tla', 427, 57, 'inBulk');
 const $429_14 = site('raftkvs.tla', 429, 14, 'isOwing');
@@ -21949,6 +22935,7 @@ const $436_9 = site('raftkvs.tla', 436, 9, 'state[srvId] = Leader');
 const $437_11 = site('raftkvs.tla', 437, 11, 'matched[srvId]');
 const $437_11b = site('raftkvs.tla', 437, 11, 'matched[srvId] < LastIndex(xlog)');
 const $438_16 = site('raftkvs.tla', 438, 16, 'isAnswering[srvId]');
+const $438_28 = site('raftkvs.tla', 438, 28, 'srvId');
 const $439_43 = site('raftkvs.tla', 439, 43, 'matched[srvId]');
 const $440_30 = site('raftkvs.tla', 440, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
 const $448_35 = site('raftkvs.tla', 448, 35, 'm.mprevLogIndex');
@@ -22040,6 +23027,7 @@ const $507_29 = site('raftkvs.tla', 507, 29, 'DOMAIN transfers[srvId]');
 const $508_38 = site('raftkvs.tla', 508, 38, 'm.mterm');
 const $516_47 = site('raftkvs.tla', 516, 47, 'result[1]');
 const $516_78 = site('raftkvs.tla', 516, 78, 'result[2]');
+const $516_102 = site('raftkvs.tla', 516, 102, 'srvId');
 const $530_11 = site('raftkvs.tla', 530, 11, 'state[srvId] = Leader');
 const $532_37 = site('raftkvs.tla', 532, 37, 'members[srvId].voters');
 const $534_13 = site('raftkvs.tla', 534, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
@@ -22082,6 +23070,7 @@ const $566_9 = site('raftkvs.tla', 566, 9, 'state[srvId] = Leader');
 const $566_70 = site('raftkvs.tla', 566, 70, 'members[srvId].index');
 const $566_70b = site('raftkvs.tla', 566, 70, 'members[srvId].index <= commitIndex[srvId]');
 const $574_9 = site('raftkvs.tla', 574, 9, 'idx > 1');
+const $575_47 = site('raftkvs.tla', 575, 47, 'srvId');
 const $575_90 = site('raftkvs.tla', 575, 90, 'idx - 1');
 const $575_99 = site('raftkvs.tla', 575, 99, 'from + MaxApply');
 const $576_9 = site('raftkvs.tla', 576, 9, 'from < to');
@@ -22190,6 +23179,7 @@ const $657_36 = site('raftkvs.tla', 657, 36, 'm.mcmd');
 const $660_24 = site('raftkvs.tla', 660, 24, 'm.mcmd');
 const $668_9 = site('raftkvs.tla', 668, 9, 'waiting # {}');
 const $669_43 = site('raftkvs.tla', 669, 43, 'LeaderHints(srvId, leader[srvId], config)');
+const $669_69 = site('raftkvs.tla', 669, 69, 'srvId');
 const $670_9 = site('raftkvs.tla', 670, 9, 'hint # srvId');
 const $670_32 = site('raftkvs.tla', 670, 32, 'fd[hint]');
 const $670_58 = site('raftkvs.tla', 670, 58, 'isHandingOver[srvId]');
@@ -22294,6 +23284,7 @@ const $807_89 = site('raftkvs.tla', 807, 89, 'isHandingOver[srvId]');
 const $810_90 = site('raftkvs.tla', 810, 90, 'before.sm');
 const $820_49 = site('raftkvs.tla', 820, 49, 'last.index');
 const $821_17 = site('raftkvs.tla', 821, 17, 'last @@ [entries |-> <<>>]');
+const $822_12 = site('raftkvs.tla', 822, 12, 'srvId');
 const $822_22 = site('raftkvs.tla', 822, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
 const $824_41 = site('raftkvs.tla', 824, 41, 'DOMAIN xsm.data');
 const $824_48 = site('raftkvs.tla', 824, 48, 'xsm.data');
@@ -22330,6 +23321,7 @@ const $851_24 = site('raftkvs.tla', 851, 24, 'DOMAIN active');
 const $851_43 = site('raftkvs.tla', 851, 43, 'active[j]');
 const $852_9 = site('raftkvs.tla', 852, 9, 'nextIndex[srvId][j]');
 const $852_9b = site('raftkvs.tla', 852, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $852_19 = site('raftkvs.tla', 852, 19, 'srvId');
 const $852_32 = site('raftkvs.tla', 852, 32, 'log[srvId].index');
 const $852_52 = site('raftkvs.tla', 852, 52, 'm.mindex');
 const $852_52b = site('raftkvs.tla', 852, 52, 'm.mindex = was.snapshot.index');
@@ -22342,6 +23334,7 @@ const $853_39 = site('raftkvs.tla', 853, 39, 'm.mpart');
 const $853_79 = site('raftkvs.tla', 853, 79, 'acked.snapshot');
 const $853_79b = site('raftkvs.tla', 853, 79, 'acked.snapshot.sm');
 const $853_98 = site('raftkvs.tla', 853, 98, 'acked.to');
+const $855_19 = site('raftkvs.tla', 855, 19, 'srvId');
 const $855_29 = site('raftkvs.tla', 855, 29, '(j :> sent) @@ active');
 const $856_36 = site('raftkvs.tla', 856, 36, 'm.mterm');
 const $856_45 = site('raftkvs.tla', 856, 45, 'sent.snapshot');
@@ -22432,6 +23425,7 @@ const $982_55 = site('raftkvs.tla', 982, 55, 'm.mmatchIndex');
 const $982_55b = site('raftkvs.tla', 982, 55, 'm.mmatchIndex > learners[j].since');
 const $982_71 = site('raftkvs.tla', 982, 71, 'learners[j]');
 const $982_71b = site('raftkvs.tla', 982, 71, 'learners[j].since');
+const $983_15 = site('raftkvs.tla', 983, 15, 'srvId');
 const $990_7 = site('raftkvs.tla', 990, 7, 'm.msource');
 const $990_7b = site('raftkvs.tla', 990, 7, 'm.msource \\notin DOMAIN origins[srvId]');
 const $990_24 = site('raftkvs.tla', 990, 24, 'DOMAIN origins[srvId]');
@@ -22439,6 +23433,7 @@ const $990_50 = site('raftkvs.tla', 990, 50, 'origin = "data"');
 const $990_69 = site('raftkvs.tla', 990, 69, 'origins[srvId][m.msource]');
 const $990_69b = site('raftkvs.tla', 990, 69, 'origins[srvId][m.msource] # "data"');
 const $990_84 = site('raftkvs.tla', 990, 84, 'm.msource');
+const $991_13 = site('raftkvs.tla', 991, 13, 'srvId');
 const $991_23 = site('raftkvs.tla', 991, 23, '(m.msource :> origin) @@ origins[srvId]');
 const $991_24 = site('raftkvs.tla', 991, 24, 'm.msource');
 const $997_29 = site('raftkvs.tla', 997, 29, 'isLearner[srvId]');
@@ -22548,6 +23543,7 @@ const $1121_14 = site('raftkvs.tla', 1121, 14, 'm.mtype');
 const $1121_14b = site('raftkvs.tla', 1121, 14, 'm.mtype = InstallSnapshotResponse');
 const $1122_14 = site('raftkvs.tla', 1122, 14, 'm.mround');
 const $1122_14b = site('raftkvs.tla', 1122, 14, 'm.mround = 0');
+const $1122_36 = site('raftkvs.tla', 1122, 36, 'srvId');
 const $1122_46 = site('raftkvs.tla', 1122, 46, 'heard[srvId] \\cup {m.msource}');
 const $1122_65 = site('raftkvs.tla', 1122, 65, 'm.msource');
 const $1123_14 = site('raftkvs.tla', 1123, 14, 'm.mround');
@@ -22591,10 +23587,14 @@ const $1185_15 = site('raftkvs.tla', 1185, 15, 'unasked # {}');
 const $1186_15 = site('raftkvs.tla', 1186, 15, 'askTimeout');
 const $1191_14 = site('raftkvs.tla', 1191, 14, 'next <= Len(matchIndex[srvId])');
 const $1191_22 = site('raftkvs.tla', 1191, 22, 'Len(matchIndex[srvId])');
+const $1191_37 = site('raftkvs.tla', 1191, 37, 'srvId');
 const $1193_13 = site('raftkvs.tla', 1193, 13, 'next # srvId');
 const $1193_29 = site('raftkvs.tla', 1193, 29, 'next \\in members[srvId].voters');
 const $1193_38 = site('raftkvs.tla', 1193, 38, 'members[srvId].voters');
+const $1193_46 = site('raftkvs.tla', 1193, 46, 'srvId');
 const $1193_63 = site('raftkvs.tla', 1193, 63, 'next \\notin unasked');
+const $1194_57 = site('raftkvs.tla', 1194, 57, 'srvId');
+const $1194_94 = site('raftkvs.tla', 1194, 94, 'srvId');
 const $1196_17 = site('raftkvs.tla', 1196, 17, 'next + 1');
 const $1200_13 = site('raftkvs.tla', 1200, 13, 'asked # <<>>');
 const $1202_11 = site('raftkvs.tla', 1202, 11, 'Thrifty');
@@ -22604,6 +23604,27 @@ const $1204_14 = site('raftkvs.tla', 1204, 14, 'asked # <<>>');
 const $1206_25 = site('raftkvs.tla', 1206, 25, 'Head(asked)');
 const $1207_15 = site('raftkvs.tla', 1207, 15, 'request.msource');
 const $1207_48 = site('raftkvs.tla', 1207, 48, 'request.mcmd');
+const $1207_65 = site('raftkvs.tla', 1207, 65, 'srvId');
+const $1207_82 = site('raftkvs.tla', 1207, 82, 'srvId');
 const $1207_97 = site('raftkvs.tla', 1207, 97, 'request.msource');
 const $1209_18 = site('raftkvs.tla', 1209, 18, 'Tail(asked)');
+const $1330_3 = site('raftkvs.tla', 1330, 3, 'serverRequestVote - 1 * NumServers');
+const $1330_23 = site('raftkvs.tla', 1330, 23, '1 * NumServers');
+const $1341_3 = site('raftkvs.tla', 1341, 3, 'serverAppendEntries - 2 * NumServers');
+const $1341_25 = site('raftkvs.tla', 1341, 25, '2 * NumServers');
+const $1351_3 = site('raftkvs.tla', 1351, 3, 'serverAdvanceCommitIndex - 3 * NumServers');
+const $1351_30 = site('raftkvs.tla', 1351, 30, '3 * NumServers');
+const $1358_3 = site('raftkvs.tla', 1358, 3, 'serverBecomeLeader - 4 * NumServers');
+const $1358_24 = site('raftkvs.tla', 1358, 24, '4 * NumServers');
+const $1367_3 = site('raftkvs.tla', 1367, 3, '-serverReconfigure');
+const $1374_3 = site('raftkvs.tla', 1374, 3, '-serverJoin');
+const $1374_3b = site('raftkvs.tla', 1374, 3, '-serverJoin - 2 * NumServers');
+const $1374_17 = site('raftkvs.tla', 1374, 17, '2 * NumServers');
+const $1383_3 = site('raftkvs.tla', 1383, 3, '-serverTakeSnapshot');
+const $1383_3b = site('raftkvs.tla', 1383, 3, '-serverTakeSnapshot - NumServers');
+const $1390_3 = site('raftkvs.tla', 1390, 3, '-serverExpireLeases');
+const $1390_3b = site('raftkvs.tla', 1390, 3, '-serverExpireLeases - 3 * NumServers');
+const $1390_25 = site('raftkvs.tla', 1390, 25, '3 * NumServers');
+const $1394_67 = site('raftkvs.tla', 1394, 67, 'crasher - 5 * NumServers');
+const $1394_77 = site('raftkvs.tla', 1394, 77, '5 * NumServers');
 //# sourceMappingURL=raftkvs.ts.map

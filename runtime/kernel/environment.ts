@@ -4,6 +4,7 @@
  */
 
 import type { RecordingTarget } from '../tracing/index.ts';
+import type { Finding } from './assumptions/findings.ts';
 import type { MPCalContext } from './context.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -60,6 +61,8 @@ export interface SimulationHooks extends RecordingTarget {
   expectWait(milliseconds: number): Timer | undefined;
   /** Calls `listener` after each jump of the time of day. */
   onClockJump(listener: () => void): void;
+  /** An assumption of the check is not known to hold. */
+  doubt(finding: Finding): void;
   /** A context has failed. */
   died(error: unknown): void;
   /** Each gives the outcome of a call that a fault hits, before its function or after it. */

@@ -11,6 +11,17 @@ export class ContextConfigError extends Error {
   }
 }
 
+/** A constant or a resource is not what the check assumed, or that cannot be told. Only a strict node throws it. */
+export class AssumptionError extends Error {
+  readonly code: 'ASSUMPTION_BROKEN' | 'ASSUMPTION_UNCHECKED';
+
+  constructor(code: AssumptionError['code'], message: string) {
+    super(message);
+    this.name = 'AssumptionError';
+    this.code = code;
+  }
+}
+
 /** The stored state of a durable archetype does not fit the spec. Nothing on disk has changed. */
 export class StoredStateError extends Error {
   readonly code = 'STORED_STATE_DIFFERS';

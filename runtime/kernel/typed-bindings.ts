@@ -85,8 +85,16 @@ export function withConstants(
   module: MPCalModule,
   constants: object,
   schemas?: BindingSchemas,
+  owner = 'model',
 ): ArchetypeInterface {
-  return new ConstantScope('model', module, settingsOf(constantConfigs(constants)), schemas).iface;
+  return new ConstantScope(owner, module, settingsOf(constantConfigs(constants)), schemas).iface;
+}
+
+/** A node must know the archetype before it calls the factory, which may be the host's own. */
+export const linkedArchetypes = new WeakMap<object, MPCalArchetype>();
+
+export function linkFactory(factory: object, archetype: MPCalArchetype): void {
+  linkedArchetypes.set(factory, archetype);
 }
 
 /** The body of every generated factory. It also checks the constants and value parameters that `configs` give. */

@@ -1,3 +1,4 @@
+import { strictSchedulers } from '../kernel/assumptions/audit.ts';
 import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
@@ -27,6 +28,8 @@ export interface NodeOptions<Self> {
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
   readonly directory?: string | undefined;
+  /** Refuses to start an archetype whose constants or resources are not what the check assumed. Default: a warning. */
+  readonly strict?: boolean | undefined;
   /** The id that the node had when it last used `directory`. Default: the directory of another id is refused. */
   readonly formerSelf?: Plain | undefined;
   /** The time that `close` waits for each commit, sync or resource that is stuck. Default: 10,000. */
@@ -47,7 +50,7 @@ export interface NodeOptions<Self> {
 const optionNames = {
   node: [
     'self', 'listen', 'advertise', 'tls', 'peers', 'directory', 'formerSelf', 'closeTimeoutMilliseconds', 'storage',
-    'environment', 'transport', 'hub', 'scheduler',
+    'environment', 'transport', 'hub', 'scheduler', 'strict',
   ],
   hub: [
     'name', 'frameLimitBytes', 'frameLimitOf', 'connectionLimit', 'handshakeTimeoutMilliseconds', 'lingerMilliseconds',
@@ -73,6 +76,7 @@ export async function openNode<Self extends Plain = string>(
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment, options.scheduler);
+  if (options.strict === true) strictSchedulers.add(scheduler);
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
   const storage =
     directory === undefined
@@ -126,6 +130,7 @@ function faultOf(options: NodeOptions<Plain>): string | undefined {
     unknownFault(options.hub, optionNames.hub, 'hub.') ??
     unknownFault(options.scheduler, optionNames.scheduler, 'scheduler.');
   if (unknown !== undefined) return unknown;
+  if (typeof (options.strict ?? false) !== 'boolean') return 'strict must be true or false';
   if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
   if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';
   if (self !== undefined) return undefined;

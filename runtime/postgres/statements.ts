@@ -40,6 +40,10 @@ class StatementsResource<T> extends Resource {
     this.isOurs = isOurs;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Statements', 'OutputChannel'];
+  }
+
   /** Instances have a store each and may share this resource, so each section is a participant of its own. */
   override commit(scope: CommitScope): void {
     const written = this.written.splice(0);

@@ -5,13 +5,13 @@ import {
   Any, BLOCKED, Bool, DONE, Frame, Nat, add, applyFunction, asBoolean, asSet, cardinality, choose,
   defaultInitValue, difference, differenceWith, emptySet, emptyTuple, equals, except, exceptPath, fail,
   fieldOf, forAll, fromValue, functionSet, greaterOrEqual, greaterThan, intersection, lazy, len,
-  lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple, memberOf,
-  multiply, newBoundContext, notEquals, plainOperators, powerSet, recordMaker, recordShape, schema,
-  setFilter, setOnDemand, site, subSeq, union, unionWith, withConstants,
+  lessOrEqual, lessThan, linkFactory, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple,
+  memberOf, multiply, newBoundContext, notEquals, plainOperators, powerSet, recordMaker, recordShape,
+  schema, setFilter, setOnDemand, site, subSeq, union, unionWith, withConstants,
 } from '../generated.ts';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Schema, Value, Writable,
 } from '../generated.ts';
 
 /** Metadata shared by the archetypes of replication. */
@@ -41,6 +41,7 @@ export const mpcalModule: MPCalModule = {
     'Withdrawals'
   ],
   memoSize: 7,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -1659,6 +1660,39 @@ export const AReplica: MPCalArchetype = {
   ],
   newFrame: () => new AReplicaFrame(),
   preAmble: AReplica_preAmble,
+};
+
+linkFactory(newAReplica, AReplica);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [
+    {
+      name: 'Replica',
+      archetype: 'AReplica',
+      place: 'replication.tla:376',
+      ids: (iface) => replicas(iface),
+      values: {},
+      mappings: {
+        disk: { place: 'replication.tla:378', macro: 'Disk', isOwnMacro: true, variable: 'disks', uses: 'rw' },
+        net: {
+          place: 'replication.tla:379', macro: 'Network', isOwnMacro: true, variable: 'world', uses: 'rw'
+        },
+        timer: {
+          place: 'replication.tla:380', macro: 'Timeout', isOwnMacro: true, variable: 'world', uses: 'rw'
+        },
+        host: { place: 'replication.tla:381', macro: 'Host', isOwnMacro: true, variable: 'world', uses: 'rw' },
+        isBusy: {
+          place: 'replication.tla:382', macro: 'Activity', isOwnMacro: true, variable: 'world', uses: 'r'
+        },
+      },
+    },
+  ],
+  environment: [
+    { name: 'Death', place: 'replication.tla:385', changes: ['world'] },
+  ],
 };
 
 const $14_11 = site('replication.tla', 14, 11, '[round: Nat, life: Nat]');

@@ -9,7 +9,7 @@ import {
   plainOperators, powerSet, recordMaker, recordShape, schema, setFilter, setMapMany, site, sortSeq,
   subSeq, subtract, tail, tupleComponents, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
-import type { ArchetypeInterface, MPCalModule, Plain, Schema, Value } from 'mpcal-ts/runtime/generated';
+import type { ArchetypeInterface, MPCalModule, MPCalSystem, Plain, Schema, Value } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {
@@ -19,6 +19,7 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: ['Weight'],
   optionalConstantNames: ['Nodes', 'Threshold', 'Weight'],
   memoSize: 9,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -370,6 +371,14 @@ export function ring(iface: ArchetypeInterface, n: Value): Value {
 function first$lazy(_iface: ArchetypeInterface, s: Value, default_: () => Value): Value {
   return equals(s, emptyTuple, $36_25) ? default_() : head(s, $36_52);
 }
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [],
+  environment: [],
+};
 
 const $12_13 = site('Expressions.tla', 12, 13, 'Cardinality(Nodes)');
 const $12_13b = site('Expressions.tla', 12, 13, 'Cardinality(Nodes) \\div 2');

@@ -2,12 +2,12 @@
 // Comments and the names of sites ($line_column) give positions in Names.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fail, head as head$, len, makeSet,
-  makeTuple, multiply, newBoundContext, plainOperators, schema, site as site$, withConstants,
+  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fail, head as head$, len, linkFactory,
+  makeSet, makeTuple, multiply, newBoundContext, plainOperators, schema, site as site$, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface as ArchetypeInterface$, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig,
-  MPCalJumpTable, MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalJumpTable, MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Names. */
@@ -17,6 +17,7 @@ export const mpcalModule: MPCalModule = {
   constantNames: ['default', 'iface', 'class'],
   constantOperatorNames: [],
   memoSize: 0,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -340,6 +341,17 @@ export const Frame_: MPCalArchetype = {
   locals: [],
   newFrame: () => new Frame_Frame(),
   preAmble: () => undefined,
+};
+
+linkFactory(newArchetypeInterface, ArchetypeInterface);
+linkFactory(newFrame_, Frame_);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [],
+  environment: [],
 };
 
 const $11_17 = site$('Names.tla', 11, 17, 'frame + iface');

@@ -3,11 +3,11 @@
 
 import {
   BLOCKED, DONE, Frame, add, defaultInitValue, elementAt, elementCount, fail, greaterThan, interval,
-  lessThan, newBoundContext, site, subtract, withConstants,
+  lessThan, linkFactory, newBoundContext, site, subtract, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Procedures. */
@@ -17,6 +17,7 @@ export const mpcalModule: MPCalModule = {
   constantNames: [],
   constantOperatorNames: [],
   memoSize: 0,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -281,6 +282,16 @@ export const Bank: MPCalArchetype = {
   locals: ['balance', 'attempts'],
   newFrame: () => new BankFrame(),
   preAmble: Bank_preAmble,
+};
+
+linkFactory(newBank, Bank);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [],
+  environment: [],
 };
 
 const $9_16 = site('Procedures.tla', 9, 16, 'from[self] < amount');

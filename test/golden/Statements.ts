@@ -4,12 +4,12 @@
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
   elementAt, elementCount, emptyTuple, equals, except, exceptPath, fail, failAssertion, fieldOf,
-  greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newBoundContext,
-  notEquals, recordMaker, site, subtract, tail, timedComparison, withConstants,
+  greaterOrEqual, greaterThan, head, lazy, lessThan, linkFactory, makeFunction, makeTuple,
+  newBoundContext, notEquals, recordMaker, site, subtract, tail, timedComparison, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Statements. */
@@ -19,6 +19,7 @@ export const mpcalModule: MPCalModule = {
   constantNames: ['Nodes', 'Limit'],
   constantOperatorNames: ['Cost'],
   memoSize: 0,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -542,6 +543,20 @@ export const Guards: MPCalArchetype = {
   locals: ['queue'],
   newFrame: () => new GuardsFrame(),
   preAmble: Guards_preAmble,
+};
+
+linkFactory(newAssignments, Assignments);
+linkFactory(newBranches, Branches);
+linkFactory(newLoops, Loops);
+linkFactory(newChecks, Checks);
+linkFactory(newGuards, Guards);
+
+// -------- what the check assumed --------
+
+const spec$system: MPCalSystem = {
+  assumptions: [],
+  processes: [],
+  environment: [],
 };
 
 const $8_11 = site('Statements.tla', 8, 11, 'net[to] = <<>>');

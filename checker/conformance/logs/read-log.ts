@@ -148,6 +148,7 @@ export class LineParser {
       else if ('locals' in fields) recorded.begin(fields, place);
       else if ('resumes' in fields) recorded.resume(fields, place);
       else if ('found' in fields) recorded.find(fields, place);
+      else if ('resources' in fields) recorded.bind(fields, place);
       else if ('unchanged' in fields) recorded.keep(fields, place);
       else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));

@@ -30,7 +30,15 @@ const runtimeTypes = [
 
 /** Only factories and types need these, so other code may use their names. */
 type BindingType =
-  'Indexed' | 'MPCalContext' | 'MPCalContextConfig' | 'Plain' | 'Readable' | 'Schema' | 'Writable';
+  | 'Indexed'
+  | 'MPCalContext'
+  | 'MPCalContextConfig'
+  | 'MPCalSystem'
+  | 'MPCalVariable'
+  | 'Plain'
+  | 'Readable'
+  | 'Schema'
+  | 'Writable';
 
 export type RuntimeValue = (typeof runtimeValues)[number];
 export type RuntimeType = (typeof runtimeTypes)[number];

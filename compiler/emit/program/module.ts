@@ -14,7 +14,7 @@ import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
-import { ModelFunctionEmitter, initialValuesOf } from './model-function.ts';
+import { ModelFunctionEmitter } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
@@ -27,6 +27,9 @@ import { placeComment, placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
+import { Computable } from '../system/computable.ts';
+import { SystemEmitter, systemName } from '../system/system.ts';
+import { lines, objectOf, stringList } from '../text/literals.ts';
 import { timedSections } from '../time/timed-sections.ts';
 import type { TimedSection } from '../time/timed-sections.ts';
 import type { SpecTypes } from '../types/derive.ts';
@@ -70,6 +73,7 @@ class ModuleEmitter {
   private readonly timed: ReadonlyMap<Section, TimedSection>;
   private readonly modelName: string;
   private readonly exported: ExportedTypes;
+  private readonly system: SystemEmitter;
 
   constructor(spec: LoweredSpec, types: SpecTypes, main: Source, digest: string) {
     this.spec = spec;
@@ -83,11 +87,14 @@ class ModuleEmitter {
         neededConstants([...withCalled([body], this.procedures)], spec, types),
       ]),
     );
-    this.initialValues = initialValuesOf(spec, unavailable);
+    const computable = new Computable(spec, unavailable);
+    this.initialValues = computable.initialValues;
+    this.system = new SystemEmitter(spec, types, computable);
     const expressions = [
       ...archetypeExpressions(spec),
       ...expressionsOf(types.annotations.map(({ type }) => type)),
       ...this.initialValues.values(),
+      ...this.system.expressions,
     ];
     const available = spec.operators.filter(({ symbol }) => !unavailable.has(symbol));
     const own = available.filter(({ symbol }) => !isOfResources(symbol, spec));
@@ -162,10 +169,11 @@ class ModuleEmitter {
     const archetypes = this.bodies
       .filter(({ body }) => body.kind === 'archetype')
       .map((body) => this.archetypeValue(body));
-    const forHosts = this.forHosts();
+    const { forHosts, links } = this.forHosts();
+    const system = this.system.emit(this.emitter, this.exported);
     const lazyOperators = this.operatorEmitter.emitLazyVariants();
     const moduleValue = this.moduleValue();
-    const code = [...operators, ...lazyOperators, ...bodies, ...tables, ...archetypes];
+    const code = [...operators, ...lazyOperators, ...bodies, ...tables, ...archetypes, ...links, system];
     // Unused `with` bindings are dropped, which can leave other names unused too.
     const used = wordsIn([moduleValue, ...forHosts, ...code]);
     const hoisted = this.hoisted(used);
@@ -188,18 +196,19 @@ class ModuleEmitter {
   }
 
   /** These come first in the file. So they may use the rest only inside functions. */
-  private forHosts(): readonly Doc[] {
+  private forHosts(): Record<'forHosts' | 'links', readonly Doc[]> {
     const { spec, exported, operators, initialValues } = this;
     const types = exported.emit();
     const bodies = this.bodies.map(({ body }) => body);
     const factories = new FactoryEmitter(bodies, this.needed, this.neededBy, exported, this.module);
     const { constantsType } = factories;
     const contents = { spec, name: this.modelName, constantsType, operators, initialValues };
-    return [
-      ...factories.emit(this.archetypeNames),
+    const forHosts = [
+      ...factories.emit(this.archetypeNames, (archetype) => this.system.modelsOf(archetype, exported)),
       ...types,
       new ModelFunctionEmitter(this.emitter, exported).emit(contents),
     ];
+    return { forHosts, links: factories.links.length === 0 ? [] : [join(factories.links, hardLine)] };
   }
 
   private header(): Doc {
@@ -242,6 +251,7 @@ class ModuleEmitter {
         ['constantOperatorNames', names(module.constantOperators)],
         ...this.optionalConstants(this.needed),
         ['memoSize', String(this.operatorEmitter.memoSize)],
+        ['system', `() => ${systemName}`],
       ]),
       ';',
     ];
@@ -534,28 +544,6 @@ function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: L
   return [...outline.libraries].some(
     ([symbol, module]) => module === 'Resources' && symbol.definition === definition,
   );
-}
-
-function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
-  return lines(
-    '{',
-    properties.map(([name, value]): Doc => (name === value ? name : [`${name}: `, value])),
-    '}',
-  );
-}
-
-function stringList(texts: readonly string[]): Doc {
-  return list('[', texts.map(quote), ']');
-}
-
-/** One item per line, each with a comma. */
-function lines(open: string, items: readonly Doc[], close: string): Doc {
-  if (items.length === 0) return open + close;
-  const body = join(
-    items.map((item): Doc => [item, ',']),
-    hardLine,
-  );
-  return [open, indent([hardLine, body]), hardLine, close];
 }
 
 /** Several names per line. */

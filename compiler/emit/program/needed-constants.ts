@@ -36,3 +36,9 @@ export function constantsIn(cores: readonly CoreArgument[], { operators }: Lower
   );
   return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));
 }
+
+/** Their names, in the order of their declaration. */
+export function constantNamesIn(cores: readonly CoreArgument[], spec: LoweredSpec): readonly string[] {
+  const read = constantsIn(cores, spec);
+  return spec.constants.filter((constant) => read.has(constant)).map(({ name }) => name);
+}

@@ -2,17 +2,18 @@
 // Comments and the names of sites ($line_column) give positions in raftkvs1.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat,
+  BLOCKED, DONE, Frame, Nat, add, append, applyFunction, asBoolean, cardinality, choose, concat,
   defaultInitValue, differenceWith, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
   except, exists, fail, failAssertion, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain,
-  interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
-  mergeWithPair, multiply, newBoundContext, notEquals, notMemberOf, plainOperators, recordMaker,
-  recordShape, schema, setFilter, setMap, site, subSeq, subtract, tail, toStringOf, union, unionWith,
-  withConstants,
+  interval, lazy, len, lessOrEqual, lessThan, linkFactory, makeFunction, makeRecord, makeSet,
+  makeTuple, memberOf, mergeWithPair, multiply, newBoundContext, notEquals, notMemberOf,
+  plainOperators, recordMaker, recordShape, schema, setFilter, setMap, site, subSeq, subtract, tail,
+  toStringOf, union, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
+  MPCalModule, MPCalProcTable, MPCalSystem, MPCalVariable, Plain, Readable, Resource, Schema, Value,
+  Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs1. */
@@ -55,6 +56,7 @@ export const mpcalModule: MPCalModule = {
     'BufferSize'
   ],
   memoSize: 11,
+  system: () => spec$system,
 };
 
 // -------- typed factories --------
@@ -111,6 +113,21 @@ export interface AServerBindings<Data$ = Value> {
     readonly appendEntriesCh: Indexed<never, Writable>;
     readonly becomeLeaderCh: Indexed<never, Writable>;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+  };
 }
 
 /** Creates a context that runs AServer. */
@@ -151,6 +168,21 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     readonly leaderTimeout: Readable & Writable;
     readonly appendEntriesCh: Resource;
     readonly becomeLeaderCh: Indexed<never, Writable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -193,6 +225,21 @@ export interface AServerAppendEntriesBindings<Data$ = Value> {
     readonly appendEntriesCh: Indexed<never, Readable>;
     readonly becomeLeaderCh: Resource;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+  };
 }
 
 /** Creates a context that runs AServerAppendEntries. */
@@ -234,6 +281,21 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
     readonly appendEntriesCh: Resource;
     readonly becomeLeaderCh: Resource;
   };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+  };
 }
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
@@ -272,6 +334,21 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Indexed<never, Writable>;
     readonly becomeLeaderCh: Indexed<never, Readable>;
+  };
+  /** For tsc only: the parameters that a node can bind. */
+  readonly '~models'?: {
+    state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votedFor: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesResponded: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    votesGranted: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
   };
 }
 
@@ -3905,6 +3982,459 @@ export const AClient: MPCalArchetype = {
   preAmble: AClient_preAmble,
 };
 
+linkFactory(newAServer, AServer);
+linkFactory(newAServerRequestVote, AServerRequestVote);
+linkFactory(newAServerAppendEntries, AServerAppendEntries);
+linkFactory(newAServerAdvanceCommitIndex, AServerAdvanceCommitIndex);
+linkFactory(newAServerBecomeLeader, AServerBecomeLeader);
+linkFactory(newAServerCrasher, AServerCrasher);
+linkFactory(newAClient, AClient);
+
+// -------- what the check assumed --------
+
+const variable$state: MPCalVariable = {
+  variable: 'state', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => follower(iface), $960_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $600_63)]
+};
+const variable$currentTerm: MPCalVariable = {
+  variable: 'currentTerm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => initialTerm(iface), $961_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $644_67)]
+};
+const variable$log: MPCalVariable = {
+  variable: 'log', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => initialLogs(iface),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $672_54)]
+};
+const variable$commitIndex: MPCalVariable = {
+  variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => 0, $964_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $675_41)]
+};
+const variable$nextIndex: MPCalVariable = {
+  variable: 'nextIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(
+    serverSet(iface),
+    () => makeFunction(serverSet(iface), () => 1, $965_47),
+    $965_26
+  ),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $482_47)]
+};
+const variable$matchIndex: MPCalVariable = {
+  variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(
+    serverSet(iface),
+    () => makeFunction(serverSet(iface), () => 0, $966_47),
+    $966_26
+  ),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $268_63)]
+};
+const variable$votedFor: MPCalVariable = {
+  variable: 'votedFor', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => nil(iface), $967_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $282_22)]
+};
+const variable$votesResponded: MPCalVariable = {
+  variable: 'votesResponded', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $968_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $601_40)]
+};
+const variable$votesGranted: MPCalVariable = {
+  variable: 'votesGranted', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $969_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $604_46)]
+};
+const variable$knownLeader: MPCalVariable = {
+  variable: 'knownLeader', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => nil(iface), $970_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $617_37)]
+};
+const variable$sm: MPCalVariable = {
+  variable: 'sm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptyStateMachine(iface), $971_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $658_49)]
+};
+const variable$smDomain: MPCalVariable = {
+  variable: 'smDomain', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $972_26),
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $659_50)]
+};
+const variable$commitIndex_2: MPCalVariable = {
+  variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => 0, $964_26),
+  elements: () => []
+};
+const variable$nextIndex_2: MPCalVariable = {
+  variable: 'nextIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(
+    serverSet(iface),
+    () => makeFunction(serverSet(iface), () => 1, $965_47),
+    $965_26
+  ),
+  elements: () => []
+};
+const variable$matchIndex_2: MPCalVariable = {
+  variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(
+    serverSet(iface),
+    () => makeFunction(serverSet(iface), () => 0, $966_47),
+    $966_26
+  ),
+  elements: () => []
+};
+const variable$sm_2: MPCalVariable = {
+  variable: 'sm', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptyStateMachine(iface), $971_26),
+  elements: () => []
+};
+const variable$smDomain_2: MPCalVariable = {
+  variable: 'smDomain', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $972_26),
+  elements: () => []
+};
+const variable$votedFor_2: MPCalVariable = {
+  variable: 'votedFor', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => nil(iface), $967_26),
+  elements: () => []
+};
+const variable$votesResponded_2: MPCalVariable = {
+  variable: 'votesResponded', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $968_26),
+  elements: () => []
+};
+const variable$votesGranted_2: MPCalVariable = {
+  variable: 'votesGranted', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => emptySet, $969_26),
+  elements: () => []
+};
+const variable$knownLeader_2: MPCalVariable = {
+  variable: 'knownLeader', arity: 1, isShared: true, constants: ['NumServers'],
+  initial: (iface) => makeFunction(serverSet(iface), () => nil(iface), $970_26),
+  elements: () => []
+};
+const spec$system: MPCalSystem = {
+  assumptions: [
+    {
+      place: 'raftkvs1.tla:32', text: 'NumServers \\in Nat', constants: ['NumServers'], isMembership: true,
+      value: (iface) => memberOf(numServers(iface), Nat, $32_8)
+    },
+    {
+      place: 'raftkvs1.tla:32', text: 'NumServers > 0', constants: ['NumServers'],
+      value: (iface) => greaterThan(numServers(iface), 0, $32_30)
+    },
+    {
+      place: 'raftkvs1.tla:33', text: 'NumClients \\in Nat', constants: ['NumClients'], isMembership: true,
+      value: (iface) => memberOf(numClients(iface), Nat, $33_8)
+    },
+    {
+      place: 'raftkvs1.tla:34', text: 'MaxAppendEntries \\in Nat', constants: ['MaxAppendEntries'], isMembership: true,
+      value: (iface) => memberOf(maxAppendEntries(iface), Nat, $34_8)
+    },
+    {
+      place: 'raftkvs1.tla:34', text: 'MaxAppendEntries > 0', constants: ['MaxAppendEntries'],
+      value: (iface) => greaterThan(maxAppendEntries(iface), 0, $34_36)
+    },
+    {
+      place: 'raftkvs1.tla:35', text: 'MaxApply \\in Nat', constants: ['MaxApply'], isMembership: true,
+      value: (iface) => memberOf(maxApply(iface), Nat, $35_8)
+    },
+    {
+      place: 'raftkvs1.tla:35', text: 'MaxApply > 0', constants: ['MaxApply'],
+      value: (iface) => greaterThan(maxApply(iface), 0, $35_28)
+    },
+  ],
+  processes: [
+    {
+      name: 'server',
+      archetype: 'AServer',
+      place: 'raftkvs1.tla:980',
+      ids: (iface) => serverSet(iface),
+      values: {
+        srvId: { value: (iface) => iface.self },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:992', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        netLen: {
+          place: 'raftkvs1.tla:993', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs1.tla:994', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:995', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs1.tla:983', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs1.tla:983', uses: 'rw' },
+        log: { ...variable$log, place: 'raftkvs1.tla:984', uses: 'rw' },
+        plog: {
+          place: 'raftkvs1.tla:996', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs1.tla:985', uses: 'rw' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs1.tla:985', uses: 'rw' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs1.tla:985', uses: 'rw' },
+        votedFor: { ...variable$votedFor, place: 'raftkvs1.tla:986', uses: 'rw' },
+        votesResponded: { ...variable$votesResponded, place: 'raftkvs1.tla:986', uses: 'rw' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs1.tla:986', uses: 'rw' },
+        leader: { ...variable$knownLeader, place: 'raftkvs1.tla:987', uses: 'rw' },
+        sm: { ...variable$sm, place: 'raftkvs1.tla:988', uses: 'rw' },
+        smDomain: { ...variable$smDomain, place: 'raftkvs1.tla:988', uses: 'rw' },
+        leaderTimeout: {
+          place: 'raftkvs1.tla:997', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: 'w'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs1.tla:998', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs1.tla:999', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'w'
+        },
+      },
+    },
+    {
+      name: 'serverRequestVote',
+      archetype: 'AServerRequestVote',
+      place: 'raftkvs1.tla:1001',
+      ids: (iface) => serverRequestVoteSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(1, numServers(iface), $1002_29), $1002_9) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:1013', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs1.tla:1014', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs1.tla:1015', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1016', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs1.tla:1004', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs1.tla:1004', uses: 'rw' },
+        log: { ...variable$log, place: 'raftkvs1.tla:1005', uses: 'r' },
+        plog: {
+          place: 'raftkvs1.tla:1017', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: ''
+        },
+        commitIndex: { ...variable$commitIndex_2, place: 'raftkvs1.tla:1006', uses: '' },
+        nextIndex: { ...variable$nextIndex_2, place: 'raftkvs1.tla:1006', uses: '' },
+        matchIndex: { ...variable$matchIndex_2, place: 'raftkvs1.tla:1006', uses: '' },
+        votedFor: { ...variable$votedFor, place: 'raftkvs1.tla:1007', uses: 'w' },
+        votesResponded: { ...variable$votesResponded, place: 'raftkvs1.tla:1007', uses: 'w' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs1.tla:1007', uses: 'w' },
+        leader: { ...variable$knownLeader, place: 'raftkvs1.tla:1008', uses: 'w' },
+        sm: { ...variable$sm_2, place: 'raftkvs1.tla:1009', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs1.tla:1009', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs1.tla:1018', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: 'rw'
+        },
+        appendEntriesCh: {
+          place: 'raftkvs1.tla:1019', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: ''
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs1.tla:1020', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'w'
+        },
+      },
+    },
+    {
+      name: 'serverAppendEntries',
+      archetype: 'AServerAppendEntries',
+      place: 'raftkvs1.tla:1022',
+      ids: (iface) => serverAppendEntriesSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(2, numServers(iface), $1023_31), $1023_9) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:1034', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs1.tla:1035', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        netEnabled: {
+          place: 'raftkvs1.tla:1036', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1037', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        state: { ...variable$state, place: 'raftkvs1.tla:1025', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs1.tla:1025', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs1.tla:1026', uses: 'r' },
+        plog: {
+          place: 'raftkvs1.tla:1038', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs1.tla:1027', uses: 'r' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs1.tla:1027', uses: 'rw' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs1.tla:1027', uses: 'rw' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs1.tla:1028', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs1.tla:1028', uses: '' },
+        votesGranted: { ...variable$votesGranted_2, place: 'raftkvs1.tla:1028', uses: '' },
+        leader: { ...variable$knownLeader_2, place: 'raftkvs1.tla:1029', uses: '' },
+        sm: { ...variable$sm_2, place: 'raftkvs1.tla:1030', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs1.tla:1030', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs1.tla:1039', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: ''
+        },
+        appendEntriesCh: {
+          place: 'raftkvs1.tla:1040', macro: 'CustomInChan', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'r'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs1.tla:1041', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: ''
+        },
+      },
+    },
+    {
+      name: 'serverAdvanceCommitIndex',
+      archetype: 'AServerAdvanceCommitIndex',
+      place: 'raftkvs1.tla:1043',
+      ids: (iface) => serverAdvanceCommitIndexSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(3, numServers(iface), $1044_36), $1044_9) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:1055', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        netLen: {
+          place: 'raftkvs1.tla:1056', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: ''
+        },
+        netEnabled: {
+          place: 'raftkvs1.tla:1057', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1058', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: ''
+        },
+        state: { ...variable$state, place: 'raftkvs1.tla:1046', uses: 'r' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs1.tla:1046', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs1.tla:1047', uses: 'r' },
+        plog: {
+          place: 'raftkvs1.tla:1059', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: ''
+        },
+        commitIndex: { ...variable$commitIndex, place: 'raftkvs1.tla:1048', uses: 'rw' },
+        nextIndex: { ...variable$nextIndex_2, place: 'raftkvs1.tla:1048', uses: '' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs1.tla:1048', uses: 'r' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs1.tla:1049', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs1.tla:1049', uses: '' },
+        votesGranted: { ...variable$votesGranted_2, place: 'raftkvs1.tla:1049', uses: '' },
+        leader: { ...variable$knownLeader_2, place: 'raftkvs1.tla:1050', uses: '' },
+        sm: { ...variable$sm, place: 'raftkvs1.tla:1051', uses: 'rw' },
+        smDomain: { ...variable$smDomain, place: 'raftkvs1.tla:1051', uses: 'rw' },
+        leaderTimeout: {
+          place: 'raftkvs1.tla:1060', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: ''
+        },
+        appendEntriesCh: {
+          place: 'raftkvs1.tla:1061', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: ''
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs1.tla:1062', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: ''
+        },
+      },
+    },
+    {
+      name: 'serverBecomeLeader',
+      archetype: 'AServerBecomeLeader',
+      place: 'raftkvs1.tla:1064',
+      ids: (iface) => serverBecomeLeaderSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(4, numServers(iface), $1065_30), $1065_9) },
+      },
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:1076', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: ''
+        },
+        netLen: {
+          place: 'raftkvs1.tla:1077', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: ''
+        },
+        netEnabled: {
+          place: 'raftkvs1.tla:1078', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1079', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: ''
+        },
+        state: { ...variable$state, place: 'raftkvs1.tla:1067', uses: 'rw' },
+        currentTerm: { ...variable$currentTerm, place: 'raftkvs1.tla:1067', uses: 'r' },
+        log: { ...variable$log, place: 'raftkvs1.tla:1068', uses: 'r' },
+        plog: {
+          place: 'raftkvs1.tla:1080', macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: ''
+        },
+        commitIndex: { ...variable$commitIndex_2, place: 'raftkvs1.tla:1069', uses: '' },
+        nextIndex: { ...variable$nextIndex, place: 'raftkvs1.tla:1069', uses: 'w' },
+        matchIndex: { ...variable$matchIndex, place: 'raftkvs1.tla:1069', uses: 'w' },
+        votedFor: { ...variable$votedFor_2, place: 'raftkvs1.tla:1070', uses: '' },
+        votesResponded: { ...variable$votesResponded_2, place: 'raftkvs1.tla:1070', uses: '' },
+        votesGranted: { ...variable$votesGranted, place: 'raftkvs1.tla:1070', uses: 'r' },
+        leader: { ...variable$knownLeader, place: 'raftkvs1.tla:1071', uses: 'w' },
+        sm: { ...variable$sm_2, place: 'raftkvs1.tla:1072', uses: '' },
+        smDomain: { ...variable$smDomain_2, place: 'raftkvs1.tla:1072', uses: '' },
+        leaderTimeout: {
+          place: 'raftkvs1.tla:1081', macro: 'LeaderTimeout', isOwnMacro: true, variable: 'elections', uses: ''
+        },
+        appendEntriesCh: {
+          place: 'raftkvs1.tla:1082', macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+        },
+        becomeLeaderCh: {
+          place: 'raftkvs1.tla:1083', macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'r'
+        },
+      },
+    },
+    {
+      name: 'crasher',
+      archetype: 'AServerCrasher',
+      place: 'raftkvs1.tla:1085',
+      ids: (iface) => serverCrasherSet(iface),
+      values: {
+        srvId: { value: (iface) => subtract(iface.self, multiply(5, numServers(iface), $1086_19), $1086_9) },
+      },
+      mappings: {
+        netEnabled: {
+          place: 'raftkvs1.tla:1088', macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'w'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1089', macro: 'PerfectFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'w'
+        },
+      },
+    },
+    {
+      name: 'client',
+      archetype: 'AClient',
+      place: 'raftkvs1.tla:1091',
+      ids: (iface) => clientSet(iface),
+      values: {},
+      mappings: {
+        net: {
+          place: 'raftkvs1.tla:1094', macro: 'ReliableLink', isOwnMacro: true, variable: 'network', arity: 1, uses: 'rw'
+        },
+        netLen: {
+          place: 'raftkvs1.tla:1095', macro: 'NetBufferLength', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+        },
+        fd: {
+          place: 'raftkvs1.tla:1096', macro: 'UnreliableFD', isOwnMacro: true, variable: 'fd', arity: 1, uses: 'r'
+        },
+        reqCh: {
+          place: 'raftkvs1.tla:1097', macro: 'Requests', isOwnMacro: true, variable: 'requests', uses: 'r'
+        },
+        respCh: {
+          place: 'raftkvs1.tla:1098', macro: 'Responses', isOwnMacro: true, variable: 'responses', uses: 'w'
+        },
+        timeout: {
+          place: 'raftkvs1.tla:1099', macro: 'ClientTimeout', isOwnMacro: true, variable: 'clientTimeouts', uses: 'rw'
+        },
+      },
+    },
+  ],
+  environment: [],
+};
+
+const $32_8 = site('raftkvs1.tla', 32, 8, 'NumServers \\in Nat');
+const $32_30 = site('raftkvs1.tla', 32, 30, 'NumServers > 0');
+const $33_8 = site('raftkvs1.tla', 33, 8, 'NumClients \\in Nat');
+const $34_8 = site('raftkvs1.tla', 34, 8, 'MaxAppendEntries \\in Nat');
+const $34_36 = site('raftkvs1.tla', 34, 36, 'MaxAppendEntries > 0');
+const $35_8 = site('raftkvs1.tla', 35, 8, 'MaxApply \\in Nat');
+const $35_28 = site('raftkvs1.tla', 35, 28, 'MaxApply > 0');
 const $41_32 = site('raftkvs1.tla', 41, 32, '1..NumServers');
 const $42_32 = site('raftkvs1.tla', 42, 32, '(1 * NumServers + 1)..(2 * NumServers)');
 const $42_33 = site('raftkvs1.tla', 42, 33, '1 * NumServers');
@@ -4061,6 +4591,7 @@ const $254_13 = site('raftkvs1.tla', 254, 13, 'fd[dest]');
 const $263_13 = site('raftkvs1.tla', 263, 13, 'term > currentTerm[srvId]');
 const $264_17 = site('raftkvs1.tla', 264, 17, 'state[srvId] = Leader');
 const $268_52 = site('raftkvs1.tla', 268, 52, 'matchIndex[srvId][srvId]');
+const $268_63 = site('raftkvs1.tla', 268, 63, 'srvId');
 const $269_25 = site('raftkvs1.tla', 269, 25, 'written < Len(xlog)');
 const $269_35 = site('raftkvs1.tla', 269, 35, 'Len(xlog)');
 const $271_53 = site('raftkvs1.tla', 271, 53, 'SubSeq(xlog, written + 1, Len(xlog))');
@@ -4076,6 +4607,7 @@ const $276_41 = site('raftkvs1.tla', 276, 41, '{asked[k] : k \\in 1..Len(asked)}
 const $276_42 = site('raftkvs1.tla', 276, 42, 'asked[k]');
 const $276_59 = site('raftkvs1.tla', 276, 59, '1..Len(asked)');
 const $276_62 = site('raftkvs1.tla', 276, 62, 'Len(asked)');
+const $282_22 = site('raftkvs1.tla', 282, 22, 'srvId');
 const $454_21 = site('raftkvs1.tla', 454, 21, 'm.mtype');
 const $454_21b = site('raftkvs1.tla', 454, 21, 'm.mtype = AppendEntriesResponse');
 const $455_32 = site('raftkvs1.tla', 455, 32, 'm.mterm');
@@ -4109,6 +4641,7 @@ const $475_40b = site('raftkvs1.tla', 475, 40, 'm.mprevLogIndex > matched[j]');
 const $475_58 = site('raftkvs1.tla', 475, 58, 'matched[j]');
 const $479_52 = site('raftkvs1.tla', 479, 52, 'm.mmatchIndex');
 const $479_67 = site('raftkvs1.tla', 479, 67, 'matched[j]');
+const $482_47 = site('raftkvs1.tla', 482, 47, 'srvId');
 const $482_57 = site('raftkvs1.tla', 482, 57, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
 const $482_78 = site('raftkvs1.tla', 482, 78, 'prev + Len(entries)');
 const $482_78b = site('raftkvs1.tla', 482, 78, 'prev + Len(entries) + 1');
@@ -4218,12 +4751,16 @@ const $599_32 = site('raftkvs1.tla', 599, 32, 'm.mterm');
 const $600_25 = site('raftkvs1.tla', 600, 25, 'm.mterm');
 const $600_25b = site('raftkvs1.tla', 600, 25, 'm.mterm = currentTerm[srvId]');
 const $600_57 = site('raftkvs1.tla', 600, 57, 'state[srvId] = Candidate');
+const $600_63 = site('raftkvs1.tla', 600, 63, 'srvId');
+const $601_40 = site('raftkvs1.tla', 601, 40, 'srvId');
 const $601_50 = site('raftkvs1.tla', 601, 50, 'votesResponded[srvId] \\cup {m.msource}');
 const $601_78 = site('raftkvs1.tla', 601, 78, 'm.msource');
 const $602_29 = site('raftkvs1.tla', 602, 29, 'm.mvoteGranted');
 const $603_45 = site('raftkvs1.tla', 603, 45, 'votesGranted[srvId] \\cup {m.msource}');
 const $603_71 = site('raftkvs1.tla', 603, 71, 'm.msource');
+const $604_46 = site('raftkvs1.tla', 604, 46, 'srvId');
 const $616_23 = site('raftkvs1.tla', 616, 23, 'waiting # {}');
+const $617_37 = site('raftkvs1.tla', 617, 37, 'srvId');
 const $618_27 = site('raftkvs1.tla', 618, 27, 'hint # Nil');
 const $619_25 = site('raftkvs1.tla', 619, 25, 'hint # srvId');
 const $619_48 = site('raftkvs1.tla', 619, 48, 'fd[hint]');
@@ -4241,13 +4778,16 @@ const $636_26 = site('raftkvs1.tla', 636, 26, 'round + 1');
 const $637_30 = site('raftkvs1.tla', 637, 30, '{srvId}');
 const $641_24 = site('raftkvs1.tla', 641, 24, 'next <= NumServers');
 const $643_25 = site('raftkvs1.tla', 643, 25, 'next # srvId');
+const $644_67 = site('raftkvs1.tla', 644, 67, 'srvId');
 const $646_29 = site('raftkvs1.tla', 646, 29, 'next + 1');
 const $650_23 = site('raftkvs1.tla', 650, 23, 'asked # <<>>');
 const $653_24 = site('raftkvs1.tla', 653, 24, 'asked # <<>>');
 const $656_35 = site('raftkvs1.tla', 656, 35, 'Head(asked)');
 const $657_31 = site('raftkvs1.tla', 657, 31, 'request.mcmd');
 const $657_31b = site('raftkvs1.tla', 657, 31, 'request.mcmd.key');
+const $658_49 = site('raftkvs1.tla', 658, 49, 'srvId');
 const $659_33 = site('raftkvs1.tla', 659, 33, 'key \\in smDomain[srvId]');
+const $659_50 = site('raftkvs1.tla', 659, 50, 'srvId');
 const $661_29 = site('raftkvs1.tla', 661, 29, 'request.msource');
 const $661_64 = site('raftkvs1.tla', 661, 64, 'request.mcmd');
 const $662_78 = site('raftkvs1.tla', 662, 78, 'request.msource');
@@ -4256,9 +4796,11 @@ const $669_23 = site('raftkvs1.tla', 669, 23, 'idx > 1');
 const $670_62 = site('raftkvs1.tla', 670, 62, 'idx - 1');
 const $670_71 = site('raftkvs1.tla', 670, 71, 'from + MaxApply');
 const $671_25 = site('raftkvs1.tla', 671, 25, 'from < to');
+const $672_54 = site('raftkvs1.tla', 672, 54, 'srvId');
 const $672_62 = site('raftkvs1.tla', 672, 62, 'from + 1');
 const $673_42 = site('raftkvs1.tla', 673, 42, 'applied[1]');
 const $674_48 = site('raftkvs1.tla', 674, 48, 'applied[2]');
+const $675_41 = site('raftkvs1.tla', 675, 41, 'srvId');
 const $678_25 = site('raftkvs1.tla', 678, 25, 'to = idx - 1');
 const $678_30 = site('raftkvs1.tla', 678, 30, 'idx - 1');
 const $704_19 = site('raftkvs1.tla', 704, 19, 'state[srvId] # Leader');
@@ -4392,6 +4934,16 @@ const $971_26 = site('raftkvs1.tla', 971, 26, '[i \\in ServerSet |-> EmptyStateM
 const $972_26 = site('raftkvs1.tla', 972, 26, '[i \\in ServerSet |-> {}]');
 const $974_27 = site('raftkvs1.tla', 974, 27, '[i \\in ServerSet |-> <<>>]');
 const $975_27 = site('raftkvs1.tla', 975, 27, '[i \\in ServerSet |-> <<>>]');
+const $1002_9 = site('raftkvs1.tla', 1002, 9, 'serverRequestVote - 1 * NumServers');
+const $1002_29 = site('raftkvs1.tla', 1002, 29, '1 * NumServers');
+const $1023_9 = site('raftkvs1.tla', 1023, 9, 'serverAppendEntries - 2 * NumServers');
+const $1023_31 = site('raftkvs1.tla', 1023, 31, '2 * NumServers');
+const $1044_9 = site('raftkvs1.tla', 1044, 9, 'serverAdvanceCommitIndex - 3 * NumServers');
+const $1044_36 = site('raftkvs1.tla', 1044, 36, '3 * NumServers');
+const $1065_9 = site('raftkvs1.tla', 1065, 9, 'serverBecomeLeader - 4 * NumServers');
+const $1065_30 = site('raftkvs1.tla', 1065, 30, '4 * NumServers');
+const $1086_9 = site('raftkvs1.tla', 1086, 9, 'crasher - 5 * NumServers');
+const $1086_19 = site('raftkvs1.tla', 1086, 19, '5 * NumServers');
 const $1269_40 = site('raftkvs1.tla', 1269, 40, '6 * NumServers');
 const $1269_40b = site('raftkvs1.tla', 1269, 40, '6 * NumServers + 1');
 const $1271_33 = site('raftkvs1.tla', 1271, 33, '"old" \\o ToString(number)');

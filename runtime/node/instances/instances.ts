@@ -6,6 +6,8 @@ import type { Clock, DurableStore, MPCalContext, Resource, Scheduler } from '../
 import { unknownFault } from '../../option-faults.ts';
 import { closedError, hasCode, requireNumber, ResourceError } from '../../resources/errors.ts';
 import type { CallOptions, ClockResource, Endpoint } from '../../resources/index.ts';
+import type { Binder } from '../binding/binder.ts';
+import type { MadeResources, ParamsOf } from '../binding/types.ts';
 import { Census } from './census.ts';
 import { EntryTable } from './entry-table.ts';
 import { Program } from './program.ts';
@@ -26,12 +28,14 @@ import { Share } from './share.ts';
 import { instanceStatuses } from './table.ts';
 import type { InstanceHost, InstanceRow, InstanceStatus, InstanceTable, SharedStorage } from './table.ts';
 
-type ParamsOf<Bindings> = Bindings extends { readonly params?: infer Params } ? NonNullable<Params> : unknown;
 type RefNames<Params> = {
   [Name in keyof Params]: Params[Name] extends Resource ? Name : never;
 }[keyof Params];
 export type RefParamsOf<Bindings> = Pick<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
 export type InputOf<Bindings> = Omit<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
+/** The host's resources, and those that the node adds. */
+export type BoundParams<Bindings, Params> = Pick<Params, RefNames<Params>> &
+  Omit<MadeResources<Bindings>, RefNames<Params>>;
 export type IdOf<Bindings> = Bindings extends { readonly self: infer Self }
   ? Extract<Self, InstanceId>
   : never;
@@ -53,6 +57,8 @@ export interface InstancesOptions<Id, Params> extends DurableStateOptions {
    * instance's own, and all others are shared.
    */
   readonly params: (self: Id) => Params;
+  /** The `ref` parameters and the ASSUMEs that are not compared with the spec. */
+  readonly waive?: readonly string[];
   /** A finished instance is deleted after this time. Default: never. */
   readonly retentionMilliseconds?: number;
   /** Called when an instance has been parked. Default: a warning. */
@@ -73,12 +79,21 @@ export interface InstancesHome {
   readonly store: DurableStore;
   readonly scheduler: Scheduler;
   readonly clock: ClockResource;
+  readonly binder: Binder;
   readonly keep: (resource: Resource) => void;
 }
 
 type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
 
-const optionNames = ['constants', 'params', 'version', 'migrate', 'retentionMilliseconds', 'onFailure'];
+const optionNames = [
+  'constants',
+  'params',
+  'version',
+  'migrate',
+  'retentionMilliseconds',
+  'onFailure',
+  'waive',
+];
 
 /** An option such as `timeout` would be ignored, and the request could then wait for ever. */
 function signalOf(method: string, options: CallOptions | undefined): AbortSignal | undefined {
@@ -124,7 +139,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
     requireNumber('the version of instances', version, 0, true);
     const isShared = 'openInstances' in store.storage;
-    const program = new Program(factory, options, isShared);
+    const program = new Program(factory, options, isShared, home);
     const warn = (error: unknown): void => scheduler.environment.warn?.(errorOf(error));
     const warnOf = (id: InstanceId, cause: Error): void => {
       const message = `${titleOf(name, id)} has failed: ${cause.message}`;

@@ -77,6 +77,10 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     this.idOffset = Math.floor((options.environment ?? nodeEnvironment()).random() * 2 ** 52);
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Endpoint'];
+  }
+
   /** The number of calls that await their answer. */
   get pending(): number {
     return this.unsettled;

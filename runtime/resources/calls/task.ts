@@ -99,6 +99,10 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     this.environment = environment;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Task'];
+  }
+
   /** Node only: the progress of the last call. One that waits for its commit or for the disk counts as running. */
   get stage(): 'idle' | 'running' | 'ended' {
     if (this.closed || (!this.isBusy && this.written === undefined)) return 'idle';

@@ -49,6 +49,10 @@ export class ClockResource extends Resource {
     environment.simulation?.onClockJump(() => this.ring());
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Clock'];
+  }
+
   /** Node only: the Unix time that a section would read now. */
   now(): number {
     // In this order, a pause between the two readings cannot enlarge the offset.

@@ -55,6 +55,10 @@ export class CustomInChan extends Resource {
     this.lastReadMilliseconds = this.environment.clock.nowMilliseconds();
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['IntervalChannel'];
+  }
+
   override innerResources(): readonly Resource[] {
     return [this.channel];
   }

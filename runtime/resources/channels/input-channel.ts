@@ -39,6 +39,10 @@ export class InputChannel<T = Plain> extends Resource {
     requireNumber('the capacity of an input channel', this.capacity, 1, true);
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['InputChannel'];
+  }
+
   /** Number of values in the channel. */
   get length(): number {
     return this.queue.length;

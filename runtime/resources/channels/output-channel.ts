@@ -61,6 +61,10 @@ export class OutputChannel<T = Value> extends Resource {
     this.feed.onFailure(() => this.wake());
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['OutputChannel', 'SingleOutputChannel'];
+  }
+
   /**
    * Waits for the next value. After `close`, returns the remaining values and then rejects with RESOURCE_CLOSED. If a
    * committed value is lost, rejects with the cause, such as a DurabilityError. Not available if the channel has a

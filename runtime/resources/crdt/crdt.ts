@@ -87,6 +87,10 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
     this.warnOfFlaw();
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Crdt', this.replica.lattice.model ?? [], this.records ? 'DurableCrdt' : []].flat();
+  }
+
   /** The committed value, as a read would give it. It stays available after `close`. */
   get value(): Value {
     return this.replica.lattice.read(this.replica.current.state);

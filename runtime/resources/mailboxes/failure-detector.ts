@@ -47,6 +47,10 @@ export class FailureDetector extends Resource {
     this.context = { environment, transport, counters: newCounters(), frameLimitBytes };
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['FailureDetector'];
+  }
+
   get counters(): NetworkCounters {
     return this.context.counters;
   }

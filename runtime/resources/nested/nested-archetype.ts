@@ -20,6 +20,8 @@ export interface NestedArchetypeOptions<Read, Written> {
   readonly reads?: Schema<Read>;
   /** The type of the values that sections write. The archetypes never see any other. */
   readonly writes?: Schema<Written>;
+  /** The mapping macros that the archetypes implement. Default: a binding is unchecked. */
+  readonly satisfiedModels?: readonly string[];
   /** Runs the contexts that the factory gives no scheduler, and supplies the clock. Default: that of the process. */
   readonly scheduler?: Scheduler;
 }
@@ -66,6 +68,10 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     );
     this.arbiter = new Arbiter(this.inner, this.clock, () => this.wake());
     this.dependsOnStores = this.inner.stores;
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return this.options.satisfiedModels;
   }
 
   /** Says where each nested archetype stands, and what it waits for. */

@@ -68,6 +68,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private readonly settings: ReplicaSettings;
   private readonly lingerMilliseconds: number;
   private readonly replica: Replica;
+  private readonly hasDisk: boolean;
   private learned: Value;
   private request: Request | undefined = undefined;
   /** Takes the outcome of the request that the replica has. */
@@ -88,6 +89,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.settings = settings;
     this.lingerMilliseconds = lingerMilliseconds;
     this.learned = valueIn(disk.value);
+    this.hasDisk = disk.durableStorage !== undefined;
     this.replica = new Replica(settings, disk, {
       isBusy: () => this.users.size === 0 || [...this.users].some((user) => user.currentLabel !== undefined),
       notice: (notice) => this.take(notice),
@@ -98,6 +100,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       this.answer?.('unknown');
       this.wake();
     });
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Replicated', ...(this.hasDisk ? ['Persistent'] : []), 'SharedVariable', 'Immutable'];
   }
 
   /** The latest value that this replica has learned. Other replicas may be ahead. It stays readable after `close`. */
