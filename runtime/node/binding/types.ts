@@ -130,7 +130,7 @@ type Demands<Model, By extends Method> = Readonly<Record<Field<Model, 'options',
 
 /** A resource of the wrong type must not pass for options. */
 type Setting<Model, By extends Method> =
-  | (KindOf<Model>['options'] & Demands<Model, By> & { readonly commit?: never })
+  | (KindOf<Model>['options'] & Demands<Model, By> & object & { readonly commit?: never })
   | ('options' extends keyof Model ? never : KindOf<Model>['short']);
 
 type OptionalNames<Models, By extends Method> = {
