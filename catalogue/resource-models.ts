@@ -59,7 +59,8 @@ export interface Mapping {
   readonly variable?: string;
   /** The number of indices. Default: 0. */
   readonly arity?: number;
-  readonly uses: '' | 'r' | 'w' | 'rw';
+  /** `r` if the archetype reads it, then `w` if it writes it. */
+  readonly uses: string;
   /** Every process that has the variable uses only its element at `self`. */
   readonly isOwnElement?: boolean;
   /** A process may notice what another does to a resource that `isLocal`. */
@@ -89,8 +90,10 @@ export interface Assumption {
   readonly text: string;
   /** The constants that it reads. */
   readonly constants: readonly string[];
-  /** It has the form `x \in S` or `x \subseteq S`, so a value of another kind breaks it. */
+  /** It is `x \in S` or `x \subseteq S` for a set of one kind, such as `Nat`, so a value of another kind breaks it. */
   readonly isMembership?: boolean;
+  /** It is more than arithmetic and comparisons, so it may take long. */
+  readonly hasLoop?: boolean;
   /** Why no program evaluates it. */
   readonly obstacle?: string;
 }

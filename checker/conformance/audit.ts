@@ -55,6 +55,11 @@ export class RunAudit {
   private readonly waived: readonly string[];
   private readonly starts: readonly LoggedStart[];
   private readonly firstPlace: LogPlace;
+  /** For each global variable, the nodes that hold it, or its lists of replicas. */
+  private readonly copies = new Map<
+    string,
+    { readonly holders: Set<unknown>; readonly isWritten: boolean }
+  >();
   /** By their texts, each with the first context that had it. */
   private readonly findings = new Map<
     string,
@@ -103,11 +108,16 @@ export class RunAudit {
         if (this.waived.includes(name) || [...this.waived, ...(start.waived ?? [])].includes(parameter.name))
           this.add(bindingFinding(name, mapping, 'waived'), start);
         else if (resources !== undefined)
-          for (const resource of resources)
-            this.add(
-              judgeBinding(name, mapping, resource, () => initial && this.spec.constantValue(initial)),
-              start,
+          for (const resource of resources) {
+            const finding = judgeBinding(
+              name,
+              mapping,
+              resource,
+              () => initial && this.spec.constantValue(initial),
             );
+            this.add(finding, start);
+            this.add(this.copyOf(name, mapping, resource, start), start);
+          }
         else if (mapping.macro !== undefined)
           this.add(bindingFinding(name, mapping, 'unchecked', 'the log does not name the resource'), start);
       }
@@ -184,6 +194,37 @@ export class RunAudit {
       'unchecked',
       `${reason}. It holds with the values of this validation`,
     );
+  }
+
+  /** Each resource may satisfy its model, and still not be the same as that of another node. */
+  private copyOf(
+    name: string,
+    mapping: MappedParameter['mapping'],
+    { models = [], replicas = [] }: ResourceDescription,
+    { node }: LoggedStart,
+  ): Finding | undefined {
+    const { variable, arity = 0, uses, isOwnMacro } = mapping;
+    const [group, ids] = replicas;
+    const isLocal =
+      arity === 0 && models.some((model) => ['SharedVariable', 'Channel', 'PersistentLog'].includes(model));
+    if (variable === undefined || isOwnMacro === true || (ids === undefined && !isLocal)) return undefined;
+    const key = `${variable} ${group}`;
+    const { holders, isWritten } = this.copies.get(key) ?? { holders: new Set<unknown>(), isWritten: false };
+    this.copies.set(key, { holders: holders.add(ids ?? node), isWritten: isWritten || uses.includes('w') });
+    if (holders.size < 2 || !(isWritten || uses.includes('w'))) return undefined;
+    return ids === undefined
+      ? bindingFinding(
+          name,
+          mapping,
+          'unchecked',
+          'several nodes have the variable, and each may have its own copy',
+        )
+      : bindingFinding(
+          name,
+          mapping,
+          'broken',
+          `the nodes disagree on its replicas: ${[...holders].join(' and ')}`,
+        );
   }
 
   private add(finding: Finding | undefined, start: LoggedStart | undefined): void {

@@ -46,7 +46,7 @@ export interface ADeviceBindings<Data$ = Value> {
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
     api: { model: 'Endpoint'; reads: Request; writes: Items };
-    cart: { model: 'Crdt'; writes: Item; constants: 'Devices' };
+    cart: { model: 'Crdt'; writes: Item; ids: 'Devices' };
     screen: { model: 'SharedVariable' };
   };
 }

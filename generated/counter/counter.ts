@@ -40,7 +40,7 @@ export interface ANodeBindings<Data$ = Value> {
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
-    counter: { model: 'Replicated'; reads: Counter; constants: 'Nodes' };
+    counter: { model: 'Replicated'; reads: Counter; constants: 'Nodes'; ids: 'Nodes' };
   };
 }
 

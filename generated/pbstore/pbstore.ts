@@ -53,7 +53,7 @@ export interface AServerBindings<Data$ = Value> {
   readonly '~models'?: {
     api: { model: 'Endpoint'; reads: Request; writes: Reply };
     net: { model: 'RelaxedMailbox'; reads: Message; constants: 'Servers' };
-    view: { model: 'Replicated'; reads: View; constants: 'Servers' };
+    view: { model: 'Replicated'; reads: View; constants: 'Servers'; ids: 'Servers' };
     store: { model: 'Persistent' };
     beat: { model: 'Timer' };
     silence: { model: 'Timer' };

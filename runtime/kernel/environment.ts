@@ -42,6 +42,8 @@ export interface Environment {
    * unsubscribes.
    */
   onStandstill?(listener: () => void): () => void;
+  /** Runs a pure computation, and throws if it takes longer. Without it, there is no limit. */
+  readonly withinTime?: <Result>(milliseconds: number, compute: () => Result) => Result;
   /** Only `simulate` sets this. It may change in any release. */
   readonly simulation?: SimulationHooks;
 }

@@ -23,8 +23,8 @@ import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
-import { Binder, startOf } from './binding/binder.ts';
-import type { Binding, Given } from './binding/binder.ts';
+import { Binder, Binding, startOf } from './binding/binder.ts';
+import type { Given } from './binding/binder.ts';
 import { openParameters } from './binding/plan.ts';
 import type {
   HostBindings,
@@ -374,22 +374,22 @@ export class SystemNode<Self = Plain> {
     const options = durable === true ? {} : durable === false ? undefined : durable;
     const isInstance = bindings.self !== undefined || options?.name !== undefined;
     const claims = [this.hostEnds.claim(given.params)];
+    const [made, ended] = [new Binding(), new AbortController()];
     let home: StateHome | undefined;
     let context: MPCalContext | undefined;
     try {
       const all = [withAssumptions({ waive }), ...configs];
-      const made = this.bind(factory, onStarted === undefined ? 'run' : 'start', given, configs);
-      claims.push(this.hostEnds.claim(made?.params));
-      if (made !== undefined && made.opening.length > 0) await this.opened(Promise.all(made.opening));
+      const isBound = this.bind(factory, onStarted === undefined ? 'run' : 'start', given, configs, made);
+      claims.push(this.hostEnds.claim(made.params));
+      if (made.opening.length > 0) await this.opened(Promise.all(made.opening));
       // The node may have closed meanwhile.
       if (options !== undefined && this.closing === undefined) home = await this.stateHome(options);
       if ((this.closing ?? this.graceful) === undefined) {
         if (home !== undefined) all.unshift(withStateHome(home));
-        const complete =
-          made === undefined ? given : { ...given, params: { ...given.params, ...made.params } };
+        const complete = !isBound ? given : { ...given, params: { ...given.params, ...made.params } };
         context = this.newContext(factory, complete as Bindings, all);
-        for (const work of made?.work ?? []) work().catch((error: unknown) => this.fail(error));
-        onStarted?.({ ...Object.fromEntries(context.refParams), ...made?.resources });
+        for (const work of made.work) work(ended.signal).catch((error: unknown) => this.fail(error));
+        onStarted?.({ ...Object.fromEntries(context.refParams), ...made.resources });
         await this.runContext(context);
         const [ofHost, ofNode] = claims;
         ofHost?.finish(!isInstance && this.closing === undefined);
@@ -399,28 +399,31 @@ export class SystemNode<Self = Plain> {
       // A program with one archetype has nothing left to do, and must be able to end.
       if (context === undefined && (isInstance || this.startCount > 1)) {
         for (const claim of claims) claim.refuse(error);
-        await home?.variable.close();
+        await Promise.all([home?.variable.close(), this.binder.discard(made)]);
         throw error;
       }
       this.fail(error);
     }
+    if (made.work.length > 0) ended.abort();
     // The failure comes first, since it explains whatever was lost on closing.
     await (this.closing ?? this.graceful)?.catch(() => undefined);
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  /** Undefined if the host has given all resources, or if the factory does not say what the spec maps. */
+  /** False if the host has given all resources, or if the factory does not say what the spec maps. */
   private bind(
     factory: object,
     method: Method,
     given: Given,
     configs: readonly MPCalContextConfig[],
-  ): Binding | undefined {
+    made: Binding,
+  ): boolean {
     const archetype = linkedArchetypes.get(factory);
-    if (archetype === undefined) return undefined;
+    if (archetype === undefined) return false;
     this.binder.requireOneSource(archetype, given.params);
-    if (openParameters(archetype, given.params ?? {}).length === 0) return undefined;
-    return this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs));
+    if (openParameters(archetype, given.params ?? {}).length === 0) return false;
+    this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs), made);
+    return true;
   }
 
   private fail(error: unknown): void {

@@ -1,9 +1,20 @@
 /** Decides for each `ref` argument whether a node can create its resource, and from what. */
 import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
-import { boundSymbols, mapCore, substituted } from '../../lower/index.ts';
-import type { Core, LoweredAlgorithm, LoweredSpec } from '../../lower/index.ts';
+import {
+  anyCore,
+  boundSymbols,
+  coreChildren,
+  coreNodes,
+  definitionChildren,
+  definitionUsedBy,
+  mapCore,
+  substituted,
+} from '../../lower/index.ts';
+import type { Core, CoreArgument, LoweredAlgorithm, LoweredSpec } from '../../lower/index.ts';
+import { resourceStates } from '../../resolve/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
+import { spanText } from '../../source/index.ts';
 import { modelLayout } from '../model/layout.ts';
 import type { ModelDeclaration, ModelLayout } from '../model/layout.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
@@ -38,6 +49,20 @@ const passive: readonly unknown[] = [
   'PersistentLog',
   'FileSystem',
 ];
+
+/** A new resource of these has no `contents`. */
+const startingEmpty = [
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'Channel',
+  'IntervalChannel',
+  'PersistentLog',
+  'Timer',
+  'ElectionTimer',
+  'Task',
+  'Crdt',
+];
+const contents = ['unread', 'values', 'entries', 'expired', 'status', 'changes'];
 
 export class Bindings {
   readonly parameters: readonly BoundParameter[];
@@ -97,6 +122,40 @@ export class Bindings {
     return this.uses.get(instance)?.filter((use) => use.parameter === parameter) ?? [];
   }
 
+  private readsOf(one: MappedParameter): readonly (string | undefined)[] {
+    return this.usesOf(one).flatMap(({ isWrite, keys }) => (isWrite ? [] : [keys && keyOf(keys)]));
+  }
+
+  /** `if (self = 1) { m := net[1] }` is in the code of all processes, but only one of them may open that mailbox. */
+  private hasOtherReader(one: MappedParameter, keys: Core): boolean {
+    if (anyCore(keys, (node) => node.kind === 'name' && node.symbol.kind !== 'constant')) return false;
+    const others = this.usersOf(one).filter(
+      (user) => user.instance !== one.instance && isMailbox(user.mapping.macro),
+    );
+    return (
+      one.instance.relation === '\\in' || others.some((user) => this.readsOf(user).includes(keyOf(keys)))
+    );
+  }
+
+  /** True if the spec builds or changes the state of a model by hand, as in `[NewChannel(1) EXCEPT !.values = <<7>>]`. */
+  private isFilled(initial: Core | undefined): boolean {
+    const nodes = new Set<CoreArgument>(initial && [initial]);
+    // Iterating over a Set also visits the elements added on the way.
+    for (const node of nodes) {
+      if (
+        node.kind === 'except' ||
+        (node.kind === 'record' && node.fields.some(({ name }) => contents.includes(name)))
+      )
+        return true;
+      const used = definitionUsedBy(node);
+      if (used !== undefined && this.spec.outline.libraries.has(used)) continue;
+      const { definition } = (used && this.spec.operators.find(({ symbol }) => symbol === used)) ?? {};
+      for (const next of [...coreChildren(node), ...(definition ? definitionChildren(definition) : [])])
+        nodes.add(next);
+    }
+    return false;
+  }
+
   private bound(one: MappedParameter): BoundParameter {
     const { instance, parameter, mapping } = one;
     const model = bindableModelOf(mapping);
@@ -132,7 +191,9 @@ export class Bindings {
       return { ...one, mapping: { ...facts, obstacle }, initial: model === 'Crdt' ? initial : undefined };
     const isReader = isMailbox(model) || model === 'MailboxLength';
     const keys = this.usesOf(one).flatMap((use) => (isReader && use.isWrite ? [] : [use.keys]));
-    const elements = (isReader || isShared) && keys.every((set) => set !== undefined) ? keys : undefined;
+    const isKnown = (set: Core | undefined): set is Core =>
+      set !== undefined && !(isReader && this.hasOtherReader(one, set));
+    const elements = (isReader || isShared) && keys.every(isKnown) ? keys : undefined;
     const [reads, writes] = (['reads', 'writes'] as const).map((role) =>
       model === 'Replicated' && parameter.arity > 0
         ? undefined
@@ -168,7 +229,18 @@ export class Bindings {
     if (isMailbox(model) && variable === undefined) return 'its mailboxes are no global variable';
     if (model === 'MailboxLength' && !users.some(({ mapping }) => isMailbox(bindableModelOf(mapping))))
       return 'no parameter maps its variable via TcpMailbox or RelaxedMailbox';
+    if (model === 'MailboxLength') {
+      const own = users
+        .filter((user) => user !== one && user.instance === one.instance)
+        .flatMap((user) => this.readsOf(user));
+      if (this.usesOf(one).some(({ keys }) => !isOnlySelf(keys) && !own.includes(keys && keyOf(keys))))
+        return 'it counts a mailbox that the process does not read';
+    }
     if (bystanders.includes(model)) return undefined;
+    if (model === 'Endpoint' && users.length > 1 && users.some(({ mapping }) => mapping.uses === 'w'))
+      return `one parameter reads the calls of ${variable}, and another answers them`;
+    if (startingEmpty.includes(model) && this.isFilled(this.computable.initially(one.argument)))
+      return `its initial state is not that of ${resourceStates[model]?.[1].split(/\W/)[0]}`;
     const rivals = users.filter((user) => isOwnElement !== true || user.instance === one.instance);
     const other = rivals.find((user) => baseOf(user) !== baseOf(one))?.mapping;
     if (other !== undefined) return `${other.place} maps ${variable} via ${other.macro ?? 'no macro'}`;
@@ -210,4 +282,12 @@ function partOf(type: SpecType | undefined, field: string | undefined): SpecType
     fields.flatMap(([name, part]) => (name === field ? [part] : [])),
   );
   return parts.length === 0 ? undefined : unionOf(parts);
+}
+
+/** Equal for equal sets. Names were replaced by their values, so equal text at the top would not be enough. */
+export function keyOf(set: Core): string {
+  return coreNodes(set.kind === 'set' ? set.elements : [set])
+    .map((node) => (node.kind === 'name' ? node.symbol.name : spanText(node.span)))
+    .concat(set.kind)
+    .join('\0');
 }

@@ -2,9 +2,7 @@
 import { isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, hardLine, list } from '../../layout/index.ts';
-import { coreNodes } from '../../lower/index.ts';
 import type { Core, LoweredArchetype, LoweredInstance, LoweredSpec } from '../../lower/index.ts';
-import { spanText } from '../../source/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
@@ -16,7 +14,7 @@ import type { SpecTypes } from '../types/derive.ts';
 import type { ExportedTypes } from '../types/exported-types.ts';
 import { assumptionsOf } from './assumptions.ts';
 import type { AssumptionCode } from './assumptions.ts';
-import { Bindings } from './bindings.ts';
+import { Bindings, keyOf } from './bindings.ts';
 import type { BoundParameter } from './bindings.ts';
 import type { Computable } from './computable.ts';
 import { archetypeOf } from './processes.ts';
@@ -199,13 +197,10 @@ export class SystemEmitter {
       const peers = own.flatMap((one) =>
         isReplica && one.mapping.variable !== undefined ? (this.bindings?.usersOf(one) ?? []) : [],
       );
-      const constants = [
-        ...own.flatMap(({ mapping }) => mapping.constants ?? []),
-        ...constantNamesIn(
-          peers.map(({ instance }) => instance.id),
-          this.spec,
-        ),
-      ];
+      const ids = constantNamesIn(
+        peers.map(({ instance }) => instance.id),
+        this.spec,
+      );
       const options = own.flatMap(({ mapping, elements }) =>
         mapping.isShared === true ? 'onOneNode' : isMailbox(model) && elements === undefined ? 'local' : [],
       );
@@ -216,7 +211,8 @@ export class SystemEmitter {
         model: quote(model),
         reads: reads && exported.typeOf(reads),
         writes: writes && exported.typeOf(writes),
-        constants: oneOf(constants),
+        constants: oneOf(own.flatMap(({ mapping }) => mapping.constants ?? [])),
+        ids: oneOf(ids),
         options: oneOf(options),
         isMap: isMap ? 'true' : undefined,
       });
@@ -231,14 +227,6 @@ function oneOf(names: readonly string[]): string | undefined {
 
 function constantAs(value: Core | undefined): { readonly constant?: string } {
   return value?.kind === 'name' && value.symbol.kind === 'constant' ? { constant: value.symbol.name } : {};
-}
-
-/** Names were replaced by their values, so equal text at the top would not be enough. */
-function keyOf(set: Core): string {
-  return coreNodes(set.kind === 'set' ? set.elements : [set])
-    .map((node) => (node.kind === 'name' ? node.symbol.name : spanText(node.span)))
-    .concat(set.kind)
-    .join('\0');
 }
 
 function distinct(sets: readonly Core[]): readonly Core[] {

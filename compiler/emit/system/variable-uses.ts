@@ -15,6 +15,8 @@ export interface VariableUse {
   readonly parameter?: { readonly name: string };
 }
 
+const mostNodes = 500;
+
 type Target = Pick<VariableUse, 'variable' | 'macro' | 'parameter'>;
 
 /** The known facts about the names in one body. */
@@ -89,7 +91,9 @@ class UseFinder {
         );
       return ['temporary', 'nestedRead', 'operatorReference', 'let'].includes(node.kind);
     };
-    return anyCore(result, varies) ? undefined : result;
+    // Each of a chain of definitions may double the size.
+    let size = 0;
+    return anyCore(result, (node) => (size += 1) > mostNodes || varies(node)) ? undefined : result;
   }
 
   visit(body: LoweredArchetype, scope: Scope, callers: readonly LoweredArchetype[]): void {

@@ -37,6 +37,9 @@ const lastJudged = new WeakMap<
   { readonly given: readonly unknown[]; readonly finding: Finding | undefined }
 >();
 
+/** An assumption about all quorums takes a moment in a model, and may take hours in a large cluster. */
+const mostMilliseconds = 1000;
+
 export class Audit {
   /** The different resources of each `ref` parameter so far. */
   readonly resources = new Map<string, ResourceDescription[]>();
@@ -72,19 +75,22 @@ export class Audit {
       return this.report(assumptionFinding(assumption, 'waived'));
     const passed = this.passedConstants(assumption);
     const own = this.judge(assumption, new Map());
-    const finding = passed.size === 0 || own?.status === 'broken' ? own : this.judge(assumption, passed);
+    // Two arguments may stand for one constant, so each gets its turn.
+    const findings = passed.map((last) => this.judge(assumption, new Map([...passed, last])));
+    const finding =
+      [own, ...findings].find((one) => one?.status === 'broken') ?? (passed.length === 0 ? own : findings[0]);
     if (finding === undefined) return;
     this.assumptions.push(finding);
     this.report(finding, true);
   }
 
   /** After `instance ADesk(Seats)`, what the spec assumes of `Seats` applies to the host's argument. */
-  private passedConstants({ constants }: CompiledAssumption): ReadonlyMap<string, Value> {
-    const passed = new Map<string, Value>();
+  private passedConstants({ constants }: CompiledAssumption): readonly [string, Value][] {
+    const passed: [string, Value][] = [];
     for (const [name, given] of this.settings.valueParams) {
       const [constant, ...others] = new Set(this.declarations.map(({ values }) => values[name]?.constant));
       if (constant !== undefined && others.length === 0 && constants.includes(constant))
-        passed.set(constant, boundValue(this.archetype, `the parameter ${name}`, given));
+        passed.push([constant, boundValue(this.archetype, `the parameter ${name}`, given)]);
     }
     return passed;
   }
@@ -111,7 +117,14 @@ export class Audit {
       constantOperators: this.iface.constantOperators,
       memo: [],
     };
-    const finding = judgeAssumption(assumption, () => assumption.value?.(scope as never), valueOf);
+    const { withinTime } = this.scheduler.environment;
+    const evaluate = (): Value | undefined => assumption.value?.(scope as never);
+    const isLimited = withinTime !== undefined && assumption.hasLoop === true;
+    const finding = judgeAssumption(
+      assumption,
+      isLimited ? () => withinTime(mostMilliseconds, evaluate) : evaluate,
+      valueOf,
+    );
     lastJudged.set(assumption, { given, finding });
     return finding;
   }
@@ -127,7 +140,10 @@ export class Audit {
       throw new ContextConfigError(
         `${parameter}: satisfiedModels must give a list of names, such as ['Persistent']`,
       );
-    const described = { kind: resource.constructor.name.replace(/^_/, ''), models };
+    const { replicaGroup: replicas } = resource as {
+      readonly replicaGroup?: ResourceDescription['replicas'];
+    };
+    const described = { kind: resource.constructor.name.replace(/^_/, ''), models, replicas };
     if (known.some((one) => one.kind === described.kind && one.models?.join() === models?.join())) return;
     this.onResource?.(name, described);
     const findings = this.declarations.map(({ mappings: { [name]: mapping } }) => {

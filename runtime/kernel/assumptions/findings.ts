@@ -31,6 +31,8 @@ export interface ResourceDescription {
   /** The name of its class. */
   readonly kind: string;
   readonly models?: readonly string[] | undefined;
+  /** The name of a replicated variable, and the ids of its replicas as a set in TLA+. */
+  readonly replicas?: readonly string[] | undefined;
 }
 
 const mappingOf = 'the mapping of ';

@@ -1,4 +1,4 @@
-import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
+import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { CompiledMapping, MPCalArchetype, MPCalModule } from '../../kernel/archetype.ts';
 import { boundValue } from '../../kernel/binding.ts';
 import { settingsOf } from '../../kernel/config.ts';
@@ -13,8 +13,10 @@ import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.
 import type { Plain, Value } from '../../tla/index.ts';
 import { makers } from './makers.ts';
 import type { Maker, Order, Workshop } from './makers.ts';
-import { isOnePerNode, isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
+import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
+import { Pool } from './pool.ts';
+import { claimName, defaultName } from './stored-names.ts';
 import type { Method, NodeMailboxesOptions } from './types.ts';
 
 /** What a host has passed for one start. */
@@ -24,15 +26,16 @@ export interface Given {
   readonly params?: Readonly<Record<string, unknown>> | undefined;
 }
 
-export interface Binding {
-  /** The resources that the node has created, as the archetype gets them. */
-  readonly params: Record<string, Resource>;
-  /** The same as the host gets them: for `x[self]`, the element. */
-  readonly resources: Record<string, Resource>;
+/** The resources that a node creates for one start. */
+export class Binding {
+  /** As the archetype gets them. */
+  readonly params: Record<string, Resource> = {};
+  /** As the host gets them: for `x[self]`, the element. */
+  readonly resources: Record<string, Resource> = {};
   /** Both are complete once these have resolved. */
-  readonly opening: Promise<void>[];
-  /** See `Order.alongside`. */
-  readonly work: (() => Promise<void>)[];
+  readonly opening: Promise<void>[] = [];
+  readonly work: Parameters<Order['alongside']>[0][] = [];
+  readonly pool = new Pool();
 }
 
 /** Throws a ContextConfigError if a constant or the id has the wrong type. */
@@ -59,11 +62,8 @@ export function startOf(
 export class Binder {
   private readonly node: Workshop;
   private readonly keep: (resource: Resource) => void;
-  /** The resources of global variables and of stored ones. */
-  private readonly made = new Map<
-    string,
-    { readonly options: Readonly<Record<string, unknown>>; readonly resource: unknown }
-  >();
+  /** The resources that outlive a start: mailboxes, and variables that are shared or stored. */
+  private readonly lasting = new Pool();
   /** For each shared variable, true if the node creates its resource, and false if the host does. */
   private readonly isBoundByNode = new Map<string, boolean>();
 
@@ -74,12 +74,11 @@ export class Binder {
   }
 
   /** Throws a ContextConfigError with all parameters that cannot be bound. */
-  bind(start: Start): Binding {
+  bind(start: Start, binding = new Binding()): Binding {
     const { plans, refusals } = planOf(start);
     if (refusals.length > 0)
       throw new ContextConfigError(`${start.archetype.name}: ${refusals.map(refusalText).join('\n')}`);
-    const binding: Binding = { params: {}, resources: {}, opening: [], work: [] };
-    // A length would open the mailbox without its schema.
+    // A length would create the mailboxes without their options.
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
@@ -88,7 +87,10 @@ export class Binder {
         binding.params[plan.parameter] =
           plan.mapping.isOwnElement === true ? newHashMap([[start.iface.self, resource]]) : resource;
       };
-      const made = this.create(start, plan, binding, []);
+      const create = (): Resource | Promise<Resource> => this.create(start, plan, binding, []);
+      const { store } = this.node;
+      const isClaimed = plan.isStored && plan.options['name'] === undefined && store !== undefined;
+      const made = isClaimed ? claimName(store, start, plan, this.id).then(create) : create();
       if (isResource(made)) finish(made);
       else {
         binding.opening.push(made.then(finish));
@@ -97,6 +99,12 @@ export class Binder {
       }
     }
     return binding;
+  }
+
+  /** Undoes `bind` after a refusal. */
+  async discard(binding: Binding): Promise<void> {
+    await Promise.allSettled(binding.opening);
+    await this.lasting.giveBack(binding);
   }
 
   /** Throws if the host has given a shared variable its own resource in one start, and left it to the node in another. */
@@ -128,16 +136,28 @@ export class Binder {
     if (indices.length < mapDepthOf(model, mapping))
       return newIncrementalMap((index) => this.create(start, plan, binding, [...indices, index]) as Resource);
     const { archetype, iface, method } = start;
-    const name = method === 'instances' ? '' : this.nameOf(start, plan);
-    // An expression gives each start a new variable, unless that is stored.
-    const isKept =
-      method !== 'instances' &&
-      isOnePerNode(model) &&
-      (mapping.variable !== undefined || makers[model].options?.includes('name') === true);
+    const name = method === 'instances' ? '' : defaultName(start, plan, this.id);
+    const isReplica = model === 'Replicated' || model === 'Crdt';
+    if (
+      isReplica &&
+      (options['replicas'] ?? options['peers']) === undefined &&
+      !sameValue(iface.self, this.id)
+    )
+      throw new ContextConfigError(
+        `${mapping.place}: a node has one replica of ${parameter}, but this process has an id of its own. ` +
+          `List the ids of the nodes in the option ${model === 'Crdt' ? 'peers' : 'replicas'}.`,
+      );
+    const isLasting = mapping.isShared === true || plan.isStored || modelTraits[model].isLocal !== true;
     const shared: Order['shared'] = (agreed, create) => {
-      if (!isKept) return create();
+      if (method === 'instances') return create();
       const key = [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
-      return this.shared(key, `${archetype.name}.${parameter}`, agreed, create);
+      return (isLasting ? this.lasting : binding.pool).take(
+        key,
+        binding,
+        `${archetype.name}.${parameter}`,
+        agreed,
+        create,
+      );
     };
     const order: Order = {
       ...{ node: this.node, parameter, name, indices, ids, shared },
@@ -153,31 +173,8 @@ export class Binder {
     return (makers[model] as Maker<object>).make(order, options);
   }
 
-  /** Stored data have this name, so it must never change. The node's own id is left out, as it may be an address. */
-  private nameOf({ archetype, iface: { self } }: Start, { parameter, mapping }: Plan): string {
-    const name = mapping.variable ?? `${archetype.name}.${parameter}`;
-    const isPrivate = mapping.variable === undefined || mapping.isOwnElement === true;
-    return isPrivate && !sameValue(self, toValue(this.node.self as Plain))
-      ? `${name}[${toTlaString(self)}]`
-      : name;
-  }
-
-  private shared<Made>(key: string, parameter: string, options: object, create: () => Made): Made {
-    const known = this.made.get(key);
-    if (known === undefined) {
-      const resource = create();
-      this.made.set(key, { options: { ...options }, resource });
-      // A start that is corrected may try again.
-      if (resource instanceof Promise) resource.catch(() => this.made.delete(key));
-      return resource;
-    }
-    const [other] =
-      Object.entries(options).find(([name, value]) => value !== undefined && value !== known.options[name]) ??
-      [];
-    if (other === undefined) return known.resource as Made;
-    throw new ContextConfigError(
-      `${parameter} shares its resource with an earlier start, which had another ${other}. Pass the same value to both.`,
-    );
+  private get id(): Value {
+    return toValue(this.node.self as Plain);
   }
 
   /** A spec's only set has no name, so it fits peers that create theirs by hand. */

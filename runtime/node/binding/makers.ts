@@ -47,8 +47,8 @@ export interface Order {
   mailboxes(options: NodeMailboxesOptions): resources.Mailboxes;
   /** Creates the resource, unless another parameter on this node is the same variable. The options must then agree. */
   shared<Made>(options: object, create: () => Made): Made;
-  /** Runs `work` once the archetype has started. Its failure is that of the node. */
-  alongside(work: () => Promise<void>): void;
+  /** Runs `work` once the archetype has started. `ended` aborts when that ends. A failure is that of the node. */
+  alongside(work: (ended: AbortSignal) => Promise<void>): void;
 }
 
 export interface Maker<Options> {
@@ -71,6 +71,9 @@ const duration = [
   'a duration in milliseconds',
 ] as const;
 
+/** The tests of incoming messages. A later start that reads the same mailbox adds its own. */
+const rulesOfMailboxes = new WeakMap<Resource, object>();
+
 const mailboxes: MakerOf<'TcpMailbox'> = {
   options: mailboxesOptionNames.filter((name) => name !== 'hub' && name !== 'schema'),
   make(order, options) {
@@ -83,9 +86,14 @@ const mailboxes: MakerOf<'TcpMailbox'> = {
       ...common
     } = options;
     const set = order.mailboxes(common);
-    for (const id of order.ids)
-      if (set.localMailbox(id) === undefined)
-        set.openLocal(id, { ...options, ...(order.isTyped && { schema: order.reads }) });
+    const given = Object.entries({ ...options, schema: order.isTyped ? order.reads : undefined });
+    for (const id of order.ids) {
+      const known = set.localMailbox(id);
+      const rules = (known && rulesOfMailboxes.get(known)) ?? {};
+      Object.assign(rules, Object.fromEntries(given.filter(([, value]) => value !== undefined)));
+      if (known === undefined) set.openLocal(id, rules);
+      rulesOfMailboxes.set(set.localMailbox(id) as Resource, rules);
+    }
     return set;
   },
 };
@@ -121,14 +129,17 @@ const channelOf = ({ shared, initial }: Order): Resource =>
 async function feed(
   channel: resources.InputChannel,
   inputs: Iterable<Plain> | AsyncIterable<Plain>,
+  ended: AbortSignal,
 ): Promise<void> {
-  for await (const input of inputs) {
-    try {
-      await channel.send(input);
-    } catch (error) {
-      if (hasCode(error, 'RESOURCE_CLOSED')) return;
-      throw error;
-    }
+  const iterator =
+    Symbol.asyncIterator in inputs ? inputs[Symbol.asyncIterator]() : inputs[Symbol.iterator]();
+  // A stream may be waiting for its next input, and would keep the process alive.
+  ended.addEventListener('abort', () => void (async () => iterator.return?.())().catch(() => undefined));
+  try {
+    for (let next = await iterator.next(); next.done !== true && !ended.aborted; next = await iterator.next())
+      await channel.send(next.value);
+  } catch (error) {
+    if (!ended.aborted && !hasCode(error, 'RESOURCE_CLOSED')) throw error;
   }
 }
 
@@ -193,7 +204,7 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
     isHostEnd: true,
     make({ reads, alongside }, { inputs, ...options }) {
       const channel = resources.newInputChannel({ ...options, schema: reads });
-      if (inputs !== undefined) alongside(() => feed(channel, inputs));
+      if (inputs !== undefined) alongside((ended) => feed(channel, inputs, ended));
       return channel;
     },
   },

@@ -36,6 +36,7 @@ export interface Plan {
   readonly mapping: CompiledMapping;
   readonly options: Fields;
   readonly initial: Value;
+  readonly isStored: boolean;
   /** The mailboxes that the process reads, or the ids of all replicas. */
   readonly ids: readonly Value[];
 }
@@ -152,16 +153,17 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
     return needsResource(`${rival} is the same variable, and has a resource of the host's`);
   try {
     const initial = mapping.initial?.(start.iface) ?? defaultInitValue;
-    const isStored =
+    const needsDisk =
       model.startsWith('Persistent') || (model === 'Crdt' && fieldOf(initial, 'durable') === true);
-    if (isStored && !start.hasStorage)
+    const isStored = needsDisk || (model === 'Replicated' && start.hasStorage);
+    if (needsDisk && !start.hasStorage)
       return {
         lack: 'storage',
         cause: 'its value must survive a restart',
         remedy: 'Give openNode the option directory or storage.',
       };
     const ids = idsOf(start, model, mapping, options);
-    if (ids !== undefined) return { parameter, model, mapping, options, initial, ids };
+    if (ids !== undefined) return { parameter, model, mapping, options, initial, ids, isStored };
     const remedy = 'List the ids of the mailboxes of this process in the option local.';
     return { lack: 'setting', cause: 'the mailboxes that it reads are only known at run time', remedy };
   } catch (error) {
@@ -222,7 +224,7 @@ function explicitRival(
 }
 
 /** True if all parameters of a node that are one variable must get one resource. */
-export function isOnePerNode(model: BindableModel): boolean {
+function isOnePerNode(model: BindableModel): boolean {
   return (
     modelTraits[model].isLocal === true ||
     isMailbox(model) ||

@@ -8,7 +8,7 @@ export type NodeMailboxesOptions = Partial<Omit<resources.MailboxesOptions, 'hub
 
 interface Placed {
   /** Says that all processes that share the variable run on this node. */
-  readonly onOneNode?: true;
+  readonly onOneNode?: boolean;
 }
 
 interface Named {
@@ -108,7 +108,7 @@ export type ParamsOf<Bindings> = Field<Bindings, 'params', unknown>;
 type ModelsOf<Bindings, By extends Method = 'run', All = Field<Bindings, '~models', unknown>> = {
   [
     Name in keyof All as By extends 'instances'
-      ? All[Name] extends { model: (typeof modelsOfInstances)[number] }
+      ? All[Name] extends { model: (typeof modelsOfInstances)[number]; options?: never }
         ? Name
         : never
       : Name
@@ -155,11 +155,15 @@ export type HostParams<Bindings, By extends Method, Params = ParamsOf<Bindings>>
   OptionalNames<ModelsOf<Bindings, By>, By>
 >;
 
-/** A parameter needs the constants of its schema, initial value and peers, unless the host gives those. */
-type Needs<Name extends PropertyKey, Model> = Model extends { constants: infer Constant extends string }
-  ? | { readonly constants: Readonly<Record<Constant, unknown>> }
-    | { readonly params: Readonly<Record<Name, Resource | { replicas: unknown } | { peers: unknown }>> }
-  : unknown;
+/** The constants, unless the host passes `Instead` for the parameter. */
+type Either<Constants, Name extends PropertyKey, Instead> = [Constants] extends [never]
+  ? unknown
+  : | { readonly constants: Readonly<Record<Constants & string, unknown>> }
+    | { readonly params: Readonly<Record<Name, Instead>> };
+
+/** A parameter needs the constants of its schema and initial value, and those of the ids of its replicas. */
+type Needs<Name extends PropertyKey, Model> = Either<Field<Model, 'constants', never>, Name, Resource> &
+  Either<Field<Model, 'ids', never>, Name, Resource | { replicas: unknown } | { peers: unknown }>;
 
 type AllNeeds<Models> = {
   [Name in keyof Models]: (needs: Needs<Name, Models[Name]>) => void;

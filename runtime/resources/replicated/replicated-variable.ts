@@ -102,6 +102,11 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     });
   }
 
+  /** Kernel only: validation compares this among the nodes. */
+  get replicaGroup(): readonly string[] {
+    return [this.settings.name, toTlaString(this.settings.replicas)];
+  }
+
   override satisfiedModels(): readonly string[] | undefined {
     return ['Replicated', ...(this.hasDisk ? ['Persistent'] : []), 'SharedVariable', 'Immutable'];
   }

@@ -45,7 +45,7 @@ export const assumptionMutants: readonly CodeMutant[] = [
   {
     name: 'stored-name-without-id',
     promise: 'If each process has its own value, its id follows the name.',
-    file: 'runtime/node/binding/binder.ts',
+    file: 'runtime/node/binding/stored-names.ts',
     edit: [
       'mapping.variable === undefined || mapping.isOwnElement === true',
       'mapping.variable === undefined',

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
+import { itInBulk } from '../../bulk.ts';
 import { testNode } from '../node/fixtures.ts';
 import { project } from './specs.ts';
 
@@ -21,11 +22,24 @@ it.each([
   ['ASSUME \\A i \\in Nat : i + N > 0', { N: 1 }, ['UNCHECKED']],
   ['ASSUME \\E i : i = N', { N: 1 }, ['UNCHECKED']],
   ['ASSUME PrintT(N)', { N: 1 }, ['UNCHECKED']],
+  ['ASSUME N \\in {Q} \\cup 1..9', { N: 5, Q: 'nil' }, ['UNCHECKED']],
+  ['ASSUME N \\in Nat \\ {0}', { N: '3' }, ['BROKEN']],
   ['AXIOM N > 5', { N: 1 }, []],
 ])('%s with %j gives the warnings %j', async (assumption, constants, codes) => {
   const node = await testNode();
   await node.run(project(block, `CONSTANTS N, Q, F(_)\n${assumption}`).newA, { constants });
   expect(node.warnings).toMatchObject(codes.map((code) => ({ code: `ASSUMPTION_${code}` })));
+});
+
+itInBulk('an assumption that takes too long is unchecked', async () => {
+  const [assumption, node] = [
+    'CONSTANT N ASSUME \\A a, b, c, d \\in 1..N : a + b + c + d > 0',
+    await testNode({ strict: true }),
+  ];
+  await node.run(project(block, assumption).newA, { constants: { N: 10_000 } });
+  expect(node.warnings).toMatchObject([
+    { code: 'ASSUMPTION_UNCHECKED', message: expect.stringContaining('timed out') },
+  ]);
 });
 
 it('a strict node refuses each start with wrong constants, and names the conjunct', async () => {
@@ -48,11 +62,11 @@ it('a strict node refuses each start with wrong constants, and names the conjunc
 
 it('an argument that stands for a constant must satisfy its assumptions', async () => {
   const { newA, recorded, validate } = project(
-    'archetype A(n) { l: skip } process (P = 1) == instance A(N);',
+    'archetype A(n, m) { l: skip } process (P = 1) == instance A(N, N);',
     'CONSTANT N ASSUME N > 0',
   );
   const node = await testNode();
-  await node.run(newA, { params: { n: 0 } }, recorded);
+  await node.run(newA, { params: { n: 0, m: 1 } }, recorded);
   expect(node.warnings).toMatchObject([{ code: 'ASSUMPTION_BROKEN' }]);
   expect((await validate({ constants: ['N = 1'] })).message).toContain('breaks the assumption N > 0');
 });

@@ -210,3 +210,13 @@ it('the id chooses among the instances of one archetype', async () => {
   await run(3);
   expect(node.warnings).toMatchObject([{ code: 'ASSUMPTION_UNCHECKED' }]);
 });
+
+it.each([
+  ['Replicated', (self: number) => ({ replicas: [self] }), 'disagree on its replicas: {1} and {2}'],
+  ['SharedVariable', () => rt.newLocalSharedVariable(0), 'each may have its own copy'],
+])('validation notices two copies of a %s', async (macro, r, text) => {
+  const { newA, recorded, validate } = project(`archetype A(ref r) { l: r := 1 } variables v = 0;
+    process (P \\in 1..2) == instance A(ref v) mapping v via ${macro};`);
+  for (const self of [1, 2]) await (await testNode({ self })).run(newA, { params: { r: r(self) } }, recorded);
+  expect(JSON.stringify(await validate())).toContain(text);
+});

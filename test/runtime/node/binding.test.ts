@@ -101,6 +101,14 @@ it.each<[string, string, string, unknown, string]>([
   ['', 'N', 'out := r', undefined, 'Add N to the constants'],
   ['', 'RandomElement(1..2)', 'out := r', undefined, 'no single initial value'],
   ['Endpoint', 'NewEndpoint({1}, 1)', 'out := r', undefined, 'node.start'],
+  ['TcpMailbox', 'NewMailboxes({1})', 'if (self = 1) { out := r[1] }', undefined, 'the option local'],
+  [
+    'Channel',
+    each('[NewChannel(1) EXCEPT !.values = <<7>>]'),
+    'out := r[self]',
+    undefined,
+    'not that of NewChannel',
+  ],
   ['Statements', '<<>>', 'r := 1', undefined, 'cannot create a resource for Statements'],
   ['TcpMailbox', 'NewMailboxes({1})', 'with (i = r[self]) { out := r[i] }', undefined, 'the option local'],
 ])('"%s" from %s with `%s` and %j is refused', async (macro, initial, code, r, remedy) => {
@@ -149,6 +157,41 @@ it('stored values keep their names', async () => {
     async (name) => (await second.persistent(name, 0)).data,
   );
   expect(await Promise.all(stored)).toEqual([1, 2, -1, -2]);
+});
+
+it('a default name never reads data that meant something else', async () => {
+  const storage = rt.newMemoryStorage();
+  const run = (node: rt.SystemNode, code: string, r = {}) =>
+    node.run(single('Persistent', each('<<>>'), code).newA, { params: { r, out: () => {} } });
+  await run(await strictNode({ storage }), 'r[self] := <<7, 8>>');
+  const later = (self: number) => strictNode({ self, storage: storage.crash() });
+  await expect(run(await later(1), 'out := r[1]')).rejects.toThrow('holds v[self] of Spec on node 1');
+  await expect(run(await later(2), 'out := r[self]')).rejects.toThrow('is now v[self] of Spec on node 2');
+  await run(await later(2), 'assert r[self] = <<7, 8>>', { name: 'v' });
+});
+
+it.each(['Persistent', ''])(
+  'neither a refused nor a finished start leaves its initial value behind (%s)',
+  async (macro) => {
+    const { newA } = single(macro, 'N', 'out := r; r := 9', '= 1', 'CONSTANT N ASSUME N > 0');
+    const [node, outputs] = [await strictNode(), [] as unknown[]];
+    const run = (N: number) =>
+      node.run(newA, { self: 1, constants: { N }, params: { out: (n: unknown) => outputs.push(n) } });
+    await expect(run(-5)).rejects.toThrow(rt.AssumptionError);
+    for (const N of [1, 2]) await run(N);
+    expect(outputs).toEqual([1, macro ? 9 : 2]);
+  },
+);
+
+it('the host must bind a split endpoint, and name the replicas of a node with several processes', async () => {
+  const { newA } =
+    project(`archetype A(ref i, ref o) { l: o := [id |-> i.id, reply |-> 1] } variables e = NewEndpoint({1}, 1);
+    process (P = 1) == instance A(ref e, ref e) mapping @1 via Endpoint mapping @2 via Endpoint;`);
+  const node = await strictNode();
+  await expect(node.start(newA, { self: 1 })).rejects.toThrow('another answers them');
+  await expect(
+    node.start(single('Replicated', '0', 'r := 1', '\\in 1..2').newA, { self: 2 }),
+  ).rejects.toThrow('the option replicas');
 });
 
 describe('mailboxes', () => {

@@ -79,9 +79,10 @@ export class RecordedLines {
     const known = (this.start.resources ??= new Map());
     for (const [parameter, list] of Object.entries(resources)) {
       const added = listIn(list, 'resources', place).map((resource) => {
-        const { kind, models } = Object(resource) as Fields;
+        const { kind, models, replicas } = Object(resource) as Fields;
         return {
           kind: textIn(kind, 'kind', place),
+          replicas: replicas === undefined ? replicas : namesIn(replicas, 'replicas', place),
           models: models === undefined ? models : namesIn(models, 'models', place),
         };
       });
