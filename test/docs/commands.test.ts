@@ -104,6 +104,8 @@ describe('the flags in the manual', async () => {
     'testing/step-logs',
     'checking/tlc',
     'testing/validating',
+    'debugging',
+    'verdicts',
   ];
   it.each(topics)('every flag in the text of docs/%s.md exists', (name) => {
     const known = flagsIn([...helpTexts.values()].join(''));
@@ -185,7 +187,7 @@ describe('docs/testing/validating.md', () => {
     await import(join(folder, 'example.ts'));
   });
 
-  it('a reordered message gives the documented rejection', async () => {
+  it('a reordered message gives the rejection in docs/debugging.md', async () => {
     const message = (n: number): string => `[item |-> <<1, ${n}>>, number |-> ${n}, producer |-> 1]`;
     const sends = [1, 2].flatMap((n) => [
       { of: 'AProducer(1)', step: 'producerLoop -> produce', does: [`read stream[1] = <<1, ${n}>>`] },
@@ -206,7 +208,7 @@ describe('docs/testing/validating.md', () => {
     const command = 'npx mpcal-ts trace validate specs/dqueue/dqueue.tla logs --const BufferSize=2';
     const withoutPositions = (text: string): string => text.replace(/:\d+:\d+/gu, '');
     expect(withoutPositions(await run(folder, command, true))).toContain(
-      withoutPositions(firstBlock('docs/testing/validating.md', 'text')),
+      withoutPositions(firstBlock('docs/debugging.md', 'text')),
     );
   });
 
