@@ -102,11 +102,9 @@ function idsOfContexts(contexts: readonly LoggedContext[], unlisted: ReadonlySet
   const has = (ids: readonly Value[], id: Value): boolean => ids.some((other) => sameValue(other, id));
   return {
     idsOf(name, declarations) {
-      // The logs do not say which of two declarations of an archetype a process belongs to.
-      const archetypes = declarations
-        .filter((own) => own.name === name)
-        .map(({ owners }) => owners.at(-1))
-        .filter((archetype) => declarations.filter(({ owners }) => owners.at(-1) === archetype).length === 1);
+      const uses = declarations.filter((own) => own.name === name);
+      const whole = uses.filter(({ isShared }) => !isShared);
+      const archetypes = (whole.length > 0 ? whole : uses).map(({ owners }) => owners.at(-1));
       const own = contexts.filter(({ archetype }) => archetypes.includes(archetype));
       return [...new Map(own.map((context) => [context.name, context.self])).values()];
     },
