@@ -85,7 +85,14 @@ export function strayOptionWarner(
   };
 }
 
-const connectOptions = ['clientIds', 'concurrentRequests', 'requestTimeoutMilliseconds', 'tls', 'token'];
+const connectOptions = [
+  'clientIds',
+  'concurrentRequests',
+  'requestTimeoutMilliseconds',
+  'tls',
+  'token',
+  'module',
+];
 
 /** Warns of each option of `connect` that is misspelt, or is in the first argument. Other fields are allowed. */
 export function warnOfConnectOptions(
