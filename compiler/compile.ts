@@ -1,6 +1,7 @@
 import { analyze, withoutAllowed } from './analyze/index.ts';
 import { withoutConsequences, withoutFollowOnNames, withoutRepeatedNames } from './consequences.ts';
 import { depthProblem, withinStack } from './depth.ts';
+import { checkArguments, rule } from './diagnostics/arguments.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
@@ -23,6 +24,8 @@ export interface FrontEndOptions {
   readonly multipleWrites?: boolean;
 }
 
+const frontEndRules = { findModule: { ...rule.callback, ...rule.vital }, multipleWrites: rule.vital };
+
 export interface CompileOptions extends FrontEndOptions, EmitOptions {}
 
 /**
@@ -34,6 +37,7 @@ export function check(
   options: FrontEndOptions,
   units: readonly Unit[] = [],
 ): PhaseResult<ResolvedSpec | undefined> {
+  checkArguments('check', source, options, frontEndRules);
   return withinStack(source, options.findModule, (findModule) =>
     withoutRepeatedNames(checkParsed(parseModuleOnce(source), { ...options, findModule }, units)),
   );
@@ -78,6 +82,12 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
  * that no archetype needs are downgraded to warnings.
  */
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
+  checkArguments('compile', source, options, {
+    ...frontEndRules,
+    fileName: true,
+    pathFromMap: true,
+    checksSyntax: true,
+  });
   return withinStack(source, options.findModule, (findModule) =>
     withoutRepeatedNames(compiled(source, { ...options, findModule })),
   );

@@ -1,7 +1,7 @@
 import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
-import { numberFault } from '../runtime/option-faults.ts';
+import { closed, numberFault } from '../runtime/option-faults.ts';
 import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
-import { refuse, refuseUnknown } from './errors.ts';
+import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';
 import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
 import { LongWaits } from './long-waits.ts';
@@ -176,7 +176,7 @@ export class Run {
     options: PartitionOptions = {},
     random = this.scripted,
   ): void {
-    refuseUnknown('an option of partition', Object.keys(options), ['milliseconds', 'oneWay']);
+    checkOptions('partition', options, { milliseconds: true, oneWay: true }, closed);
     const isGroup = (nodes: unknown): boolean =>
       Array.isArray(nodes) &&
       nodes.length > 0 &&
@@ -206,7 +206,7 @@ export class Run {
         "world.start takes a name and a function: world.start('a', () => main())",
     );
     refuse(this.machines.some((other) => other.name === name) && `two nodes have the name ${name}`);
-    refuseUnknown('an option of world.start', Object.keys(options), ['faults']);
+    checkOptions('world.start', options, { faults: true }, closed);
     refuseUnknown('a fault', faults, allFaults);
     const machine = new Machine(this, name, host, faults);
     this.machines.push(machine as Machine);

@@ -132,7 +132,8 @@ function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean):
   const never = rows.filter(({ taken }) => taken === 0).length;
   const [heading, each] =
     coverage.length > 0 && coverage.every(isAction) ? ['Actions:', 'action'] : ['Labels:', 'label'];
-  return [heading, ...lines, never === 0 ? `  every ${each} was taken` : `  ${never} never taken`];
+  const summary = never === 0 ? `every ${each} was taken` : `${never} never taken`;
+  return [heading, ...lines, `  ${summary}; branches are not counted, so some may never have run`];
 }
 
 function takenText(taken: number, newStates: number, withStates: boolean): string {

@@ -1,5 +1,6 @@
 import { analyze, withoutAllowed } from '../analyze/index.ts';
 import { depthProblem } from '../depth.ts';
+import { checkArguments, rule } from '../diagnostics/arguments.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import { algorithmOf, algorithmText } from '../print/index.ts';
@@ -40,6 +41,7 @@ export function pluscalOf(
     readonly dropsFair?: boolean;
   },
 ): PhaseResult<PlusCalForm | undefined> {
+  checkArguments('pluscalOf', source, options, { findModule: rule.callback, dropsFair: true });
   const parsed = parseModule(source);
   const depth = depthProblem(parsed.value, 'whenWritten');
   if (depth !== undefined) return failed([...parsed.diagnostics, depth]);

@@ -1,4 +1,4 @@
-import { isNames, unknownFault } from '../option-faults.ts';
+import { closedFault, isNames, rule } from '../option-faults.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
@@ -7,6 +7,7 @@ import type { MPCalContext } from './context.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
+import { checkContextOptions } from './options.ts';
 import type { Resource } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -105,6 +106,12 @@ export function withChooser(chooser: Chooser): MPCalContextConfig {
 
 /** Records the context for `mpcal-ts trace`. By default, a context records only if MPCAL_TRACE_DIR names a folder. */
 export function withTracing(options: TracingOptions): MPCalContextConfig {
+  checkContextOptions('withTracing', options, {
+    maxFileBytes: true,
+    maxBytes: true,
+    disruptionSeed: true,
+    directory: rule.required(rule.text('the folder for the logs', 'dir')),
+  });
   return (settings) => {
     settings.tracing = options;
   };
@@ -121,7 +128,7 @@ export interface AssumptionOptions {
 export function withAssumptions(options: AssumptionOptions): MPCalContextConfig {
   const { strict, waive = [] } = options;
   const fault =
-    unknownFault(options, ['strict', 'waive']) ??
+    closedFault(options, { strict: rule.flag, waive: true }) ??
     (isNames(waive) ? undefined : "waive must be a list of names, such as ['net']");
   if (fault !== undefined) throw new ContextConfigError(fault);
   return (settings) => {

@@ -118,3 +118,12 @@ export class RefusedValueWarning extends Error {
     this.name = 'RefusedValueWarning';
   }
 }
+
+/** Says why a package that loads on demand has failed, and what helps. */
+export function loadFailure(name: string, cause: unknown): string {
+  const [reason = ''] = reasonOf(cause).split('\n');
+  const remedy = reason.startsWith('Dynamic require')
+    ? `Bundle with --banner:js="const require = process.getBuiltinModule('module').createRequire(import.meta.url);"`
+    : `Run \`npm install ${name}\`.`;
+  return `the package ${name} cannot be loaded: ${reason}. ${remedy}`;
+}

@@ -14,11 +14,13 @@ import { OwnedResources, partsOf } from '../kernel/owned-resources.ts';
 import { isCreating } from '../kernel/resource.ts';
 import { linkedArchetypes } from '../kernel/typed-bindings.ts';
 import type { Hub, Transport } from '../net/index.ts';
-import { unknownFault } from '../option-faults.ts';
+import { lenient } from '../option-faults.ts';
+import { checkCallOptions } from '../resources/calls/endpoint.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, hasCode, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
+import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toValue } from '../tla/index.ts';
@@ -43,6 +45,7 @@ import { textOf } from './instances/rows.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { nodeMetrics } from './metrics.ts';
+import { checkStart, crdtRules, nodeMailboxesRules } from './options.ts';
 import type { AddressBook } from './peers.ts';
 
 export interface DurableOptions extends DurableStateOptions {
@@ -69,7 +72,7 @@ export interface Started<Bindings> {
 
 type Factory<Bindings> = (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext;
 
-interface RunOptions extends Pick<AssumptionOptions, 'waive'> {
+export interface RunOptions extends Pick<AssumptionOptions, 'waive'> {
   /** Stores the label, the variables and the call stack with each section, and resumes there after a restart. */
   readonly durable?: boolean | DurableOptions;
 }
@@ -199,8 +202,10 @@ export class SystemNode<Self = Plain> {
   async crdt<State, View, Command>(
     name: string,
     type: resources.CrdtType<State, View, Command>,
-    { durable = false, ...options }: NodeCrdtOptions,
+    given: NodeCrdtOptions,
   ): Promise<resources.Crdt<View, Command>> {
+    checkResourceOptions('a CRDT', given, crdtRules, lenient, this.environment);
+    const { durable = false, ...options } = { ...given };
     const { hub, addressOf } = this.parts;
     const all = { self: this.self as Plain, ...options, name, hub, addressOf };
     this.requireOpen();
@@ -217,6 +222,7 @@ export class SystemNode<Self = Plain> {
   /** Resolves after a time on the node's clock, so it also works in a simulation. Rejects when `signal` aborts. */
   sleep(milliseconds: number, options?: resources.CallOptions): Promise<void> {
     return new Promise((resolve, reject) => {
+      checkCallOptions('sleep', options, this.environment);
       const signal = options?.signal;
       signal?.throwIfAborted();
       requireNumber('the time to sleep', milliseconds, 0, false);
@@ -364,10 +370,12 @@ export class SystemNode<Self = Plain> {
 
   private async launch<Bindings>(
     factory: Factory<Bindings>,
-    { durable = false, waive, ...bindings }: RunOptions & Partial<Given> = {},
+    passed: RunOptions & Partial<Given> = {},
     configs: readonly MPCalContextConfig[],
     onStarted?: (resources: object) => void,
   ): Promise<void> {
+    const { durable = false, waive, ...bindings } = passed;
+    const method = onStarted === undefined ? 'run' : 'start';
     this.requireOpen();
     this.startCount += 1;
     const given = { self: this.self, ...bindings };
@@ -378,8 +386,9 @@ export class SystemNode<Self = Plain> {
     let home: StateHome | undefined;
     let context: MPCalContext | undefined;
     try {
+      checkStart(`node.${method}`, factory, passed, this.environment);
       const all = [withAssumptions({ waive }), ...configs];
-      const isBound = this.bind(factory, onStarted === undefined ? 'run' : 'start', given, configs, made);
+      const isBound = this.bind(factory, method, given, configs, made);
       claims.push(this.hostEnds.claim(made.params));
       if (made.opening.length > 0) await this.opened(Promise.all(made.opening));
       // The node may have closed meanwhile.
@@ -510,11 +519,6 @@ export class SystemNode<Self = Plain> {
   }
 
   private stateHome({ name = 'main', ...options }: DurableOptions): Promise<StateHome> {
-    const fault = unknownFault(options, ['name', 'version', 'migrate'], 'durable.');
-    if (fault !== undefined)
-      this.environment.warn?.(
-        new ContextConfigError(`${fault} It is ignored, and the state is stored as "${name}".`),
-      );
     return this.opened(openStateHome(this.storeFor('a durable archetype'), name, options));
   }
 
@@ -543,6 +547,7 @@ export class SystemNode<Self = Plain> {
     schema: Schema<Message> | undefined,
     options: NodeMailboxesOptions | undefined,
   ): resources.MailboxesOptions<Message> {
+    checkResourceOptions('mailboxes', options, nodeMailboxesRules, lenient, this.environment);
     const { hub, addressOf } = this.parts;
     return {
       local: [this.self as Plain],

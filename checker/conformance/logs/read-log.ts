@@ -1,4 +1,6 @@
+import { guarded } from '../../../runtime/option-faults.ts';
 import { traceFormat } from '../../../runtime/tracing/index.ts';
+import { checkOptions } from '../../errors.ts';
 import { decimalOf } from './decimals.ts';
 import type { Fields } from './formats/fields.ts';
 import { Interner, isFields } from './formats/fields.ts';
@@ -31,6 +33,7 @@ export class LogReader {
   private readonly options: LogReaderOptions;
 
   constructor(options: LogReaderOptions = {}) {
+    checkOptions('LogReader', options, { toSteps: true, ignoredKeys: true, stepKey: true }, guarded);
     this.options = options;
   }
 

@@ -11,7 +11,7 @@ import { declarationsOf } from '../../kernel/assumptions/declarations.ts';
 import { boundValue, shortName } from '../../kernel/binding.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Resource } from '../../kernel/index.ts';
-import { unknownFault } from '../../option-faults.ts';
+import { closedFault, rule } from '../../option-faults.ts';
 import { asSet, defaultInitValue, fieldOf, makeSet, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { makers } from './makers.ts';
@@ -199,7 +199,7 @@ function optionsIn(given: unknown, model: BindableModel, isReachable: boolean): 
   if (!isOptions && main === undefined)
     return `Leave it out, or pass a resource${names.length > 0 ? ' or options' : ''}.`;
   const options = (isOptions ? { ...given } : { [main as string]: given }) as Fields;
-  const fault = unknownFault(options, names);
+  const fault = closedFault(options, rule.named(names));
   if (fault !== undefined) return names.length === 0 ? 'It has no options.' : fault;
   const value = main && options[main];
   if (value === undefined && isHostEnd === true)

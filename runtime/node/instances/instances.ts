@@ -3,7 +3,8 @@ import type { DurableStateOptions } from '../../kernel/durable-state/migration.t
 import { errorOf } from '../../kernel/errors.ts';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { Clock, DurableStore, MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
-import { unknownFault } from '../../option-faults.ts';
+import { closedFault, rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { closedError, hasCode, requireNumber, ResourceError } from '../../resources/errors.ts';
 import type { CallOptions, ClockResource, Endpoint } from '../../resources/index.ts';
 import type { Binder } from '../binding/binder.ts';
@@ -85,19 +86,15 @@ export interface InstancesHome {
 
 type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
 
-const optionNames = [
-  'constants',
-  'params',
-  'version',
-  'migrate',
-  'retentionMilliseconds',
-  'onFailure',
-  'waive',
-];
+// prettier-ignore
+const optionRules: Rules<Options> = {
+  constants: true, params: true, version: true, migrate: true, retentionMilliseconds: true, onFailure: true,
+  waive: true,
+};
 
 /** An option such as `timeout` would be ignored, and the request could then wait for ever. */
 function signalOf(method: string, options: CallOptions | undefined): AbortSignal | undefined {
-  const fault = unknownFault(options, ['signal']);
+  const fault = closedFault(options, { signal: rule.signal });
   if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', `${method}: ${fault}`);
   return options?.signal;
 }
@@ -134,7 +131,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   ): Promise<Instances> {
     const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
     const { store, scheduler } = home;
-    const fault = unknownFault(options, optionNames);
+    const fault = closedFault(options, optionRules);
     if (fault !== undefined) throw new ContextConfigError(`instances: ${fault}`);
     requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
     requireNumber('the version of instances', version, 0, true);
@@ -230,7 +227,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   async list(query: InstanceQuery<Id> = {}): Promise<Instance<Id>[]> {
     const { status, label, after, limit = 100 } = query;
     const fault =
-      unknownFault(query, ['status', 'label', 'after', 'limit']) ??
+      closedFault(query, { status: true, label: true, after: true, limit: true }) ??
       (status === undefined || instanceStatuses.includes(status)
         ? undefined
         : `the status is ${String(status)}, but must be one of ${instanceStatuses.join(', ')}`);

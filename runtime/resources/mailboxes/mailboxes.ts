@@ -3,17 +3,31 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, Carrier } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { ValueMap, makeTuple, requireValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
 import type { OpenWay } from './remote-mailboxes.ts';
 import type { RemoteMailbox } from './remote-mailbox.ts';
+
+// prettier-ignore
+export const mailboxesRules: Rules<MailboxesOptions<unknown>> = {
+  name: true, addressOf: true, replyRoutes: true, dropsUnaddressed: true, blockWhenUnreachable: true,
+  receiveChanSize: true, sendChanSize: true, receiveChanBytes: true, sendChanBytes: true, isUrgent: true,
+  urgentSkipsDisk: true, schema: true, senderOf: rule.vital, isAcceptable: rule.vital, onReceived: true,
+  keepsReceived: true, onSent: true, dialTimeoutMilliseconds: true, writeTimeoutMilliseconds: true,
+  forgetAfterMilliseconds: true,
+  hub: rule.required('a hub, such as node.hub'),
+  local: rule.required('the ids of the mailboxes of this process'),
+};
 
 export interface MailboxesOptions<T = Plain> {
   /** Carries the messages. Any number of mailbox sets can share a hub, and closing a set leaves it open. */
@@ -151,6 +165,7 @@ export class Mailboxes<T = Plain> extends Resource {
 
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
     super();
+    checkResourceOptions('mailboxes', options, mailboxesRules);
     const receiveChanSize = options.receiveChanSize ?? 1024;
     const bufferMessages = options.sendChanSize ?? receiveChanSize;
     const receiveChanBytes = options.receiveChanBytes ?? 16 * 1024 * 1024;

@@ -5,15 +5,25 @@ import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict, Waiter } from '../../kernel/resource.ts';
 import type { Scheduler } from '../../kernel/scheduler.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { Arbiter } from './arbiter.ts';
 import { InnerArchetypes } from './inner-archetypes.ts';
 import type { NestedFactory } from './inner-archetypes.ts';
 import { readRequest, writeRequest } from './protocol.ts';
 import { Section } from './section.ts';
 import type { Access, Remembered } from './transaction.ts';
+
+const optionRules: Rules<NestedArchetypeOptions<unknown, unknown>> = {
+  reads: true,
+  writes: true,
+  satisfiedModels: rule.vital,
+  scheduler: true,
+};
 
 export interface NestedArchetypeOptions<Read, Written> {
   /** The type of the values that the archetypes answer. Any other fails the section that reads it. */
@@ -61,6 +71,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
 
   constructor(factory: NestedFactory, options: NestedArchetypeOptions<Read, Written>) {
     super();
+    checkResourceOptions('a nested archetype', options, optionRules);
     this.options = options;
     this.clock = (options.scheduler?.environment ?? nodeEnvironment()).clock;
     this.inner = new InnerArchetypes(factory, options.scheduler, (isCertain) =>

@@ -4,16 +4,28 @@ import { errorOf } from '../../kernel/errors.ts';
 import { nodeEnvironment, Scheduler } from '../../kernel/index.ts';
 import type { Attempt, Carrier, DurableStore, Timer } from '../../kernel/index.ts';
 import type { Hub } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { elements, encodeValue, fieldOf, makeSet, sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { setLongTimer } from '../../timers.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
 import { openDisk, valueIn } from './disk.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaSettings } from './replica.ts';
+
+// prettier-ignore
+const optionRules: Rules<ReplicatedVariableOptions<unknown>> = {
+  self: true, addressOf: true, initial: true, name: rule.vital, scheduler: true, schema: true,
+  timeoutMilliseconds: true, lingerMilliseconds: true, trustCopy: rule.vital,
+  replicas: rule.required('the ids of the replicas'),
+  hub: rule.required('a hub, such as node.hub'),
+  store: { ...rule.durability, aliases: ['storage', 'durable', 'durableStore'] },
+};
 
 /** The options of `node.replicated`. */
 export interface ReplicationOptions<T = Plain> {
@@ -291,6 +303,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
 export async function newReplicatedVariable<T = Plain>(
   options: ReplicatedVariableOptions<T>,
 ): Promise<ReplicatedVariable<T>> {
+  checkResourceOptions('a replicated variable', options, optionRules);
   const { hub, addressOf, store, name = 'variable', schema = anyValue as Schema<T> } = options;
   const { timeoutMilliseconds = 100, lingerMilliseconds = 5_000, trustCopy = false } = options;
   requireNumber('timeoutMilliseconds', timeoutMilliseconds, 1, true);

@@ -1,8 +1,10 @@
 import { createdBy, isCreating } from '../../kernel/resource.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
+import { rule } from '../../option-faults.ts';
 import { ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { ResourceMap } from './resource-map.ts';
 
 export interface IncrementalMapOptions {
@@ -19,6 +21,7 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
 
   constructor(make: (index: Value) => Element, options: IncrementalMapOptions = {}) {
     super();
+    checkResourceOptions('an incremental map', options, { mayVeto: rule.vital });
     // The later elements of an instance's map are its own too, so the node must not keep them.
     this.make = isCreating() ? (index) => createdBy(() => make(index)).result : make;
     this.vetoes = options.mayVeto ?? false;

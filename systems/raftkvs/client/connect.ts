@@ -32,7 +32,7 @@ import { LongPolls } from './feed-polls.ts';
 import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
-import { warnOfConnectOptions } from './options.ts';
+import { checkConnect } from './options.ts';
 import { Packer } from './packer.ts';
 import { revokeAll } from './parting.ts';
 import { RequestPool } from './request-pool.ts';
@@ -144,7 +144,7 @@ export async function openConnection(
 ): Promise<Connection> {
   const config = configOf(cluster);
   const { requestTimeoutMilliseconds, environment = nodeEnvironment(), interpose } = options;
-  warnOfConnectOptions(cluster, options, environment);
+  checkConnect(cluster, options, environment);
   const { concurrentRequests = 256 } = options;
   if (!Number.isInteger(concurrentRequests) || concurrentRequests < 1 || concurrentRequests > mostGuests) {
     const message = `concurrentRequests expects a whole number from 1 to ${mostGuests}, but got ${showValue(concurrentRequests)}`;

@@ -1,4 +1,5 @@
-import { nearestWord } from '../../shared/text.ts';
+import { guarded, optionFaults } from '../../../catalogue/options.ts';
+import type { Rules } from '../../../catalogue/options.ts';
 import { RaftkvsError } from '../errors.ts';
 import { shippedSpec } from './compiled-spec.ts';
 import type { CompiledSpec, Host } from './compiled-spec.ts';
@@ -11,13 +12,19 @@ export interface ModuleOption {
   readonly module?: string | URL | undefined;
 }
 
+const rules: Rules<ModuleOption> = {
+  module: {
+    aliases: ['spec', 'specPath', 'specFile', 'modulePath', 'moduleFile'],
+    resembles: (value) =>
+      value instanceof URL || (typeof value === 'string' && /\.(ts|js|tla)$/u.test(value)),
+  },
+};
+
 /** The spec that the options ask for. Only a process with a module of its own loads the compiler. */
 export async function specOf(options: ModuleOption, host: Host): Promise<CompiledSpec> {
   if (options.module !== undefined) return (await import('./load.ts')).loadSpec(options.module, host);
-  for (const [name, value] of Object.entries(options)) {
-    const isMeant = /^(spec|module)/u.test(name) || nearestWord(name, ['module']) !== undefined;
-    if (isMeant && (value instanceof URL || (typeof value === 'string' && /\.(ts|js|tla)$/u.test(value))))
-      throw new RaftkvsError('RAFTKVS_CANNOT_START', `there is no option \`${name}\`: write \`module\``);
-  }
+  const fault = optionFaults(options, rules, guarded).find(({ isUnknown }) => isUnknown);
+  if (fault !== undefined)
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', `there is no option \`${fault.name}\`: write \`module\``);
   return shippedSpec;
 }

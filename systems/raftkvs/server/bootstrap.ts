@@ -1,6 +1,8 @@
 import { newMonitor, nodeEnvironment, openNode } from 'mpcal-ts/runtime';
 import type { Environment, Storage, SystemNode } from 'mpcal-ts/runtime';
+import { rule } from '../../../runtime/option-faults.ts';
 import type { Logger } from '../../shared/log.ts';
+import { checkOptions } from '../client/options.ts';
 import { serversInWords } from '../config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
@@ -53,6 +55,23 @@ export async function startServer(
   id: number,
   options: ServerOptions,
 ): Promise<RunningServer> {
+  checkOptions<object>('the configuration', config, {
+    servers: rule.required('the result of loadConfig'),
+    persist: rule.durability,
+    dataDir: rule.vital,
+    tls: rule.vital,
+    access: rule.vital,
+  });
+  checkOptions('startServer', options, {
+    environment: true,
+    configPath: true,
+    interpose: true,
+    noteFiles: true,
+    module: true,
+    trustData: rule.vital,
+    listen: { fields: { mailboxAddr: true, monitorAddr: true } },
+    logger: rule.required('a logger of pino'),
+  });
   const addresses = config.servers.get(id);
   if (addresses === undefined) {
     throw new RaftkvsError(
