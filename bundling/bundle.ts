@@ -38,7 +38,8 @@ const programs = {
 
 rmSync('dist', { recursive: true, force: true });
 const { outputFiles, metafile } = await build({
-  entryPoints: [...entries].map((name) => `${name}.ts`),
+  // dist/cli is CommonJS, so the modules of cli/launching go beside it.
+  entryPoints: [...entries].map((out) => ({ in: `${out.replace(/^launching\//u, 'cli/$&')}.ts`, out })),
   outdir: 'dist',
   outbase: '.',
   chunkNames: 'chunks/[name]-[hash]',

@@ -10,6 +10,7 @@ import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
+import type { LoweredSpec } from './lower/index.ts';
 import { resolveSpec } from './resolve/index.ts';
 import type { FindModule, ResolvedSpec } from './resolve/index.ts';
 import type { Source } from './source/index.ts';
@@ -88,16 +89,31 @@ export function compile(source: Source, options: CompileOptions): PhaseResult<Em
     pathFromMap: true,
     checksSyntax: true,
   });
+  return compileConfigured(source, options, (spec) => spec);
+}
+
+type Configure = (spec: LoweredSpec) => LoweredSpec;
+
+/** Like `compile`, but `configure` may apply a configuration. The digest stays that of the spec as written. */
+export function compileConfigured(
+  source: Source,
+  options: CompileOptions,
+  configure: Configure,
+): PhaseResult<EmittedModule | undefined> {
   return withinStack(source, options.findModule, (findModule) =>
-    withoutRepeatedNames(compiled(source, { ...options, findModule })),
+    withoutRepeatedNames(compiled(source, { ...options, findModule }, configure)),
   );
 }
 
-function compiled(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
+function compiled(
+  source: Source,
+  options: CompileOptions,
+  configure: Configure,
+): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));
   if (checked.value === undefined) return failed(checked.diagnostics);
   const lowered = lower(checked.value);
-  const emitted = emitTypeScript(readyToEmit(lowered).spec, source, options, specDigest(lowered));
+  const emitted = emitTypeScript(readyToEmit(configure(lowered)).spec, source, options, specDigest(lowered));
   return {
     value: emitted.value,
     diagnostics: inSourceOrder([...checked.diagnostics, ...emitted.diagnostics]),

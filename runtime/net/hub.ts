@@ -215,6 +215,11 @@ export class Hub {
     return this.lossOnClose;
   }
 
+  /** The number of reliable messages that their receivers have not acknowledged. */
+  get undelivered(): number {
+    return [...this.reliableLinks.values()].reduce((sum, link) => sum + link.undelivered, 0);
+  }
+
   get isClosed(): boolean {
     return this.closing !== undefined;
   }
