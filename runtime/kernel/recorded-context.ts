@@ -58,7 +58,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         test(resource) ? `${archetype.name}.${name}` : [],
       );
     const recovered = parametersWith((resource) =>
-      [...durableResources(resource)].some(({ wasOnDisk }) => wasOnDisk === true),
+      partsOf(resource).some(({ wasOnDisk }) => wasOnDisk === true),
     );
     const { audit } = this;
     audit.onResource = (name, resource) => this.recorder.note({ resources: { [name]: [resource] } });

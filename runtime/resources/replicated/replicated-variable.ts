@@ -77,6 +77,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   declare readonly '~read'?: Supplies<T>;
   declare readonly '~write'?: Takes<T>;
   override isLingering = false;
+  override readonly wasOnDisk: boolean;
   private readonly settings: ReplicaSettings;
   private readonly lingerMilliseconds: number;
   private readonly replica: Replica;
@@ -101,6 +102,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.settings = settings;
     this.lingerMilliseconds = lingerMilliseconds;
     this.learned = valueIn(disk.value);
+    this.wasOnDisk = disk.wasOnDisk === true;
     this.hasDisk = disk.durableStorage !== undefined;
     this.replica = new Replica(settings, disk, {
       isBusy: () => this.users.size === 0 || [...this.users].some((user) => user.currentLabel !== undefined),

@@ -194,6 +194,17 @@ it('the host must bind a split endpoint, and name the replicas of a node with se
   ).rejects.toThrow('the option replicas');
 });
 
+it('a run that begins with a stored replica gets no verdict instead of a wrong one', async () => {
+  const [{ newA, recorded, validate }, storage] = [
+    single('Replicated', '0', 'r := r + 1'),
+    rt.newMemoryStorage(),
+  ];
+  const params = { out: () => {} };
+  await (await strictNode({ storage })).run(newA, { params });
+  await (await strictNode({ storage: storage.crash() })).run(newA, { params }, recorded);
+  expect((await validate()).result).toBe('undecided');
+});
+
 describe('mailboxes', () => {
   const pair = () =>
     project(`\\* @reads B.x: Nat
