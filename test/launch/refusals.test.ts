@@ -5,7 +5,8 @@ import { runIn } from '../cli/harness.ts';
 import { read, root } from '../docs/pages.ts';
 import { commit, sharing, specOf, tasked, timed, withEnvironment } from './specs.ts';
 
-const oneMailbox = specOf(`archetype A(ref net[_]) { a: await net[0] = 1 } variables n = NewMailboxes({0});
+const oneMailbox =
+  specOf(`archetype A(ref net[_]) { a: await net[self \\div 3] = 1 } variables n = NewMailboxes({0});
   process (P \\in 1..2) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
 const locksvc = { 's.tla': read('specs/locksvc/locksvc.tla').replace('MODULE locksvc', 'MODULE s') };
 

@@ -165,7 +165,11 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
     const ids = idsOf(start, model, mapping, options);
     if (ids !== undefined) return { parameter, model, mapping, options, initial, ids, isStored };
     const remedy = 'List the ids of the mailboxes of this process in the option local.';
-    return { lack: 'setting', cause: 'the mailboxes that it reads are only known at run time', remedy };
+    return {
+      lack: 'setting',
+      cause: 'the spec does not tell which mailboxes this process alone reads',
+      remedy,
+    };
   } catch (error) {
     return {
       lack: 'constant',
