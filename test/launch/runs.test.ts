@@ -112,6 +112,13 @@ itInBulk('processes share a variable on one node, or have disjoint elements', as
   ).ends();
 });
 
+for (const resource of ['newLocalSharedVariable(0)', "{ create: ({ node }) => node.persistent('x', 0) }"])
+  itInBulk(`two nodes are refused a copy of ${resource}`, async () => {
+    const module = `import { newLocalSharedVariable } from 'mpcal-ts/runtime'; export const A = { x: ${resource} };`;
+    const { error } = await start({ ...sharing, 'm.mjs': module }, 'module: m.mjs').ends(1);
+    expect(error).toMatch(/s.tla:5: .* share count/);
+  });
+
 itInBulk('an ordinary process can be left out', async () => {
   expect((await start(withEnvironment, 'leaveOut: [Env]').ends()).values).toEqual([0]);
 });

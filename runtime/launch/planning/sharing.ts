@@ -1,5 +1,7 @@
 /** Finds the state that two nodes would each have a copy of. */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
+import { Channel, LocalSharedVariable } from '../../resources/index.ts';
+import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
 import { toTlaString, ValueMap } from '../../tla/index.ts';
 import { nameOf } from '../json.ts';
 import { listed } from '../refusal.ts';
@@ -25,7 +27,13 @@ export function isOfMailboxes({ mapping: { macro, isOwnMacro } }: Reference): bo
   return isOwnMacro !== true && (isMailbox(macro) || macro === 'MailboxLength');
 }
 
-/** The refusal, if two nodes use one element of the variable. The user's own resources may span nodes. */
+/** Each node loads the user's module, and so gets its own variable or channel. Other resources may span nodes. */
+export function staysOnNode(given: unknown): boolean {
+  if (given instanceof ReplicatedVariable) return false;
+  return given instanceof LocalSharedVariable || given instanceof Channel;
+}
+
+/** The refusal, if two nodes use one element of the variable. */
 export function sharingProblem(variable: string, all: readonly Use[]): string | undefined {
   const uses = all.filter((use) =>
     isOfMailboxes(use) ? use.elements !== undefined : use.mapping.isShared === true,
@@ -35,7 +43,7 @@ export function sharingProblem(variable: string, all: readonly Use[]): string | 
       (other) =>
         other.process.node !== use.process.node &&
         other.elements?.length !== 0 &&
-        (other.plan ?? use.plan) !== undefined,
+        [other, use].some(({ plan, given }) => plan !== undefined || staysOnNode(given)),
     );
   const text = (use: Use, rival: Use, part: string): string => {
     const [cause, other] = isOfMailboxes(use)

@@ -16,6 +16,7 @@ import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import { isMaker } from '../planning/parameters.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
+import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
 import { say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
@@ -114,6 +115,7 @@ export class LaunchedNode implements NodeCalls {
     const { constants, settings } = this.deployment;
     const params: Record<string, unknown> = { ...values };
     for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
+    for (const reference of references) this.refuseCopy(title, reference, params[reference.name]);
     let context!: MPCalContext;
     const factory: Factory = (bindings, ...configs) => {
       context = newBoundContext(archetype, bindings, configs);
@@ -149,6 +151,16 @@ export class LaunchedNode implements NodeCalls {
     this.runs.push(
       running.then(finish, (error: unknown) => this.supervisor.fail(reasonOf(error), exitCodeOf(error))),
     );
+  }
+
+  /** The plan could not know what `create` would give. */
+  private refuseCopy(title: string, { name, mapping: { variable } }: Reference, given: unknown): void {
+    if (variable === undefined || !staysOnNode(given)) return;
+    const uses = (this.deployment.uses.get(variable) ?? []).map((use) =>
+      use.process.title === title && use.name === name ? { ...use, given } : use,
+    );
+    const problem = sharingProblem(variable, uses);
+    if (problem !== undefined) throw new Error(problem);
   }
 
   private async parameterOf(
