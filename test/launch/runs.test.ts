@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -117,6 +117,20 @@ for (const resource of ['newLocalSharedVariable(0)', "{ create: ({ node }) => no
     const module = `import { newLocalSharedVariable } from 'mpcal-ts/runtime'; export const A = { x: ${resource} };`;
     const { error } = await start({ ...sharing, 'm.mjs': module }, 'module: m.mjs').ends(1);
     expect(error).toMatch(/s.tla:5: .* share count/);
+  });
+
+for (const resource of ['{ capacity: -1 }', '{ create: ({ node }) => node.clock }'])
+  itInBulk(`a run that is refused for ${resource} leaves no new folder, and keeps an old one`, async () => {
+    const folder = folderWith({
+      ...timed,
+      'm.mjs': `export const A = { out: ${resource} };`,
+      's.yaml': 'module: m.mjs\narchetypes: { A: { durable: true } }',
+    });
+    mkdirSync(join(folder, 'old/1'), { recursive: true });
+    const before = readdirSync(folder);
+    for (const data of ['new/data', 'old'])
+      await new Run(folder, `s.tla --settings s.yaml --record logs --data ${data}`).ends(1);
+    expect([readdirSync(folder), readdirSync(join(folder, 'old'))]).toEqual([before, ['1']]);
   });
 
 itInBulk('an ordinary process can be left out', async () => {

@@ -1,6 +1,6 @@
 /** Starts the nodes of this machine, connects them to the standard streams, and ends them. */
 import type { ChildProcess } from 'node:child_process';
-import { accessSync, constants as access, existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,6 +16,7 @@ import { handingOver, Idleness } from './idleness.ts';
 import { InputLines } from './input-lines.ts';
 import { link } from './link.ts';
 import type { Addresses, NodeCalls, SupervisorCalls } from './link.ts';
+import { NewFolders } from './new-folders.ts';
 
 export interface Outcome {
   readonly exitCode: number;
@@ -43,7 +44,7 @@ const hintMilliseconds = 5000;
  * Resolves when no node is left. Throws a Refusal before it starts any.
  * @param entry A program that calls `serveSupervisor`, and plans the same deployment from `inputs`.
  */
-export function supervise(
+export async function supervise(
   deployment: Deployment,
   flags: Flags,
   entry: string,
@@ -51,17 +52,19 @@ export function supervise(
 ): Promise<Outcome> {
   const selection = select(deployment, flags);
   const { record } = selection;
-  const create = (folder: string): void => {
-    mkdirSync(folder, { recursive: true });
-    accessSync(folder, access.W_OK);
-  };
-  if (record !== undefined) at('--record', () => create(record), 'Name another folder.');
-  return new Supervisor(deployment, selection, entry).run(inputs);
+  const folders = new NewFolders();
+  if (record !== undefined) at('--record', () => folders.create(record), 'Name another folder.');
+  for (const { directory } of selection.nodes) if (directory !== undefined) folders.expect(directory);
+  const outcome = await new Supervisor(deployment, selection, entry, folders).run(inputs);
+  // A replica may already have made promises to other machines.
+  if (!outcome.hasRun && selection.isWhole) folders.remove();
+  return outcome;
 }
 
 class Supervisor implements SupervisorCalls {
   private readonly deployment: Deployment;
   private readonly selection: Selection;
+  private readonly folders: NewFolders;
   private readonly children: readonly Child[];
   private readonly lines: InputLines;
   private readonly ending = new AbortController();
@@ -75,8 +78,8 @@ class Supervisor implements SupervisorCalls {
   private isOutputClosed = false;
   private hasRun = false;
 
-  constructor(deployment: Deployment, selection: Selection, entry: string) {
-    [this.deployment, this.selection] = [deployment, selection];
+  constructor(deployment: Deployment, selection: Selection, entry: string, folders: NewFolders) {
+    [this.deployment, this.selection, this.folders] = [deployment, selection, folders];
     this.children = selection.nodes.map(({ name }) => this.fork(entry, name));
     this.lines = new InputLines(selection.nodes, {
       deliver: (node, delivery) =>
@@ -216,7 +219,10 @@ class Supervisor implements SupervisorCalls {
     const addresses = new Map<string, Addresses>(
       this.deployment.nodes.map(({ name, address, monitor }) => [name, { address, monitor }]),
     );
-    await this.ask(async (calls, name) => addresses.set(name, await calls.listen(name, isWhole, inputs)));
+    await this.ask(async (calls, name) => {
+      addresses.set(name, await calls.listen(name, isWhole, inputs));
+      this.folders.claim(nodes.find((one) => one.name === name)?.directory);
+    });
     if (!this.isEnding) await this.ask((calls) => calls.bind(addresses));
     if (this.isEnding) return;
     for (const [position, { name, processes, tls }] of nodes.entries()) {
