@@ -110,7 +110,7 @@ const walkRules: Rules<SimulateOptions> = {
 
 export const validationRules: Rules<ValidationOptions> = {
   ...assumptionRules,
-  strict: flag,
+  strict: { ...flag, aliases: ['isStrict', 'strictMode', 'strictly'] },
   partial: flag,
   ids: { ...texts('ClientSet'), resembles: isNames },
   maxAttempts: amount,
