@@ -8,6 +8,8 @@ import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
+import { repeatedReads } from './emit/system/repeated-reads.ts';
+import { typeWarnings } from './emit/types/flow/statements.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import type { LoweredSpec } from './lower/index.ts';
@@ -64,8 +66,16 @@ function checkParsed(
   const isWhole = !hasErrors(parsed.diagnostics);
   const own = isWhole ? found : withoutConsequences(found, parsed);
   const allowances = [...parsed.allowances, ...resolved.allowances];
-  const diagnostics = inSourceOrder(withoutAllowed([...parsed.diagnostics, ...own], allowances));
+  const late = isWhole && !hasErrors(own) ? loweredWarnings(resolved.value) : [];
+  const diagnostics = inSourceOrder(withoutAllowed([...parsed.diagnostics, ...own, ...late], allowances));
   return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
+}
+
+/** The warnings that need the lowered form, and so a spec without errors. */
+function loweredWarnings(resolved: ResolvedSpec): readonly Diagnostic[] {
+  if (resolved.annotations.length === 0 && resolved.algorithm?.dialect !== 'mpcal') return [];
+  const spec = lower(resolved);
+  return [...typeWarnings(spec), ...repeatedReads(spec)];
 }
 
 /** True if the module has an algorithm and its only errors concern translation markers. */

@@ -70,7 +70,7 @@ export interface SpecSettings {
 }
 
 /** The code to generate, and its instrumentation. The default is the algorithm alone. */
-export type ProgramContents = Partial<Omit<ModelProgramRequest, 'main' | 'constants' | 'operators'>>;
+export type ProgramContents = Partial<Omit<ModelProgramRequest, 'constants' | 'operators'>>;
 
 /** Generated code, both as the emitter describes it and loaded. */
 export interface LoadedProgram extends ModelProgram {
@@ -149,7 +149,6 @@ export class CompiledSpec implements MachineSpec {
   /** Generates and loads code. Undefined, with diagnostics, if something in it cannot be evaluated. */
   program(contents: ProgramContents = {}): PhaseResult<LoadedProgram | undefined> {
     const { value, diagnostics } = emitModelProgram({
-      main: this.settings.source,
       layout: this.layout,
       constants: this.bound.constants,
       operators: this.operators,

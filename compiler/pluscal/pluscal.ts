@@ -153,7 +153,11 @@ function checkAlgorithm(
     const resolved = resolveSpec(parsed.value, options);
     const rules = analyze(resolved.value, { multipleWrites });
     const found = [...parsed.diagnostics, ...resolved.diagnostics, ...rules];
-    const diagnostics = withoutAllowed(found, [...parsed.allowances, ...resolved.allowances]);
+    const diagnostics = withoutAllowed(
+      found,
+      [...parsed.allowances, ...resolved.allowances],
+      ['MP919', 'MP920'],
+    );
     return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
   };
   // The PlusCal form has the define section, too.

@@ -23,10 +23,10 @@ import { constantsIn, neededConstants } from './needed-constants.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
-import { placeComment, placeOf } from './section-helpers.ts';
+import { placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
-import { fileNameOf } from './site-table.ts';
+import { Landmarks, fileNameOf } from './landmarks.ts';
 import { Computable } from '../system/computable.ts';
 import { SystemEmitter, systemName } from '../system/system.ts';
 import { lines, objectOf, stringList } from '../text/literals.ts';
@@ -106,7 +106,7 @@ class ModuleEmitter {
     this.timed = timedSections([...this.archetypes, ...this.procedures], topLevel);
     expressions.push(...[...this.timed.values()].flatMap(({ section }) => expressionsIn(section.body)));
     const definitions = collectDefinitions(topLevel, expressions);
-    this.module = new ModuleContext(main, definitions, expressions, spec.constants, true);
+    this.module = new ModuleContext(definitions, expressions, spec.constants, true, new Landmarks(spec));
     this.emitter = new ExpressionEmitter(this.module);
     this.operatorEmitter = new OperatorEmitter(this.emitter);
     this.declareExports();
@@ -179,13 +179,15 @@ class ModuleEmitter {
     const hoisted = this.hoisted(used);
     const constants = this.constantAccessors(used);
     const sites = this.siteDeclarations(used);
-    for (const word of wordsIn([...hoisted, ...constants, ...sites])) used.add(word);
+    for (const word of wordsIn(constants)) used.add(word);
+    if (sites.length > 0) used.add(this.module.use('site'));
     const parts = [
       this.header(),
       this.imports(used),
       moduleValue,
       ...forHosts,
       '// -------- the compiled spec --------',
+      ...this.module.sites.landmarks.declarations(),
       ...hoisted,
       ...this.labels(),
       ...constants,
@@ -216,7 +218,7 @@ class ModuleEmitter {
     return join(
       [
         `${generatedMarker} from ${file}. Do not edit: change the spec and compile it again.`,
-        `// Comments and the names of sites ($line_column) give positions in ${file}.`,
+        '// Comments quote the spec. The source map and the sites ($Name_1) give positions in it.',
       ],
       hardLine,
     );
@@ -431,7 +433,6 @@ class ModuleEmitter {
     const { symbol, initial } = variable;
     if (initial === undefined) return;
     const span = symbol.span ?? initial.value.span;
-    block.add(placeComment(span));
     const value = this.emitter.value(initial.value, block);
     const field = `frame.${fieldNameFor(symbol.name)}`;
     if (initial.relation === '=') {
@@ -462,7 +463,7 @@ class ModuleEmitter {
     const sections = this.bodies.flatMap(({ body, sectionNames }) =>
       body.sections.map(
         (section, position): Doc =>
-          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${quote(placeOf(section.span))}${this.timedFields(section)} }`,
+          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${module.sites.landmarks.placeCode(placeOf(section.span))}${this.timedFields(section)} }`,
       ),
     );
     const procedures = this.bodies

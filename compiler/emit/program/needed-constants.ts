@@ -1,5 +1,5 @@
 import type { CoreArgument, LoweredArchetype, LoweredSpec } from '../../lower/index.ts';
-import { coreNodes, definitionChildren, operatorUsedBy } from '../../lower/index.ts';
+import { definitionChildren, operatorUsedBy, referencesIn } from '../../lower/index.ts';
 import { bodyExpressions } from '../definitions.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { isReference } from '../types/derive.ts';
@@ -31,7 +31,7 @@ export function constantsIn(cores: readonly CoreArgument[], { operators }: Lower
   const bodies = reachableOperators(cores, operators).flatMap(({ definition }) =>
     definitionChildren(definition),
   );
-  const symbols = coreNodes([...cores, ...bodies]).map((node) =>
+  const symbols = referencesIn([...cores, ...bodies]).map((node) =>
     node.kind === 'name' ? node.symbol : operatorUsedBy(node),
   );
   return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));

@@ -5,6 +5,7 @@ import { blockOf, hardLine, list } from '../../layout/index.ts';
 import type { Core, LoweredArchetype, LoweredInstance, LoweredSpec } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import type { Landmarks } from '../program/landmarks.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
 import { placeOf } from '../program/section-helpers.ts';
 import { lines, objectOf } from '../text/literals.ts';
@@ -84,6 +85,8 @@ export class SystemEmitter {
 
   emit(emitter: ExpressionEmitter, exported: ExportedTypes): Doc {
     const { module } = emitter;
+    const { landmarks } = module.sites;
+    const record = recordOf.bind(undefined, landmarks);
     const closure = (result: (block: Block) => Doc, body?: LoweredArchetype): Doc => {
       const block = new Block(undefined, module.isTaken);
       const params = body?.params.map((one) => block.bind(one, `${argumentOf}(${quote(one.name)})`));
@@ -136,7 +139,7 @@ export class SystemEmitter {
         value: whole(rest, one, body),
       };
       common.set(key, known);
-      return `{ ...${known.name}, place: ${quote(place)}, uses: ${quote(uses)} }`;
+      return `{ ...${known.name}, place: ${landmarks.placeCode(place)}, uses: ${quote(uses)} }`;
     };
     const assumptions = this.assumptions.map(({ assumption, core }) =>
       record(assumption, { value: assumption.obstacle === undefined ? computed(core) : undefined }),
@@ -145,7 +148,7 @@ export class SystemEmitter {
       objectOf([
         ['name', quote(instance.name)],
         ['archetype', quote(body.name)],
-        ['place', quote(placeOf(instance.span))],
+        ['place', landmarks.placeCode(placeOf(instance.span))],
         ['ids', computed(ids) ?? 'undefined'],
         [
           'values',
@@ -240,13 +243,20 @@ function membersOf(fields: Readonly<Record<string, Doc | undefined>>): readonly 
 }
 
 /** An object with plain `data` on one line, and then `code`. */
-function record(data: object, code: Readonly<Record<string, Doc | undefined>> = {}): Doc {
+function recordOf(
+  landmarks: Landmarks,
+  data: object,
+  code: Readonly<Record<string, Doc | undefined>> = {},
+): Doc {
   const textOf = (value: unknown): string =>
     Array.isArray(value)
       ? `[${value.map(textOf).join(', ')}]`
       : typeof value === 'string'
         ? quote(value)
         : String(value);
-  const plain = Object.entries(data).map(([name, value]) => `${name}: ${textOf(value)}`);
+  const plain = Object.entries(data).map(
+    ([name, value]) =>
+      `${name}: ${name === 'place' || name === 'obstacle' ? landmarks.placeCode(String(value)) : textOf(value)}`,
+  );
   return membersDoc([...(plain.length === 0 ? [] : [plain.join(', ')]), ...membersOf(code)], ',');
 }

@@ -183,7 +183,7 @@ class UseFinder {
 }
 
 function stepsOf({ sections }: LoweredArchetype): readonly Step[] {
-  return sections.flatMap(({ body }) => stepsWithin(body));
+  return ([] as Step[]).concat(...sections.map(({ body }) => stepsWithin(body)));
 }
 
 function nameOf(node: CoreArgument): object | undefined {
