@@ -1,5 +1,4 @@
 import type { CheckOptions } from './check.ts';
-import { checkRunOptions } from './options.ts';
 import type { PreparedModel } from './prepare.ts';
 import { traceExpressions } from './check.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
@@ -40,8 +39,7 @@ export interface SimulateOptions extends Pick<
  * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.
  * Finding no violation proves nothing, so the result is then `incomplete`.
  */
-export async function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
-  checkRunOptions('simulateModel', prepared, options);
+export function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
   // Output from several threads would be interleaved.
   return inOwnRun(prepared, options, (threads) =>
     simulated(prepared, options, prints(prepared.model) ? 1 : threads),

@@ -1,4 +1,3 @@
-import { writeProgram } from '../launching/program-file.ts';
 import { verb } from '../verb.ts';
 import type { Verb } from '../verb.ts';
 import { checkCommand } from './check/index.ts';
@@ -12,7 +11,6 @@ import { lspCommand } from './lsp/index.ts';
 import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
 import { replCommand } from './repl/index.ts';
-import { runCommand } from './run.ts';
 import { simulateCommand } from './simulate/index.ts';
 import { stateCommand } from './state/index.ts';
 import { traceCommand } from './trace/index.ts';
@@ -20,8 +18,7 @@ import { traceCommand } from './trace/index.ts';
 /** Every verb, in the order of the help. */
 export const verbs: readonly Verb[] = [
   verb(initCommand),
-  verb(compileCommand(writeProgram)),
-  verb(runCommand),
+  verb(compileCommand),
   verb(checkCommand),
   verb(simulateCommand),
   verb(exploreCommand),

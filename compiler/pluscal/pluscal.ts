@@ -1,6 +1,5 @@
 import { analyze, withoutAllowed } from '../analyze/index.ts';
 import { depthProblem } from '../depth.ts';
-import { checkArguments, rule } from '../diagnostics/arguments.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import { algorithmOf, algorithmText } from '../print/index.ts';
@@ -41,7 +40,6 @@ export function pluscalOf(
     readonly dropsFair?: boolean;
   },
 ): PhaseResult<PlusCalForm | undefined> {
-  checkArguments('pluscalOf', source, options, { findModule: rule.callback, dropsFair: true });
   const parsed = parseModule(source);
   const depth = depthProblem(parsed.value, 'whenWritten');
   if (depth !== undefined) return failed([...parsed.diagnostics, depth]);
@@ -153,11 +151,7 @@ function checkAlgorithm(
     const resolved = resolveSpec(parsed.value, options);
     const rules = analyze(resolved.value, { multipleWrites });
     const found = [...parsed.diagnostics, ...resolved.diagnostics, ...rules];
-    const diagnostics = withoutAllowed(
-      found,
-      [...parsed.allowances, ...resolved.allowances],
-      ['MP919', 'MP920'],
-    );
+    const diagnostics = withoutAllowed(found, [...parsed.allowances, ...resolved.allowances]);
     return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
   };
   // The PlusCal form has the define section, too.

@@ -27,11 +27,6 @@ function onStandstill(listener: () => void): () => void {
   };
 }
 
-/** Browsers load this file too, so it imports nothing from Node. */
-function withinTime<Result>(timeout: number, compute: () => Result): Result {
-  return process.getBuiltinModule('node:vm').runInNewContext('compute()', { compute }, { timeout }) as Result;
-}
-
 /** Shared by all environments, because the process has only one event loop. */
 const turns = new Turns();
 
@@ -52,7 +47,6 @@ export function nodeEnvironment(): Environment {
       print: (line) => void process.stdout.write(`${line}\n`),
       warn: (problem) => process.emitWarning(problem),
       onStandstill,
-      withinTime,
     }
   );
 }

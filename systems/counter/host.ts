@@ -1,5 +1,5 @@
 import type { SystemNode } from 'mpcal-ts/runtime';
-import { newANode } from '../../generated/counter/counter.ts';
+import { model, newANode } from '../../generated/counter/counter.ts';
 
 /** Adds 1 to the shared counter `times` times, and resolves to the total once all nodes have done so. */
 export async function count(
@@ -7,10 +7,12 @@ export async function count(
   ids: readonly string[],
   times: number,
 ): Promise<number> {
-  const { resources, running } = await node.start(newANode, {
-    constants: { Nodes: new Set(ids), Times: times },
-    params: { counter: { name: 'counter' } },
+  const constants = { Nodes: new Set(ids), Times: times };
+  const { initial, schemas } = model(constants);
+  const counter = await node.replicated('counter', initial.shared, {
+    replicas: ids,
+    schema: schemas.Counter,
   });
-  await running;
-  return resources.counter.data.total;
+  await node.run(newANode, { constants, params: { counter } });
+  return counter.data.total;
 }

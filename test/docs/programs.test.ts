@@ -69,7 +69,6 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
 
 describe.each([
   'hosting/host-programs.md',
-  'hosting/assumptions.md',
   'hosting/types.md',
   'hosting/durability.md',
   'hosting/contexts.md',

@@ -98,7 +98,7 @@ export class ScriptedMachine extends Machine {
   }
 
   /** Called by detailed programs. */
-  override noteRefusal(number: number): void {
+  noteRefusal(number: number): void {
     this.refusal = number;
   }
 

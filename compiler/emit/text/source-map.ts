@@ -4,9 +4,7 @@ import type { Source, Span } from '../../source/index.ts';
 
 /** Collects generated text, and maps each mark to its source. Empty lines are not indented. */
 export class MappingWriter implements LayoutSink {
-  /** Joining each line at its end leaves the garbage collector one string to move, and not all its parts. */
-  private readonly lines: string[] = [];
-  private parts: string[] = [];
+  text = '';
   private readonly map: GenMapping;
   private readonly pathOf: (source: Source) => string;
   private readonly paths = new Map<Source, string>();
@@ -15,6 +13,7 @@ export class MappingWriter implements LayoutSink {
   /** Lines and columns count from 0. */
   private line = 0;
   private column = 0;
+  private isLineEmpty = true;
 
   /** `file` is the name of the generated file, `pathOf` the path from the map to a spec. */
   constructor(file: string, pathOf: (source: Source) => string) {
@@ -22,22 +21,18 @@ export class MappingWriter implements LayoutSink {
     this.pathOf = pathOf;
   }
 
-  get text(): string {
-    return [...this.lines, this.parts.join('')].join('\n');
-  }
-
   write(text: string): void {
     if (text === '') return;
     if (this.pending !== undefined) this.mapTo(this.pending);
     this.pending = undefined;
-    if (this.parts.length === 0) this.parts.push(' '.repeat(this.column));
-    this.parts.push(text);
+    this.text += this.isLineEmpty ? ' '.repeat(this.column) + text : text;
+    this.isLineEmpty = false;
     this.column += text.length;
   }
 
   newLine(indent: number): void {
-    this.lines.push(this.parts.join(''));
-    this.parts = [];
+    this.text += '\n';
+    this.isLineEmpty = true;
     this.line += 1;
     this.column = indent;
   }

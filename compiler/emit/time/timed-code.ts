@@ -76,11 +76,7 @@ function loopArguments(
   return [
     block.use('iface'),
     // The runtime tells loops apart by the identity of this object.
-    module.hoist(
-      'loop',
-      `loop ${[...module.hoisted.keys()].filter((key) => key.startsWith('loop ')).length}`,
-      `{ ${fields.join(', ')} }`,
-    ),
+    module.hoist('loop', `loop ${module.hoisted.size}`, `{ ${fields.join(', ')} }`),
     map === undefined ? set() : emitter.value(map, block),
     [
       '() => ',

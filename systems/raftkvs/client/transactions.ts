@@ -1,11 +1,10 @@
 /** The library's transactions, and their translation into the store's operations. */
-import { rule } from '../../../runtime/option-faults.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { noLease, plainPut, wholeRange } from '../protocol/operations.ts';
 import type { Comparison, KeyOperation, Operation, Operations, Result } from '../protocol/operations.ts';
 import { onceOfOperation } from '../protocol/requests.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
-import { requireFields, checkLimit } from './options.ts';
+import { checkFields, checkLimit } from './options.ts';
 import { badRequest, pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
@@ -66,8 +65,8 @@ export async function transact(
   transaction: Transaction,
   options: WriteOptions = {},
 ): Promise<TransactionResult> {
-  requireFields('a transaction', transaction, { if: true, then: true, else: true });
-  requireFields('the options of transaction', options, { idempotencyKey: true });
+  checkFields('a transaction', transaction, ['if', 'then', 'else']);
+  checkFields('the options of transaction', options, ['idempotencyKey']);
   const operation: Operation = {
     op: 'txn',
     compare: listOf<Condition>(transaction, 'if').flatMap(comparisonsOf),
@@ -95,7 +94,7 @@ const testedFields = ['value', 'version', 'created', 'modified', 'lease'] as con
 const relations = { not: '!=', below: '<', above: '>' } as const;
 
 function comparisonsOf(condition: Condition): Comparison[] {
-  requireFields<object>('a condition', condition, rule.named(['key', ...testedFields]));
+  checkFields('a condition', condition, ['key', ...testedFields]);
   const range = rangeOf(condition.key);
   const fields = testedFields.filter((field) => field in condition);
   if (fields.length === 0) throw badRequest(`a condition must test one of ${testedFields.join(', ')}`);
@@ -115,7 +114,7 @@ function comparisonsOf(condition: Condition): Comparison[] {
 function testsOf(field: string, test: unknown): (readonly [Comparison['relation'], operand: unknown])[] {
   if (typeof test !== 'object' || test === null || test instanceof Uint8Array || 'id' in test)
     return [['=', test]];
-  requireFields(`the test of \`${field}\``, test as object, rule.named(Object.keys(relations)));
+  checkFields(`the test of \`${field}\``, test, Object.keys(relations));
   const tests = Object.entries(test).map(([name, operand]) => [relations[name as 'not'], operand] as const);
   if (tests.length === 0) throw badRequest(`the test of \`${field}\` needs one of not, below, above`);
   return tests;
@@ -124,16 +123,16 @@ function testsOf(field: string, test: unknown): (readonly [Comparison['relation'
 function operationOf(step: Step): KeyOperation {
   const isStep = (name: string): boolean => name in Object(step);
   if (isStep('put') && 'put' in step) {
-    requireFields('a put', step, { put: true, value: true, lease: true });
+    checkFields('a put', step, ['put', 'value', 'lease']);
     return plainPut(storedOf('key', step.put), storedOf('value', step.value), leaseIdOf(step.lease));
   }
   if (isStep('delete') && 'delete' in step) {
-    requireFields('a delete', step, { delete: true });
+    checkFields('a delete', step, ['delete']);
     return { op: 'delete', ...rangeOf(step.delete), withPairs: false };
   }
   if (!(isStep('get') && 'get' in step))
     throw badRequest('a step must be { get }, { put, value } or { delete }');
-  requireFields('a get', step, { get: true, limit: true });
+  checkFields('a get', step, ['get', 'limit']);
   const { limit = Infinity } = step;
   checkLimit(limit, 0);
   // The store takes a limit of 0 for none.

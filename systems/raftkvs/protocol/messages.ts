@@ -1,10 +1,9 @@
 /** The checks of incoming messages. Their types come from the spec's module RaftTypes. */
 import { asFunction, asTuple, fieldOf, fromValue } from 'mpcal-ts/runtime';
 import type { Schema, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
+import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import type { MessageToClient, MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import { mostServers } from '../config/schema.ts';
-import { shippedSpec } from '../module/compiled-spec.ts';
-import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { byteLengthOf, isStoredForm } from './bytes.ts';
 import { lowestGuest } from './node-ids.ts';
 import { faultOf, longestTtlSeconds, partBytes, sizeOfOperation } from './operation-checks.ts';
@@ -12,15 +11,12 @@ import { noLease } from './operations.ts';
 import type { Operation } from './operations.ts';
 import { clientFrameLimitBytes, hashCharacters, isStorable, requestLimitBytes } from './requests.ts';
 
-export function serverMessageSchema(
-  numServers: number,
-  { model }: CompiledSpec = shippedSpec,
-): Schema<MessageToServer> {
+export function serverMessageSchema(numServers: number): Schema<MessageToServer> {
   return model({ NumServers: numServers }).schemas.MessageToServer;
 }
 
 /** A client need not know the size of its cluster, so it allows the largest. */
-export function clientMessageSchema({ model }: CompiledSpec = shippedSpec): Schema<MessageToClient> {
+export function clientMessageSchema(): Schema<MessageToClient> {
   return model({ NumServers: mostServers }).schemas.MessageToClient;
 }
 

@@ -1,4 +1,3 @@
-import { assumptionMutants } from './assumptions.ts';
 import { checkerMutants } from './checker.ts';
 import { crdtMutants } from './crdt.ts';
 import { deadlinesMutants } from './deadlines.ts';
@@ -18,7 +17,6 @@ import { validatorMutants } from './validator.ts';
 import { verdictMutants } from './verdicts.ts';
 
 const areas = {
-  assumptions: assumptionMutants,
   checker: checkerMutants,
   crdt: crdtMutants,
   deadlines: deadlinesMutants,
