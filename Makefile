@@ -7,6 +7,7 @@ SHELL := /bin/bash
 
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
+PROGRAMS := dist/.bundled
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
 SPECS := $(shell find specs -name '*.tla' -not -path '*/mutants/*')
 
@@ -23,9 +24,19 @@ $(MODULES): package.json package-lock.json
 	test -L node_modules || { npm ci --ignore-scripts && npm rebuild; }
 	@touch $(MODULES)
 
-$(DIST): $(MODULES) $(SOURCES) $(SPECS) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+$(DIST) $(PROGRAMS): $(MODULES) $(SOURCES) $(SPECS) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+
+$(DIST):
 	npm run --silent build
-	@touch $(DIST)
+	@npx tsx systems/raftkvs/module/warn-of-edits.ts
+	@touch $(DIST) $(PROGRAMS)
+
+# The build without its declarations, which a run does not need.
+$(PROGRAMS):
+	npx tsx bundling/generate.ts
+	npx tsx bundling/bundle.ts
+	@npx tsx systems/raftkvs/module/warn-of-edits.ts
+	@touch $(PROGRAMS)
 
 ### Build
 
@@ -52,7 +63,7 @@ clean: ## Remove the build output
 
 ### Run
 
-run: $(DIST) ## Start three raftkvs servers, put, get, kill the leader and a lock's holder; then a prompt
+run: $(PROGRAMS) ## Start three raftkvs servers, put, get, kill the leader and a lock's holder; then a prompt
 	@node dist/systems/raftkvs/demo.js
 
 run-counter: $(MODULES) ## Let three nodes add to a shared counter

@@ -87,7 +87,7 @@ const arrows = {
   'runtime/tla': ['catalogue'],
   'runtime/tracing': ['runtime/tla'],
   'runtime/schema': ['runtime/tla'],
-  'runtime/kernel': ['runtime/schema', 'runtime/tracing', 'runtime/tla'],
+  'runtime/kernel': ['catalogue', 'runtime/schema', 'runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
   'runtime/protocols': [],
   'runtime/resources': [
@@ -98,7 +98,23 @@ const arrows = {
     'runtime/tracing',
     'runtime/tla',
   ],
-  'runtime/node': ['runtime/resources', 'runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tla'],
+  'runtime/node': [
+    'catalogue',
+    'runtime/resources',
+    'runtime/kernel',
+    'runtime/net',
+    'runtime/schema',
+    'runtime/tla',
+  ],
+  'runtime/launch': [
+    'catalogue',
+    'runtime/node',
+    'runtime/resources',
+    'runtime/kernel',
+    'runtime/net',
+    'runtime/schema',
+    'runtime/tla',
+  ],
   'runtime/postgres': [
     'runtime/node',
     'runtime/resources',
@@ -125,7 +141,7 @@ const doors = {
   hono: ['systems'],
   '@hono': ['systems'],
   protobufjs: ['systems'],
-  yaml: ['systems'],
+  yaml: ['runtime/launch', 'systems'],
   zod: ['systems'],
   pino: ['systems'],
   'pino-pretty': ['systems'],
@@ -139,7 +155,7 @@ const doors = {
   'vscode-textmate': ['web'],
   'vscode-oniguruma': ['web'],
   dompurify: ['web'],
-  sucrase: ['web'],
+  sucrase: ['cli', 'web'],
   '@dagrejs': ['checker/session'],
   esbuild: ['bundling', 'checker/diagram'],
 };
@@ -190,7 +206,7 @@ const layerZones = modelLayers.flatMap((layer, index) =>
 /** Shared code imports none of its users, and a system imports no other system. */
 const sharingZones = [
   {
-    target: ['./cli/checking', './cli/evaluating'],
+    target: ['./cli/checking', './cli/evaluating', './cli/launching'],
     from: './cli/commands',
     message: 'code that verbs share must not import a verb',
   },
@@ -286,6 +302,11 @@ export default tseslint.config(
         { object: 'process', property: 'exit', message: 'only cli/ and systems/ end the process' },
       ],
     },
+  },
+  {
+    // The launcher is the main function of a program.
+    files: ['runtime/launch/index.ts', 'runtime/launch/running/child.ts'],
+    rules: { 'no-restricted-properties': 'off' },
   },
   {
     files: ['compiler/**/*.ts'],

@@ -10,7 +10,8 @@ import { bundleLauncher, bundleModule, bundleProgram, licencesOf } from './progr
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
  * points come from `bin`, `exports` and `imports` in package.json. Shared modules go into chunks, so each loads only
- * once. Dynamic imports stay separate. Libraries are external, except those in `bundled`.
+ * once. Dynamic imports stay separate. Dependencies are external. immutable and chevrotain are not among them,
+ * because they load faster in a chunk: Node scans the first for export names, and the second has hundreds of files.
  */
 
 /** Collects the dist/ files named in a part of package.json, without `dist/` and `.js`. */
@@ -19,12 +20,6 @@ function builtFiles(part: unknown): readonly string[] {
   const name = /^(?:\.\/)?dist\/(.*)\.js$/u.exec(String(part))?.[1];
   return name === undefined ? [] : [name];
 }
-
-/**
- * Node treats immutable as CommonJS and scans it for export names, which takes three times as long as running it.
- * chevrotain has hundreds of small files.
- */
-const bundled = ['immutable', 'chevrotain'];
 
 const { bin, exports, imports, dependencies, peerDependencies } = JSON.parse(
   readFileSync('package.json', 'utf8'),
@@ -43,7 +38,8 @@ const programs = {
 
 rmSync('dist', { recursive: true, force: true });
 const { outputFiles, metafile } = await build({
-  entryPoints: [...entries].map((name) => `${name}.ts`),
+  // dist/cli is CommonJS, so the modules of cli/launching go beside it.
+  entryPoints: [...entries].map((out) => ({ in: `${out.replace(/^launching\//u, 'cli/$&')}.ts`, out })),
   outdir: 'dist',
   outbase: '.',
   chunkNames: 'chunks/[name]-[hash]',
@@ -52,9 +48,7 @@ const { outputFiles, metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'es2023',
-  external: Object.keys({ ...(dependencies as object), ...(peerDependencies as object) }).filter(
-    (name) => !bundled.includes(name),
-  ),
+  external: Object.keys({ ...(dependencies as object), ...(peerDependencies as object) }),
   mainFields: ['module', 'main'],
   plugins: [inlinePageScript],
   metafile: true,

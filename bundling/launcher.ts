@@ -16,7 +16,8 @@ function load(id: string): unknown {
 }
 
 const args = process.argv.slice(2);
-const name = IS_WORKER ? 'worker' : (['check', 'compile'].find((verb) => verb === args[0]) ?? 'main');
+const alone = args.some((word) => word.startsWith('--program')) ? [] : ['check', 'compile'];
+const name = IS_WORKER ? 'worker' : (alone.find((verb) => verb === args[0]) ?? 'main');
 const filename = join(__dirname, PROGRAMS, `${name}.cjs`);
 const { script, save } = cachedScript(name, filename, args.join(' '));
 // A thread is terminated without an exit event, so it announces the end of its search.

@@ -3,6 +3,8 @@ import { basename, dirname, join } from 'node:path';
 import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions } from './check.ts';
+import { findConfig } from './find-config.ts';
+import { checkFileOptions } from './options.ts';
 import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
 import type { Assumptions } from './config/index.ts';
@@ -24,25 +26,28 @@ export interface CheckFilesOptions
   extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'assumptions'> {
   /** Path of the .tla file. The modules that it extends must be in the same folder. */
   readonly spec: string;
-  /** Path of the TLC configuration file. Without one, only deadlock and the formulas in these options are checked. */
-  readonly config?: string;
+  /** Path of the TLC configuration file. Default: the one that the command finds. `false` reads none. */
+  readonly config?: string | false;
   /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
   readonly assumptions?: string | Assumptions;
 }
 
 /**
  * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.
- * Throws SpecProblem if the spec or its configuration is invalid, and LogProblem for a bad file of assumptions. Also throws if a file cannot be read, or is not UTF-8
- * or UTF-16 text.
+ * Throws SpecProblem if the spec or its configuration is invalid, LogProblem for a bad file of assumptions, and
+ * OPTION_INVALID for a wrong option. Also throws if a file cannot be read, or is not UTF-8 or UTF-16 text.
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
+  checkFileOptions(options);
+  const source = sourceIn(options.spec);
+  const config = options.config === false ? undefined : findConfig(source, options.spec, options.config);
   const folder = dirname(options.spec);
   const { assumptions } = options;
   const texts: SpecTexts = {
     ...options,
-    source: sourceIn(options.spec),
+    source,
     findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
-    config: options.config === undefined ? undefined : sourceIn(options.config),
+    config: config === undefined ? undefined : sourceIn(config),
     assumptions:
       typeof assumptions === 'string'
         ? parseAssumptions(assumptions, sourceIn(assumptions).text)

@@ -6,6 +6,7 @@ import type { Exploration, ExploreOptions } from './explore.ts';
 import { startSampler } from './host.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
+import { checkRunOptions } from './options.ts';
 import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepare.ts';
@@ -71,7 +72,8 @@ export interface Checked {
 }
 
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
-export function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
+export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
+  checkRunOptions('checkModel', prepared, options);
   const { model } = prepared;
   if (model instanceof ProfiledModel) return profiled(prepared, model, options);
   return inOwnRun(prepared, options, (threads) => checked(prepared, options, threads));

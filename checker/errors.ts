@@ -1,6 +1,10 @@
+import { optionCheck } from '../runtime/option-faults.ts';
+import type { OptionCheck } from '../runtime/option-faults.ts';
+
 /** docs/reference/errors.md explains each code. */
 export type CheckerErrorCode =
   | 'SPEC_INVALID'
+  | 'OPTION_INVALID'
   | 'FILE_NOT_TEXT'
   | 'LOG_INVALID'
   | 'NOT_CONFORMING'
@@ -31,3 +35,7 @@ export class CheckerError extends Error {
     this.isForeseen = code !== 'WORKER_FAILED' && code !== 'STEP_FAILED' && code !== 'NOT_REPRODUCIBLE';
   }
 }
+
+export const checkOptions: OptionCheck = optionCheck(
+  (message) => new CheckerError('OPTION_INVALID', message),
+);

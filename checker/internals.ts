@@ -32,3 +32,4 @@ export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './
 export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';
 export type { ReadLogsOptions } from './log-files.ts';
+export { configBeside, findConfig } from './find-config.ts';

@@ -2,10 +2,13 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { Agenda } from '../runtime/agenda.ts';
+import { guarded, rule } from '../runtime/option-faults.ts';
 import { LogProblem, LogReader, isLogName } from './conformance/index.ts';
 import type { Log, LogReaderOptions } from './conformance/index.ts';
+import { checkOptions } from './errors.ts';
 import type { LogSource } from './log-lines.ts';
 import { fileSource, linesOf } from './log-lines.ts';
+import { readerRules } from './options.ts';
 
 export interface ReadLogsOptions extends LogReaderOptions {
   /**
@@ -27,6 +30,13 @@ const neverLogs = /\.(?:tla|cfg|html|md|[cm]?[jt]s)$|^output\.txt$/i;
 
 /** Reads log files and folders. Throws LogProblem or a file system error. */
 export function readLogs(paths: readonly string[], options: ReadLogsOptions = {}): readonly Log[] {
+  checkOptions(
+    'readLogs',
+    options,
+    { ...readerRules, maxMegabytes: rule.amount, nameOf: rule.callback },
+    guarded,
+  );
+  checkOptions('readLogs', { paths }, { paths: rule.required(rule.texts('logs')) });
   return readSources(logSourcesIn(paths, options), options);
 }
 

@@ -1,13 +1,15 @@
 import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
 import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/internals.ts';
+import { guarded } from '../runtime/option-faults.ts';
 import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
 import type { Assumptions, Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
-import { CheckerError } from './errors.ts';
+import { CheckerError, checkOptions } from './errors.ts';
 import { hostSurroundings, identityOf } from './host.ts';
 import { buildModel, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
+import { specTextRules } from './options.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
 import { Inputs, UNOPTIMIZED } from './search/index.ts';
@@ -67,6 +69,7 @@ const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouc
 
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
+  checkOptions('prepareModel', texts, specTextRules, guarded);
   const begin = performance.now();
   const { deadlock, surroundings } = texts;
   const unused = unusedAssumptions(texts);

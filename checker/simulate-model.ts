@@ -1,4 +1,5 @@
 import type { CheckOptions } from './check.ts';
+import { checkRunOptions } from './options.ts';
 import type { PreparedModel } from './prepare.ts';
 import { traceExpressions } from './check.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
@@ -39,7 +40,8 @@ export interface SimulateOptions extends Pick<
  * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.
  * Finding no violation proves nothing, so the result is then `incomplete`.
  */
-export function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
+export async function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
+  checkRunOptions('simulateModel', prepared, options);
   // Output from several threads would be interleaved.
   return inOwnRun(prepared, options, (threads) =>
     simulated(prepared, options, prints(prepared.model) ? 1 : threads),

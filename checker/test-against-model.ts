@@ -1,4 +1,5 @@
-import { suggestion } from './config/assumptions.ts';
+import { closed, optionFaults, rule } from '../runtime/option-faults.ts';
+import type { Rule, Rules } from '../runtime/option-faults.ts';
 import type {
   ActionSettings,
   GraphSettings,
@@ -18,6 +19,7 @@ import {
 } from './driver/index.ts';
 import { CheckerError } from './errors.ts';
 import { buildModel } from './model/index.ts';
+import { specFileRules } from './options.ts';
 import type { SpecTexts } from './prepare.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { randomnessErrors } from './report/limits-of-verdict.ts';
@@ -126,34 +128,20 @@ function inTime<T>(result: T | Promise<T>, milliseconds: number | undefined): T 
   });
 }
 
-type Rule = readonly [expected: string, accepts: (given: unknown) => boolean];
+const handler = (expected: string): Rule => rule.required({ ...rule.callback, expected });
+const integer = (least: number, most = 2 ** 31 - 1): Rule => ({
+  expected: `a whole number from ${least} to ${most}`,
+  accepts: (given) => typeof given === 'number' && Number.isInteger(given) && given >= least && given <= most,
+});
 
-const isFunction = (given: unknown): boolean => typeof given === 'function';
-const isText = (given: unknown): boolean => typeof given === 'string';
-const optional = ([expected, accepts]: Rule): Rule => [
-  expected,
-  (given) => given === undefined || accepts(given),
-];
-const strings = optional(['an array of strings', (given) => Array.isArray(given) && given.every(isText)]);
-const integer = (least: number, most = 2 ** 31 - 1): Rule =>
-  optional([
-    `a whole number from ${least} to ${most}`,
-    (given) => typeof given === 'number' && Number.isInteger(given) && given >= least && given <= most,
-  ]);
-
-const rules: Readonly<Record<keyof ModelTestOptions<unknown>, Rule>> = {
-  spec: ['the path of a .tla file', isText],
-  config: optional(['the path of a .cfg file', isText]),
-  constants: strings,
-  start: ['a function that creates the program', isFunction],
-  actions: [
-    'an object with a handler for each action',
-    (given) => typeof given === 'object' && given !== null,
-  ],
-  observe: ['a function that returns variables of the spec', isFunction],
-  dispose: optional(['a function', isFunction]),
-  programChooses: strings,
-  partial: optional(['true or false', (given) => typeof given === 'boolean']),
+const rules: Rules<ModelTestOptions<unknown>> = {
+  ...specFileRules,
+  start: handler('a function that creates the program'),
+  actions: rule.required(rule.object('an object with a handler for each action')),
+  observe: handler('a function that returns variables of the spec'),
+  dispose: rule.callback,
+  programChooses: rule.texts('worker'),
+  partial: rule.flag,
   walks: integer(1),
   seed: integer(0, 2 ** 32 - 1),
   maxSteps: integer(1),
@@ -167,14 +155,10 @@ function checkOptions<Program>(options: ModelTestOptions<Program>): void {
   const refuse = (place: string, problem: string): never => {
     throw new CheckerError('DRIVER_INVALID', wrapped('', `${place}: ${problem}`).join('\n'));
   };
-  const given = new Map<string, unknown>(Object.entries({ ...options }));
-  for (const name of given.keys())
-    if (!Object.hasOwn(rules, name))
-      refuse(name, `testAgainstModel has no such option. ${suggestion(name, Object.keys(rules))}`);
-  for (const [name, [expected, accepts]] of Object.entries(rules))
-    if (!accepts(given.get(name))) refuse(name, `expected ${expected}.`);
-  for (const [name, handler] of Object.entries(options.actions))
-    if (!isFunction(handler))
+  for (const { name, isUnknown, remedy } of optionFaults(options, rules, closed))
+    refuse(name || 'testAgainstModel', isUnknown ? `testAgainstModel has no such option. ${remedy}` : remedy);
+  for (const [name, action] of Object.entries(options.actions))
+    if (typeof action !== 'function')
       refuse(`actions.${name}`, 'expected a function. Write `(program, args) => ...`.');
   if (options.seed !== undefined && options.walks === undefined)
     refuse('seed', 'only walks are random. Pass `walks` too.');

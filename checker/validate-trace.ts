@@ -1,8 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { FindModule, PhaseResult } from '../compiler/internals.ts';
 import { Source, hasErrors } from '../compiler/internals.ts';
+import { guarded } from '../runtime/option-faults.ts';
 import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
+import { CheckerError, checkOptions } from './errors.ts';
+import { findConfig } from './find-config.ts';
+import { traceRules, traceSpecRules, validationRules } from './options.ts';
 import { SpecProblem } from './prepare.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
 import type { Config } from './config/index.ts';
@@ -35,6 +39,10 @@ export function validateRun(
   logs: readonly Log[],
   options: ValidationOptions = {},
 ): ConformanceReport {
+  checkOptions('validateRun', texts, traceSpecRules, guarded);
+  checkOptions('validateRun', options, validationRules, guarded);
+  if (!Array.isArray(logs as unknown) || logs.some((log) => typeof log !== 'object'))
+    throw new CheckerError('OPTION_INVALID', 'validateRun: expected an array of logs. Pass readLogs(paths).');
   const { source, findModule, config, constants = [] } = texts;
   const recorded = recordedConstants(logs, configWith(config, constants));
   const spec = { source, findModule, config: configWith(config, [...constants, ...recorded]) };
@@ -78,7 +86,7 @@ export interface ValidateTraceOptions
   extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps' | 'ignoredKeys' | 'stepKey'> {
   /** The path of the .tla file. The modules that it extends must be beside it. */
   readonly spec: string;
-  /** The path of the configuration. Default: `<spec>.cfg`, `models/<spec>.cfg` or `models/MC.cfg`. */
+  /** The path of the configuration. Default: the one that the command finds. */
   readonly config?: string;
   readonly constants?: readonly string[];
   /** The path of a JSON file with further inputs, known differences and rules for restarts. */
@@ -89,6 +97,7 @@ export interface ValidateTraceOptions
 
 /** Decides whether one behaviour of a spec explains all logs. Rejects with SpecProblem, LogProblem, or an error of the file system. */
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
+  checkOptions('validateTrace', options, traceRules, guarded);
   const { texts, options: all } = loadValidation(options);
   const read = readSources(logSourcesIn([options.logs].flat(), options), options, megabytesOfKeptSteps);
   return validateRun(texts, read, all);
@@ -101,12 +110,10 @@ export function loadValidation(options: Omit<ValidateTraceOptions, 'logs'>): {
 } {
   const { spec, constants = [], assumptions } = options;
   const folder = dirname(spec);
-  const own = `${basename(spec, '.tla')}.cfg`;
-  const config =
-    options.config ??
-    [own, `models/${own}`, 'models/MC.cfg'].map((name) => join(folder, name)).find(existsSync);
+  const source = sourceIn(spec);
+  const config = findConfig(source, spec, options.config);
   const texts: TraceSpec = {
-    source: sourceIn(spec),
+    source,
     findModule: (name) => {
       const path = join(folder, `${name}.tla`);
       return existsSync(path) ? sourceIn(path) : undefined;
@@ -121,10 +128,13 @@ export function loadValidation(options: Omit<ValidateTraceOptions, 'logs'>): {
 
 /** Adds the assumptions of a file to the options. */
 export function withAssumptions(options: ValidationOptions, listed: Assumptions): ValidationOptions {
+  checkOptions('withAssumptions', options, validationRules, guarded);
+  checkOptions('withAssumptions', listed, validationRules, guarded);
   return {
     ...listed,
     ...options,
     inputs: [...(listed.inputs ?? []), ...(options.inputs ?? [])],
+    waive: [...(listed.waive ?? []), ...(options.waive ?? [])],
     knownDifferences: [...(listed.knownDifferences ?? []), ...(options.knownDifferences ?? [])],
   };
 }

@@ -4,7 +4,11 @@ import { setInlining } from './inlining.ts';
 import { runProcess, runVerbs } from './run.ts';
 import { verb } from './verb.ts';
 
+function withoutProgram(): never {
+  throw new Error('the launcher gives --program to the script with all verbs');
+}
+
 runProcess((args, terminal) => {
   setInlining(false);
-  return runVerbs([verb(compileCommand)], args, terminal).finally(() => setInlining(true));
+  return runVerbs([verb(compileCommand(withoutProgram))], args, terminal).finally(() => setInlining(true));
 });

@@ -4,7 +4,7 @@ import { packageManifest } from './own-package.ts';
 import { protectedArguments } from './protected-arguments.ts';
 import { exitCode, processTerminal } from './terminal.ts';
 import type { ExitCode, Terminal } from './terminal.ts';
-import { usageProblem, verbOf, withoutHelpCache, withoutTypes } from './usage.ts';
+import { switchProblem, usageProblem, verbOf, withoutHelpCache, withoutTypes } from './usage.ts';
 import type { Verb } from './verb.ts';
 
 const summary =
@@ -36,6 +36,8 @@ export async function runVerbs(
   const args = protectedArguments(given[0] === 'help' ? [...given.slice(1), '--help'] : given);
   let code: ExitCode = exitCode.ok;
   try {
+    const problem = switchProblem(args, verbs);
+    if (problem !== undefined) throw new UsageError(problem);
     const parser = withoutHelpCache(withoutTypes(yargs([...args])));
     for (const { addTo } of verbs) addTo(parser, terminal, (result) => (code = result));
     parser

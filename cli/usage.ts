@@ -64,6 +64,34 @@ export function usageProblem(args: readonly string[], commands: readonly Command
   return new CommandLine(command).problem(args.slice(args.indexOf(verb) + 1));
 }
 
+/** yargs reads any value of a switch but `true` as false, so `--strict=yes` would turn it off. */
+export function switchProblem(
+  args: readonly string[],
+  commands: readonly CommandShape[],
+): string | undefined {
+  const suspects = args.flatMap((word) => {
+    const [, flag, value] = /^(--?[A-Za-z][\w-]*)=([^]*)$/.exec(word) ?? [];
+    return flag === undefined ? [] : [{ flag, value }];
+  });
+  const command = commands.find(({ usage }) => wordsOf(usage)[0] === verbOf(args));
+  if (command === undefined || suspects.length === 0) return undefined;
+  const { boolean, alias } = optionsKnownTo(command.options(yargs([])));
+  const switches = boolean.flatMap((name) => [name, ...(alias[name] ?? [])]);
+  for (const { flag, value } of suspects) {
+    // yargs also accepts --jsonMeta, and gives the value of -ab=x to b.
+    const name = flag.startsWith('--')
+      ? flag.slice(2).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+      : flag.slice(-1);
+    if (!switches.includes(name)) continue;
+    // It would ignore --no-deadlock=true.
+    if (name.startsWith('no-') && value !== 'false')
+      return `${flag} takes no value. Write ${flag} alone, or leave it out.`;
+    if (value !== 'true' && value !== 'false')
+      return `${flag} takes true or false, not "${value}". Write ${flag} alone to turn it on.`;
+  }
+  return undefined;
+}
+
 function wordsOf(usage: string): readonly string[] {
   return usage.split(' ');
 }

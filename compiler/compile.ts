@@ -1,14 +1,18 @@
 import { analyze, withoutAllowed } from './analyze/index.ts';
 import { withoutConsequences, withoutFollowOnNames, withoutRepeatedNames } from './consequences.ts';
 import { depthProblem, withinStack } from './depth.ts';
+import { checkArguments, rule } from './diagnostics/arguments.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
 import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
+import { repeatedReads } from './emit/system/repeated-reads.ts';
+import { typeWarnings } from './emit/types/flow/statements.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
+import type { LoweredSpec } from './lower/index.ts';
 import { resolveSpec } from './resolve/index.ts';
 import type { FindModule, ResolvedSpec } from './resolve/index.ts';
 import type { Source } from './source/index.ts';
@@ -23,6 +27,8 @@ export interface FrontEndOptions {
   readonly multipleWrites?: boolean;
 }
 
+const frontEndRules = { findModule: { ...rule.callback, ...rule.vital }, multipleWrites: rule.vital };
+
 export interface CompileOptions extends FrontEndOptions, EmitOptions {}
 
 /**
@@ -34,6 +40,7 @@ export function check(
   options: FrontEndOptions,
   units: readonly Unit[] = [],
 ): PhaseResult<ResolvedSpec | undefined> {
+  checkArguments('check', source, options, frontEndRules);
   return withinStack(source, options.findModule, (findModule) =>
     withoutRepeatedNames(checkParsed(parseModuleOnce(source), { ...options, findModule }, units)),
   );
@@ -59,8 +66,16 @@ function checkParsed(
   const isWhole = !hasErrors(parsed.diagnostics);
   const own = isWhole ? found : withoutConsequences(found, parsed);
   const allowances = [...parsed.allowances, ...resolved.allowances];
-  const diagnostics = inSourceOrder(withoutAllowed([...parsed.diagnostics, ...own], allowances));
+  const late = isWhole && !hasErrors(own) ? loweredWarnings(resolved.value) : [];
+  const diagnostics = inSourceOrder(withoutAllowed([...parsed.diagnostics, ...own, ...late], allowances));
   return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
+}
+
+/** The warnings that need the lowered form, and so a spec without errors. */
+function loweredWarnings(resolved: ResolvedSpec): readonly Diagnostic[] {
+  if (resolved.annotations.length === 0 && resolved.algorithm?.dialect !== 'mpcal') return [];
+  const spec = lower(resolved);
+  return [...typeWarnings(spec), ...repeatedReads(spec)];
 }
 
 /** True if the module has an algorithm and its only errors concern translation markers. */
@@ -78,16 +93,37 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
  * that no archetype needs are downgraded to warnings.
  */
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
+  checkArguments('compile', source, options, {
+    ...frontEndRules,
+    fileName: true,
+    pathFromMap: true,
+    checksSyntax: true,
+  });
+  return compileConfigured(source, options, (spec) => spec);
+}
+
+type Configure = (spec: LoweredSpec) => LoweredSpec;
+
+/** Like `compile`, but `configure` may apply a configuration. The digest stays that of the spec as written. */
+export function compileConfigured(
+  source: Source,
+  options: CompileOptions,
+  configure: Configure,
+): PhaseResult<EmittedModule | undefined> {
   return withinStack(source, options.findModule, (findModule) =>
-    withoutRepeatedNames(compiled(source, { ...options, findModule })),
+    withoutRepeatedNames(compiled(source, { ...options, findModule }, configure)),
   );
 }
 
-function compiled(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
+function compiled(
+  source: Source,
+  options: CompileOptions,
+  configure: Configure,
+): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));
   if (checked.value === undefined) return failed(checked.diagnostics);
   const lowered = lower(checked.value);
-  const emitted = emitTypeScript(readyToEmit(lowered).spec, source, options, specDigest(lowered));
+  const emitted = emitTypeScript(readyToEmit(configure(lowered)).spec, source, options, specDigest(lowered));
   return {
     value: emitted.value,
     diagnostics: inSourceOrder([...checked.diagnostics, ...emitted.diagnostics]),

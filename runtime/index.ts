@@ -13,7 +13,7 @@ export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 export { openNode } from './node/index.ts';
 export type { CloseOptions } from './node/index.ts';
 export type { DurableOptions, NodeBindings, NodeCrdtOptions, NodeMailboxesOptions } from './node/index.ts';
-export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
+export type { NodeOptions, Peers, Started, SystemNode } from './node/index.ts';
 export type { Instance, InstanceQuery, Instances, InstancesOptions, InstanceStatus } from './node/index.ts';
 export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
 export type { InspectedFrame, Inspection } from './kernel/index.ts';
@@ -41,6 +41,8 @@ export { decodeValue, encodeValue, parseTlaValue, toTlaString, ValueMap } from '
 export { newMPCalContext, newMPCalContextWithoutArchetype, nodeEnvironment } from './kernel/index.ts';
 export { defineConstantOperator, defineConstantValue, ensureMPCalContextConfigs } from './kernel/index.ts';
 export { ensureArchetypeRefParam, ensureArchetypeValueParam } from './kernel/index.ts';
+export { withAssumptions } from './kernel/index.ts';
+export type { AssumptionOptions } from './kernel/index.ts';
 export { Scheduler, withChooser, withDurability, withScheduler, withTracing } from './kernel/index.ts';
 export type { ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig } from './kernel/index.ts';
 export type {
@@ -78,7 +80,7 @@ export type {
 
 // Errors.
 export { ArchetypeError, ContextConfigError, DeadlockError, DurabilityError } from './kernel/index.ts';
-export { StoredStateError, UnsupportedOperation } from './kernel/index.ts';
+export { AssumptionError, StoredStateError, UnsupportedOperation } from './kernel/index.ts';
 export { NetworkError } from './net/index.ts';
 export type { NetworkErrorCode } from './net/index.ts';
 export {

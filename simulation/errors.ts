@@ -1,4 +1,6 @@
 import type { ConformanceReport } from '../checker/index.ts';
+import { optionCheck } from '../runtime/option-faults.ts';
+import type { OptionCheck } from '../runtime/option-faults.ts';
 
 /** A problem that belongs to no single seed, a call to a node that crashed, or a history that does not pass. */
 export class SimulationError extends Error {
@@ -54,6 +56,11 @@ export function refuse(fault: string | false | undefined): void {
   if (typeof fault === 'string') throw new SimulationError('SIMULATION_BAD_OPTION', fault);
 }
 
+export const checkOptions: OptionCheck = optionCheck(
+  (message) => new SimulationError('SIMULATION_BAD_OPTION', message),
+);
+
+/** For values from a fixed list, such as the kinds of faults. */
 export function refuseUnknown(what: string, given: readonly string[], known: readonly string[]): void {
   const unknown = given.find((name) => !known.includes(name));
   refuse(unknown !== undefined && `${unknown} is not ${what}. Use ${known.join(', ')}.`);

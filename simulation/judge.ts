@@ -8,6 +8,7 @@ import {
 } from '../checker/index.ts';
 import type { ConformanceReport, Log, TraceSpec } from '../checker/index.ts';
 import { loadValidation } from '../checker/internals.ts';
+import { findingNotes, findingText } from '../runtime/kernel/assumptions/findings.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
 import type { Outcome, SimulatedRun } from './run.ts';
@@ -39,7 +40,7 @@ export class Judge {
       const { sections, isSetBack } = run;
       const report =
         sections === 0 ? undefined : this.validate?.(logsOf(run).map((log) => ({ ...log, isSetBack })));
-      if (report === undefined) return { notes: [] };
+      if (report === undefined) return verdictOfNodes(run);
       if (report.result === 'conforms')
         return { notes: [...report.notes, ...(isSetBack ? [setBackNote] : [])] };
       return {
@@ -61,6 +62,13 @@ export class Judge {
       notes: [...run.schedule.map((line) => line.trim()), ...diagram.notes],
     });
   }
+}
+
+/** Without a spec, the compiled modules still know what the check assumed. */
+function verdictOfNodes({ doubts }: Outcome): Verdict {
+  const broken = doubts.find(({ status }) => status === 'broken');
+  if (broken === undefined) return { notes: findingNotes(doubts) };
+  return { problem: { code: 'SPEC_VIOLATED', message: findingText(broken) }, notes: [] };
 }
 
 function logsOf({ logs }: SimulatedRun): readonly Log[] {

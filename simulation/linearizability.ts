@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
-import { numberFault } from '../runtime/option-faults.ts';
-import { refuse, refuseUnknown, SimulationError } from './errors.ts';
+import { closed, numberFault, rule } from '../runtime/option-faults.ts';
+import { checkOptions, refuse, SimulationError } from './errors.ts';
 import { OrderSearch } from './order-search.ts';
 import type { Operation, SequentialModel } from './order-search.ts';
 import { snapshotOf } from './snapshot.ts';
@@ -37,7 +37,12 @@ export class History<Request, Answer> {
 
   /** Decides whether some sequential order of the requests explains all answers. */
   check<State>(model: SequentialModel<State, Request, Answer>, options: HistoryOptions = {}): HistoryVerdict {
-    refuseUnknown('an option of a history', Object.keys(options), ['maxSteps']);
+    checkOptions('a history', options, { maxSteps: true }, closed);
+    checkOptions('a sequential model', model, {
+      initial: rule.vital,
+      step: rule.required(rule.callback),
+      keyOf: rule.vital,
+    });
     const { maxSteps = 2_000_000 } = options;
     refuse(numberFault('maxSteps', maxSteps, 1, true));
     if (this.operations.every(({ answer }) => answer === undefined)) {

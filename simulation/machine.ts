@@ -1,10 +1,11 @@
 import { inspect } from 'node:util';
 import type { MPCalContext } from '../runtime/kernel/index.ts';
-import { numberFault } from '../runtime/option-faults.ts';
+import { closed, numberFault } from '../runtime/option-faults.ts';
+import type { Rules } from '../runtime/option-faults.ts';
 import { seededRandom } from '../runtime/testing/seeded-random.ts';
 import type { CrashOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
 import { SimulatedDisk } from './disk.ts';
-import { refuse, refuseUnknown, SimulationError } from './errors.ts';
+import { checkOptions, refuse, refuseUnknown, SimulationError } from './errors.ts';
 import { drawBetween, timeText } from './faults.ts';
 import type { FaultKind } from './faults.ts';
 import { randomOf } from './plan.ts';
@@ -118,7 +119,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
 
   /** @param random The source of everything that the options leave open. */
   crash(options: CrashOptions = {}, random = this.run.scripted): Promise<void> {
-    refuseUnknown('an option of crash', Object.keys(options), ['at', 'milliseconds', 'erase']);
+    checkOptions('crash', options, { at: true, milliseconds: true, erase: true }, closed);
     const { name, run } = this;
     const { at, erase = false } = options;
     const milliseconds = run.durationOf(options, random);
@@ -162,7 +163,8 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
     refuseUnknown('a fault of one node', [kind], Object.keys(nodeFaults));
     const { name, run } = this;
     const { draw, text } = nodeFaults[kind];
-    refuseUnknown(`an option of ${kind}`, Object.keys(options), ['milliseconds', ...(draw ? ['size'] : [])]);
+    const rules: Rules<NodeFaultOptions> = { milliseconds: true, size: true };
+    checkOptions<object>(kind, options, draw ? rules : { milliseconds: true }, closed);
     const { size = draw?.(random) ?? 0 } = options;
     refuse(numberFault('size', size, kind === 'clockJump' ? -Infinity : 0, false));
     const milliseconds = run.durationOf(options, random);

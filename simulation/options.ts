@@ -1,14 +1,15 @@
 import type { ValidateTraceOptions } from '../checker/index.ts';
-import { numberFault } from '../runtime/option-faults.ts';
-import { refuse, refuseUnknown } from './errors.ts';
+import { closed, numberFault, rule } from '../runtime/option-faults.ts';
+import type { Rules } from '../runtime/option-faults.ts';
+import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import { allFaults, machineFaults, usualFaults } from './faults.ts';
 import type { FaultKind } from './faults.ts';
 import type { SimulatedRun } from './run.ts';
 
 /** These go to the validator. */
-const validationNames = ['config', 'constants', 'assumptions', 'ids', 'maxAttempts'] as const;
+type ValidationName = 'config' | 'constants' | 'assumptions' | 'ids' | 'maxAttempts';
 
-export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof validationNames)[number]> {
+export interface SimulationOptions extends Pick<ValidateTraceOptions, ValidationName> {
   /** The path of the spec. It must explain every run, and its invariants must hold. `false` validates nothing. */
   readonly spec: string | false;
   /** Runs the seeds from 1 to this number, or the listed ones. `MPCAL_SEED` overrides it. Default: 100. */
@@ -31,6 +32,18 @@ export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof va
   readonly onRun?: (run: SimulatedRun) => void;
 }
 
+// prettier-ignore
+const optionRules: Rules<SimulationOptions> = {
+  spec: true, seeds: true, faults: true, sometimes: true, maxFaults: true, faultMilliseconds: true,
+  progressMilliseconds: true, maxSteps: true, directory: true,
+  onRun: rule.callback,
+  config: rule.text('the path of a .cfg file', 'cfg'),
+  constants: rule.texts('N = 3', 'const'),
+  assumptions: rule.text('the path of a JSON file'),
+  ids: rule.texts('ClientSet'),
+  maxAttempts: rule.amount,
+};
+
 const limits = { maxFaults: 8, faultMilliseconds: 5_000, progressMilliseconds: 60_000, maxSteps: 500_000 };
 
 export type Settings = typeof limits &
@@ -45,18 +58,8 @@ export type Settings = typeof limits &
 
 /** Throws SIMULATION_BAD_OPTION. */
 export function settingsOf(options: SimulationOptions): Settings {
-  const names = [
-    'spec',
-    ...validationNames,
-    'seeds',
-    'faults',
-    'sometimes',
-    ...Object.keys(limits),
-    'directory',
-    'onRun',
-  ];
-  refuseUnknown('an option of simulate', Object.keys(options), names);
-  const { spec, seeds = 100, faults = usualFaults, sometimes = [] } = options;
+  checkOptions('simulate', options, optionRules, closed);
+  const { spec, seeds = 100, faults = usualFaults, sometimes = [] } = { ...options };
   refuse(
     spec !== false &&
       typeof spec !== 'string' &&

@@ -1,3 +1,4 @@
+import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
 import { Deque } from '../runtime/deque.ts';
 import { Scheduler } from '../runtime/kernel/index.ts';
 import type { Environment, MPCalContext, Timer } from '../runtime/kernel/index.ts';
@@ -58,6 +59,7 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
       delayBefore: (context: MPCalContext) => this.delayBefore(context),
       expectWait: (milliseconds: number) => run.longWaits.begin(milliseconds),
       onClockJump: (listener: () => void) => void this.jumpListeners.push(listener),
+      doubt: (finding: Finding) => void run.doubts.push(finding),
       died: (error: unknown) => this.died(error),
       get scheduler(): Scheduler {
         return (scheduler ??= new Scheduler(environment));

@@ -1,21 +1,17 @@
+import type { Rules } from '../runtime/option-faults.ts';
+import { closed, optionFaults } from '../runtime/option-faults.ts';
 import { resourceSuite as contractSuite } from '../runtime/testing/index.ts';
 import type { RegisterTest, ResourceCapabilities, SubjectFactory } from '../runtime/testing/index.ts';
 import type { ResourceModel } from './crashes/api.ts';
 import type { Comparison } from './crashes/comparison.ts';
 import { variants } from './crashes/variants.ts';
-import { refuse, refuseUnknown } from './errors.ts';
+import { refuse } from './errors.ts';
 
-const modelFields = [
-  'macro',
-  'spec',
-  'initial',
-  'steps',
-  'peers',
-  'outside',
-  'isDurable',
-  'constants',
-  'setUp',
-];
+// prettier-ignore
+const modelRules: Rules<ResourceModel> = {
+  macro: true, spec: true, initial: true, steps: true, peers: true, outside: true, isDurable: true, constants: true,
+  setUp: true,
+};
 
 /**
  * Registers the conformance tests that apply to a resource. They cover each state of its life: fresh, touched by a
@@ -50,7 +46,8 @@ function requireValid(model: ResourceModel): void {
   const { macro, initial, steps, peers = [], outside, setUp } = model;
   const areTexts = (list: unknown): boolean =>
     Array.isArray(list) && list.every((one) => typeof one === 'string');
-  refuseUnknown('a field of the model of a resource', Object.keys(model), modelFields);
+  for (const { name, isUnknown, remedy } of optionFaults(model, modelRules, closed))
+    refuse(isUnknown && `${name} is not a field of the model of a resource. ${remedy}`);
   refuse(!areTexts([macro, initial]) && 'the model of a resource needs macro and initial, as text');
   refuse(
     typeof setUp !== 'function' && 'the model of a resource needs setUp: () => ({ open: (node) => ... })',

@@ -1,6 +1,7 @@
-import { numberFault } from '../runtime/option-faults.ts';
+import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
+import { closed, numberFault } from '../runtime/option-faults.ts';
 import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
-import { refuse, refuseUnknown } from './errors.ts';
+import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';
 import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
 import { LongWaits } from './long-waits.ts';
@@ -38,6 +39,8 @@ export interface Outcome extends SimulatedRun {
   readonly sightings: Sightings;
   /** A clock has followed a fault that set the time far back. */
   readonly isSetBack: boolean;
+  /** The assumptions of the check that the nodes could not confirm. */
+  readonly doubts: readonly Finding[];
 }
 
 export type Scenario = (world: World) => unknown;
@@ -65,6 +68,7 @@ export class Run {
   readonly databases = new Map<string, Machine>();
   /** See `Outcome`. */
   isSetBack = false;
+  readonly doubts: Finding[] = [];
   private readonly settings: Settings;
   /** The faults that wait for their count of sections or steps, in order. */
   private readonly waiting: Record<'sections' | 'steps', PlannedFault[]> = { sections: [], steps: [] };
@@ -133,6 +137,7 @@ export class Run {
       milliseconds: time.nowMilliseconds(),
       problem: this.problem,
       plan: this.struck,
+      doubts: this.doubts,
       steps,
       isSetBack: this.isSetBack,
       sightings: {
@@ -171,7 +176,7 @@ export class Run {
     options: PartitionOptions = {},
     random = this.scripted,
   ): void {
-    refuseUnknown('an option of partition', Object.keys(options), ['milliseconds', 'oneWay']);
+    checkOptions('partition', options, { milliseconds: true, oneWay: true }, closed);
     const isGroup = (nodes: unknown): boolean =>
       Array.isArray(nodes) &&
       nodes.length > 0 &&
@@ -201,7 +206,7 @@ export class Run {
         "world.start takes a name and a function: world.start('a', () => main())",
     );
     refuse(this.machines.some((other) => other.name === name) && `two nodes have the name ${name}`);
-    refuseUnknown('an option of world.start', Object.keys(options), ['faults']);
+    checkOptions('world.start', options, { faults: true }, closed);
     refuseUnknown('a fault', faults, allFaults);
     const machine = new Machine(this, name, host, faults);
     this.machines.push(machine as Machine);

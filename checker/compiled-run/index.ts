@@ -3,6 +3,7 @@
  * are the spec's mapping macros. The model follows every step, so the run has states, and its invariants are checked.
  */
 import { Frame } from '../../runtime/kernel/index.ts';
+import { linkFactory, withConstants } from '../../runtime/kernel/typed-bindings.ts';
 import * as schema from '../../runtime/schema/builders.ts';
 import type { BuiltModel } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
@@ -34,7 +35,12 @@ export function runCompiled(
   { load, seed, mostSteps, onPrint }: CompiledRunOptions,
 ): CompiledRun {
   const print = (line: string): void => onPrint(line, simulation.lastWalk.steps.length);
-  const steps = new CompiledSteps(model, load({ ...model.spec.runtime, Frame, schema }), seed, print);
+  const steps = new CompiledSteps(
+    model,
+    load({ ...model.spec.runtime, Frame, linkFactory, withConstants, schema }),
+    seed,
+    print,
+  );
   const simulation: Simulation = new Simulation(model, { walks: 1, depth: mostSteps + 1, seed }, steps);
   withHooks(model, { output: () => undefined }, () => simulation.advance(2));
   const { result, message, path } = findingOf(model, simulation.outcome().verdict);

@@ -1,4 +1,6 @@
 import { closest } from '../../compiler/internals.ts';
+import { rule } from '../../runtime/option-faults.ts';
+import type { Rules } from '../../runtime/option-faults.ts';
 import type { Fields } from './json-fields.ts';
 import { LogProblem, badField, isFields, listIn, textIn, valueIn } from './json-fields.ts';
 
@@ -36,7 +38,41 @@ export interface Assumptions {
   readonly inputs?: readonly string[];
   readonly knownDifferences?: readonly KnownDifference[];
   readonly restarts?: RestartRules;
+  /** For validation: the `ref` parameters and ASSUMEs that the program need not satisfy. */
+  readonly waive?: readonly string[];
 }
+
+const expression = rule.text('a string with a TLA+ expression');
+const restartRules: Rules<RestartRules> = {
+  durable: rule.texts('log'),
+  recovery: expression,
+  rollback: rule.flag,
+  nodes: expression,
+  mayCrash: expression,
+};
+const differenceRules: Rules<KnownDifference> = {
+  variable: rule.required(rule.text('a name')),
+  label: true,
+  value: expression,
+  reason: true,
+};
+
+export const assumptionRules: Rules<Assumptions> = {
+  inputs: { ...rule.texts('AClient.input'), resembles: (value) => rule.isNames([value].flat()) },
+  knownDifferences: {
+    expected: 'an array of objects with variable and reason',
+    accepts: (value) => Array.isArray(value) && value.every(isFields),
+    fields: differenceRules,
+  },
+  // The options of a check, where this is a number, may also go to a validation.
+  restarts: {
+    expected: "an object such as { durable: ['log'] }",
+    accepts: (value) => typeof value !== 'string' && !Array.isArray(value),
+    aliases: ['durable'],
+    fields: restartRules,
+  },
+  waive: rule.texts('net'),
+};
 
 /** `Did you mean x?`, or the list of valid names. */
 export function suggestion(name: string, names: Iterable<string>): string {
@@ -71,16 +107,13 @@ export function parseAssumptions(file: string, text: string): Assumptions {
     inputs = [],
     knownDifferences = [],
     restarts = {},
-  } = objectIn(json, 'assumptions', ['inputs', 'knownDifferences', 'restarts']);
+    waive = [],
+  } = objectIn(json, 'assumptions', Object.keys(assumptionRules));
+  checkNames(waive, 'waive');
   checkNames(inputs, 'inputs');
   for (const [index, entry] of listIn(knownDifferences, 'knownDifferences', file).entries()) {
     const field = `knownDifferences[${index}]`;
-    const {
-      variable,
-      label = '',
-      value,
-      reason,
-    } = objectIn(entry, field, ['variable', 'label', 'value', 'reason']);
+    const { variable, label = '', value, reason } = objectIn(entry, field, Object.keys(differenceRules));
     textIn(variable, `${field}.variable`, file);
     textIn(label, `${field}.label`, file);
     if (value !== undefined) valueIn(value, `${field}.value`, file);
@@ -91,7 +124,7 @@ export function parseAssumptions(file: string, text: string): Assumptions {
     durable = [],
     rollback = false,
     ...expressions
-  } = objectIn(restarts, 'restarts', ['durable', 'recovery', 'rollback', 'nodes', 'mayCrash']);
+  } = objectIn(restarts, 'restarts', Object.keys(restartRules));
   checkNames(durable, 'restarts.durable');
   for (const [key, expression] of Object.entries(expressions))
     if (typeof expression !== 'string')

@@ -1,6 +1,7 @@
 import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
+import { RunAudit } from './audit.ts';
 import { groupsOf } from './instances/groups.ts';
 import { Sharing } from './instances/sharing.ts';
 import { withEntries } from './instances/with-entries.ts';
@@ -101,11 +102,9 @@ function idsOfContexts(contexts: readonly LoggedContext[], unlisted: ReadonlySet
   const has = (ids: readonly Value[], id: Value): boolean => ids.some((other) => sameValue(other, id));
   return {
     idsOf(name, declarations) {
-      // The logs do not say which of two declarations of an archetype a process belongs to.
-      const archetypes = declarations
-        .filter((own) => own.name === name)
-        .map(({ owners }) => owners.at(-1))
-        .filter((archetype) => declarations.filter(({ owners }) => owners.at(-1) === archetype).length === 1);
+      const uses = declarations.filter((own) => own.name === name);
+      const whole = uses.filter(({ isShared }) => !isShared);
+      const archetypes = (whole.length > 0 ? whole : uses).map(({ owners }) => owners.at(-1));
       const own = contexts.filter(({ archetype }) => archetypes.includes(archetype));
       return [...new Map(own.map((context) => [context.name, context.self])).values()];
     },
@@ -136,7 +135,9 @@ export function validateLogs(
   const sharing = new Sharing(spec, given);
   const entered = withEntries(given, sharing, options.restarts?.rollback === true);
   const { logs } = entered;
-  const parts = partsOf(spec, logs, Array.isArray(loggedIds) ? loggedIds : [], sharing);
+  const idNames = typeof loggedIds === 'boolean' ? [] : loggedIds;
+  const audit = new RunAudit(spec.compiled, given, options.waive, idNames).withBindings(spec);
+  const parts = partsOf(spec, logs, idNames, sharing);
   const judgements: Judgement[] = [];
   let skipped = 0;
   for (const part of parts) {
@@ -202,7 +203,7 @@ export function validateLogs(
       ]),
     ],
   });
-  return { ...report, seconds: (performance.now() - begin) / 1000 };
+  return { ...audit.appliedTo(report), seconds: (performance.now() - begin) / 1000 };
 }
 
 function isFailed({ result, violation }: Judgement): boolean {

@@ -7,6 +7,7 @@
 export { boxChanges } from './changes.ts';
 export { argumentsOf, diagramOfTrace, drawTrace } from './counterexample.ts';
 export type { Arrow, Box, BoxChange, Detail, Diagram, SourceText } from './diagram.ts';
+export { mailboxChanges } from './inferred-arrows.ts';
 export { diagramOfLogs } from './logs.ts';
 export { packDiagram } from './packing.ts';
 export type { PackedDiagram } from './packing.ts';

@@ -1,8 +1,8 @@
 import type { TlaFunctionLike, Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, TlaTuple, isFunctionLike, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { isListable, stepName } from '../trace/index.ts';
-import type { TraceState, TraceStep, WritableTrace } from '../trace/index.ts';
-import type { Arrow, Detail } from './diagram.ts';
+import type { Change, TraceState, TraceStep, WritableTrace } from '../trace/index.ts';
+import type { Arrow, BoxChange, Detail } from './diagram.ts';
 import { messageName } from './message-name.ts';
 import type { SpecIndex } from './spec-index.ts';
 
@@ -90,6 +90,29 @@ export function inferredMessages(
         unread.set(from, [...(unread.get(from) ?? []), [name, args]]);
     }
   return { arrows, unread };
+}
+
+/** The change of a mailbox of the module Resources, as the messages that come and go. Undefined for any other change. */
+export function mailboxChanges(
+  { path, before, after }: Change,
+  isFault: boolean,
+  spec: SpecIndex,
+): readonly BoxChange[] | undefined {
+  if (before === undefined || after === undefined) return undefined;
+  const balance = new Map<string, Held & { readonly place: string; readonly count: number }>();
+  countChanges(path, before, after, (place, held, change) => {
+    const key = `${place} ${held.sender} ${toTlaString(held.element)}`;
+    balance.set(key, { ...held, place, count: (balance.get(key)?.count ?? 0) + change });
+  });
+  const moved = [...balance.values()].filter(({ count }) => count !== 0);
+  if (moved.length === 0 || moved.some(({ sender }) => sender === undefined)) return undefined;
+  const [comes, goes] = isFault ? (['restores', 'loses'] as const) : (['sends', 'gets'] as const);
+  return moved.map(({ element, sender, place, count }) => {
+    const { name, args } = messageName(element, path.replace(/\W.*/su, ''), spec);
+    const message = `${Math.abs(count) > 1 ? `${Math.abs(count)} × ` : ''}${name}${args && ` (${args})`}`;
+    const mailbox = place.replace(/\.unread$/u, '');
+    return count > 0 ? [comes, ':', `${message} to ${mailbox}`] : [goes, ':', `${message} from ${sender}`];
+  });
 }
 
 /** An action has no process, so its first argument stands for one. */

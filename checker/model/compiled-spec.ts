@@ -70,7 +70,7 @@ export interface SpecSettings {
 }
 
 /** The code to generate, and its instrumentation. The default is the algorithm alone. */
-export type ProgramContents = Partial<Omit<ModelProgramRequest, 'main' | 'constants' | 'operators'>>;
+export type ProgramContents = Partial<Omit<ModelProgramRequest, 'constants' | 'operators'>>;
 
 /** Generated code, both as the emitter describes it and loaded. */
 export interface LoadedProgram extends ModelProgram {
@@ -113,6 +113,7 @@ export class CompiledSpec implements MachineSpec {
   /** The specs and the code of added formulas, by their texts. */
   private readonly formulas = new Map<string, { readonly spec: CompiledSpec; readonly core: Core }>();
   private readonly programs = new Map<string, Program>();
+  private readonly constantCode = new WeakMap<Core, PhaseResult<LoadedProgram | undefined>>();
 
   constructor(given: BoundSpec, settings: SpecSettings) {
     const bound = { ...given, ...readyToEmit(withDistinctLabels(given.spec), given.added) };
@@ -148,7 +149,6 @@ export class CompiledSpec implements MachineSpec {
   /** Generates and loads code. Undefined, with diagnostics, if something in it cannot be evaluated. */
   program(contents: ProgramContents = {}): PhaseResult<LoadedProgram | undefined> {
     const { value, diagnostics } = emitModelProgram({
-      main: this.settings.source,
       layout: this.layout,
       constants: this.bound.constants,
       operators: this.operators,
@@ -162,17 +162,26 @@ export class CompiledSpec implements MachineSpec {
 
   /** Evaluates an expression that reads no variable. Undefined if that fails. */
   constantValue(core: Core): Value | undefined {
-    const code = this.program({ expressions: [{ core, bound: [] }], withBodies: false }).value?.program
-      .expressions[0];
-    const machine = new Machine(this, () => {
-      throw new Error('model: a constant takes no steps');
-    });
     try {
-      return code && machine.evaluate(() => machine.computed(code(machine)), [], []);
+      return this.evaluated(core);
     } catch (error) {
       if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
       throw error;
     }
+  }
+
+  /** Like `constantValue`, but throws the failure. */
+  evaluated(core: Core): Value {
+    const loaded =
+      this.constantCode.get(core) ?? this.program({ expressions: [{ core, bound: [] }], withBodies: false });
+    this.constantCode.set(core, loaded);
+    const code = loaded.value?.program.expressions[0];
+    if (code === undefined)
+      throw new TlaEvaluationError('no-value', loaded.diagnostics[0]?.message ?? '', []);
+    const machine = new Machine(this, () => {
+      throw new Error('model: a constant takes no steps');
+    });
+    return machine.evaluate(() => machine.computed(code(machine)), [], []);
   }
 
   /** Tests the annotated constants and process identities. */

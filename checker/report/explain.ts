@@ -1,6 +1,6 @@
 import { spanText } from '../../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
-import type { DecisivePart, WaitingProcess } from '../model/machine/explanation.ts';
+import type { DecisivePart, Wait, WaitingProcess } from '../model/machine/explanation.ts';
 import type { BuiltModel, Model, ModelStep, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import { Reasons } from '../model/reasons/reasons.ts';
@@ -19,7 +19,7 @@ export interface ExplainedPart {
 }
 
 /** An `await` whose condition is FALSE, or a `with` whose set is empty. */
-export interface ExplainedWait extends ExplainedPart {
+export interface ExplainedWait extends ExplainedPart, Pick<Wait, 'access' | 'assigned'> {
   readonly kind: 'await' | 'with';
   /** The number of choice combinations that block here. `values` come from the first. */
   readonly attempts: number;
@@ -136,7 +136,13 @@ export function explainedProcess(model: Model, { step, waits }: WaitingProcess):
     self: self === undefined ? null : toTlaString(self),
     label,
     place: placeOf(span),
-    waitsFor: waits.map((wait) => ({ kind: wait.kind, attempts: wait.attempts, ...explainedPart(wait) })),
+    waitsFor: waits.map((wait) => ({
+      kind: wait.kind,
+      attempts: wait.attempts,
+      ...explainedPart(wait),
+      ...(wait.access && { access: wait.access }),
+      ...(wait.assigned && { assigned: wait.assigned }),
+    })),
   };
 }
 

@@ -1,7 +1,7 @@
 import { columns, folded, wrapped } from '../trace/fold.ts';
 import { placeText, plainPainter } from '../trace/index.ts';
 import type { Painter } from '../trace/index.ts';
-import type { ExplainedPart, ExplainedProcess, Explanation } from './explain.ts';
+import type { ExplainedPart, ExplainedProcess, ExplainedWait, Explanation } from './explain.ts';
 
 /** Longer values are truncated. The last state shows them in full. */
 const longest = 400;
@@ -77,15 +77,39 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
   return [
     heading + (first.waitsFor.length > 1 ? ' one of' : ''),
     ...first.waitsFor.flatMap((wait) => {
-      const times = wait.attempts > 1 ? `, for each of ${wait.attempts} choices, such as` : '';
-      // For `await ~locked`, the blocking subformula is `locked`.
-      if (wait.kind === 'await' && wait.value)
-        return partLines('    ', wait, ` to be FALSE${times}`, painter);
-      return wait.kind === 'await'
-        ? partLines('    await ', wait, times, painter)
-        : partLines('    with: no element in ', wait, times, painter);
+      const remark = remarkOn(wait);
+      return [...waitLines(wait, painter), ...(remark === undefined ? [] : wrapped('      ', remark))];
     }),
   ];
+}
+
+function waitLines(wait: ExplainedWait, painter: Painter): readonly string[] {
+  const times = wait.attempts > 1 ? `, for each of ${wait.attempts} choices, such as` : '';
+  if (wait.access !== undefined) {
+    const { verb, earlier } = wait.access;
+    const what =
+      verb === 'write' ? 'room for' : earlier.includes('read') ? 'another value from' : 'a value from';
+    return partLines(`    ${what} `, wait, times, painter);
+  }
+  if (wait.kind === 'with') return partLines('    with: no element in ', wait, times, painter);
+  // For `await ~locked`, the blocking subformula is `locked`.
+  return wait.value
+    ? partLines('    ', wait, ` to be FALSE${times}`, painter)
+    : partLines('    await ', wait, times, painter);
+}
+
+/** Says why the state alone does not explain a wait. */
+function remarkOn({ access, assigned }: ExplainedWait): string | undefined {
+  if (assigned !== undefined)
+    return `These values include the step's own assignments to ${assigned.join(', ')}, which no state shows until the step ends.`;
+  if (access === undefined || access.earlier.length === 0) return undefined;
+  const { verb, earlier } = access;
+  const count = earlier.filter((one) => one === verb).length + 1;
+  const times = count === 2 ? 'twice' : `${count} times`;
+  if (verb === 'read' && count > 1)
+    return `The step reads it ${times}, and each read takes a value. Read it once, in a \`with\`.`;
+  const what = count > 1 ? `writes it ${times}` : `${verb === 'read' ? 'writes' : 'reads'} it first`;
+  return `The step ${what}, and no other process can act in between. A label would allow that.`;
 }
 
 /** Formats a subformula, its position and the values it reads. Wraps the line if necessary. */

@@ -79,7 +79,7 @@ class Session {
     this.prepared = value;
     this.model = model;
     this.index = new SpecIndex(model.spec.bound.spec, [source, ...modules.map(([, text]) => text)]);
-    this.lister = new StepLister(model);
+    this.lister = new StepLister(model, this.index);
     this.alias = traceExpressions(model, config, []);
     this.walker = new Walker(model);
     // Assumptions may set registers that the steps read.

@@ -1,6 +1,6 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { argumentsOf, boxChanges } from '../diagram/index.ts';
-import type { BoxChange } from '../diagram/index.ts';
+import { argumentsOf, boxChanges, mailboxChanges } from '../diagram/index.ts';
+import type { BoxChange, SpecIndex } from '../diagram/index.ts';
 import { NOBODY, unlessStepFails } from '../model/index.ts';
 import type { BuiltModel, ModelStep } from '../model/index.ts';
 import type { WaitingProcess } from '../model/machine/explanation.ts';
@@ -22,10 +22,12 @@ import type { Moves, Position, Walker } from './walker.ts';
 /** Lists the enabled steps of a state with their moves, and the false guards of the others. */
 export class StepLister {
   private readonly model: BuiltModel;
+  private readonly index: SpecIndex;
   private reasons: Reasons | undefined;
   private values: ValueModel | undefined;
 
-  constructor(model: BuiltModel) {
+  constructor(model: BuiltModel, index: SpecIndex) {
+    this.index = index;
     this.model = model;
   }
 
@@ -101,7 +103,11 @@ export class StepLister {
       index: move.index,
       id: walker.idOf(move),
       args: argumentsOf(stepOf(model, move.step, { before, after: move.state })),
-      changes: differences(values, variablesIn(model, move.state)).flatMap(boxChanges),
+      changes: differences(values, variablesIn(model, move.state)).flatMap(
+        (change) =>
+          mailboxChanges(change, model.steps[move.step]?.fault !== undefined, this.index) ??
+          boxChanges(change),
+      ),
       excludedBy: walker.excludedBy(move),
     });
     return [...groups.values()].map(({ step, moves, failure }) => {

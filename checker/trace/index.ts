@@ -38,4 +38,4 @@ export { replay } from './replay.ts';
 export type { Target } from './minimize.ts';
 export { minimize } from './minimize.ts';
 export { statisticsOnPath } from './trace.ts';
-export { starvedBy, stopsEarly } from './lasso.ts';
+export { neglectedBy, starvedBy, stopsEarly } from './lasso.ts';

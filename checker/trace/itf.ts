@@ -1,5 +1,6 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { checkOptions } from '../errors.ts';
 import type { ItfValue } from './itf-values.ts';
 import { fromItf, toItf } from './itf-values.ts';
 import { jsonFault, readEnd, readStep } from './json.ts';
@@ -24,8 +25,10 @@ type Variables = ReadonlyMap<string, Value>;
 /** With `quint`, Quint's tools can read the result: `#meta` has only strings, and each variable keeps one form. */
 export function traceToItf(
   trace: WritableTrace,
-  { quint = false }: { readonly quint?: boolean | undefined } = {},
+  options: { readonly quint?: boolean | undefined } = {},
 ): ItfTrace {
+  checkOptions('traceToItf', options, { quint: true });
+  const { quint = false } = options;
   if (!quint) return itfWith(trace);
   const shown = trace.states.map(hasAliasThroughout(trace) ? aliasValues : ({ values }) => values);
   return withTextMeta(itfWith(trace, uniformWriters(shown as Variables[])));

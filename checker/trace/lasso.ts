@@ -1,4 +1,4 @@
-import { unlessStepFails } from '../model/index.ts';
+import { NOBODY, unlessStepFails } from '../model/index.ts';
 import type { DecisivePart, NamedValue } from '../model/machine/explanation.ts';
 import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
 import { areAllFaults, movesBy, possibleMoves } from './moves.ts';
@@ -122,6 +122,20 @@ export function stopsEarly(model: Model, { states, end }: Path): boolean {
   const last = states.at(-1) as State;
   const changing = possibleMoves(model, last).filter(({ state }) => !sameState(last, state));
   return !areAllFaults(model, changing);
+}
+
+/** The steps of processes without any fairness that stand still at the end of a path, though they could always move. */
+export function neglectedBy(model: Model, { states, steps, end }: Path): readonly number[] {
+  if (end?.kind !== 'lasso' && end?.kind !== 'stuttering') return [];
+  const loop = states.slice(end.kind === 'lasso' ? end.backTo : -1);
+  const taken = end.kind === 'lasso' ? [...steps, end.step].slice(end.backTo) : [];
+  const fair = model.fairness.flatMap((one) => [...one.steps]);
+  const excused = new Set([NOBODY, ...[...taken, ...fair].map((step) => model.steps[step]?.process)]);
+  return model.steps.flatMap(({ process, fault }, step) => {
+    const alone = { strong: false, steps: new Set([step]) };
+    const canMove = (state: State): boolean => changingSuccessors(model, alone, state).length > 0;
+    return !excused.has(process) && fault === undefined && loop.every(canMove) ? [step] : [];
+  });
 }
 
 /** The alternatives that the loop at the end of a path is offered but never takes. */

@@ -35,7 +35,11 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   blocks.push(verdictText(report, scope, painter));
   const { explanation } = report;
   if (explanation !== undefined) blocks.push(...explanationLines(explanation, painter));
-  if (report.result === 'deadlock') {
+  // Such a step is probably a mistake, which --no-deadlock would hide.
+  const readsAgain = explanation?.waiting.some(({ waitsFor }) =>
+    waitsFor.some(({ access }) => access?.verb === 'read' && access.earlier.includes('read')),
+  );
+  if (report.result === 'deadlock' && readsAgain !== true) {
     const isPlain = report.coverage.length > 0 && report.coverage.every(isAction);
     blocks.push(
       `If ${isPlain ? 'behaviours may end here' : 'processes may wait for ever'}, check with --no-deadlock.`,
@@ -132,7 +136,8 @@ function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean):
   const never = rows.filter(({ taken }) => taken === 0).length;
   const [heading, each] =
     coverage.length > 0 && coverage.every(isAction) ? ['Actions:', 'action'] : ['Labels:', 'label'];
-  return [heading, ...lines, never === 0 ? `  every ${each} was taken` : `  ${never} never taken`];
+  const summary = never === 0 ? `every ${each} was taken` : `${never} never taken`;
+  return [heading, ...lines, `  ${summary}; branches are not counted, so some may never have run`];
 }
 
 function takenText(taken: number, newStates: number, withStates: boolean): string {

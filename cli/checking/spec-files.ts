@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { hasOwnConfig } from '../../checker/internals.ts';
+import { configBeside, findConfig } from '../../checker/internals.ts';
 import type { SpecTexts } from '../../checker/index.ts';
 import type { Source } from '../../compiler/index.ts';
 import { InputProblem } from '../failures.ts';
@@ -48,10 +47,6 @@ export function readSpec(args: SpecArguments, terminal: Terminal): SpecTexts {
   };
 }
 
-/**
- * Finds the configuration. Unless the user named one, tries <name>.cfg beside the spec, a CONFIG <name> block after the
- * module, models/<name>.cfg and models/MC.cfg.
- */
 function configOf(
   spec: Source,
   specPath: string,
@@ -62,27 +57,14 @@ function configOf(
     terminal.noteInput?.(path);
     return existsSync(path);
   };
-  if (given !== undefined) {
-    const path = pathOf(given, terminal);
-    const withEnding = `${path}.cfg`;
-    if (exists(path)) return path;
-    if (exists(withEnding)) return withEnding;
-    throw new InputProblem(`cannot read ${given}: ${missing(given, '.cfg', terminal)}`);
-  }
-  const [beside, ...others] = configCandidates(specPath);
-  if (beside !== undefined && exists(beside)) return beside;
-  return hasOwnConfig(spec) ? specPath : others.find(exists);
-}
-
-function configCandidates(specPath: string): readonly string[] {
-  const folder = dirname(specPath);
-  const name = `${basename(specPath).replace(/\.tla$/, '')}.cfg`;
-  return [join(folder, name), join(folder, 'models', name), join(folder, 'models', 'MC.cfg')];
+  const path = findConfig(spec, specPath, given === undefined ? undefined : pathOf(given, terminal), exists);
+  if (given === undefined || existsSync(path ?? '')) return path;
+  throw new InputProblem(`cannot read ${given}: ${missing(given, '.cfg', terminal)}`);
 }
 
 /** Returns the path for a new configuration. Throws InputProblem if the file exists. */
 export function newConfigPath(specPath: string, given: string | undefined, terminal: Terminal): string {
-  const path = given === undefined ? (configCandidates(specPath)[0] as string) : pathOf(given, terminal);
+  const path = given === undefined ? configBeside(specPath) : pathOf(given, terminal);
   if (existsSync(path))
     throw new InputProblem(`will not overwrite ${shownPath(path, terminal)}; name another file with -c`);
   return path;

@@ -4,7 +4,7 @@ import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { compile } from '../../compiler/compile.ts';
 import { diagnosticsToJson } from '../../compiler/diagnostics/index.ts';
 import { generatedMarker } from '../../compiler/emit/program/module.ts';
-import type { Diagnostic } from '../../compiler/index.ts';
+import type { EmittedModule } from '../../compiler/emit/index.ts';
 import type { Command } from '../command.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { isFolder, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
@@ -17,13 +17,26 @@ import {
   shownPath,
   wantedOf,
 } from '../inputs.ts';
-import { flag, withExamples, withModulePath, withSpec, withSwitchOff, withWarnings } from '../options.ts';
+import { withConstants } from '../launching/options.ts';
+import type { ConstantArguments } from '../launching/options.ts';
+import type { writeProgram } from '../launching/program-file.ts';
+import {
+  flag,
+  textOption,
+  withExamples,
+  withModulePath,
+  withSpec,
+  withSwitchOff,
+  withWarnings,
+} from '../options.ts';
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { watch } from '../watch.ts';
 
-interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArgument {
+interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArgument, ConstantArguments {
+  readonly check: boolean;
+  readonly program: string | undefined;
   readonly output: string | undefined;
   readonly json: boolean;
   readonly force: boolean;
@@ -31,20 +44,31 @@ interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArg
   readonly 'multiple-writes': boolean;
 }
 
-/** `mpcal-ts compile SPEC` compiles Modular PlusCal archetypes to TypeScript. */
-export const compileCommand: Command<CompileArguments> = {
+type Arguments = ArgumentsCamelCase<CompileArguments>;
+
+/**
+ * `mpcal-ts compile SPEC` compiles Modular PlusCal archetypes to TypeScript.
+ * @param write It needs the evaluator, which would slow down the script that only compiles.
+ */
+export const compileCommand = (write: typeof writeProgram): Command<CompileArguments> => ({
   usage: 'compile <spec>',
   summary: 'Compile a Modular PlusCal spec to TypeScript',
   options: (yargs: Argv): Argv<CompileArguments> =>
     withExamples(
       withSwitchOff(
-        withWarnings(withModulePath(withSpec(yargs)))
+        withWarnings(withModulePath(withConstants(withSpec(yargs))))
           .option('output', {
             alias: 'o',
             type: 'string',
             requiresArg: true,
             describe: 'Output file or folder; by default <spec>.ts in the current folder',
           })
+          .option('check', flag('Write nothing, and fail if the output is stale or missing'))
+          .option(
+            'program',
+            textOption('Also write a program that runs the spec to this .ts file, unless it exists'),
+          )
+          .group(['program', 'config', 'const'], 'A program of your own:')
           .option('json', flag('Print problems, and the name of the file written, as JSON'))
           .option('force', flag('Overwrite the file even if mpcal-ts did not generate it'))
           .option('watch', flag('Compile again whenever the spec or one of its modules changes')),
@@ -54,15 +78,35 @@ export const compileCommand: Command<CompileArguments> = {
       [
         ['$0 compile raftkvs.tla', 'Write raftkvs.ts and its source map raftkvs.ts.map'],
         ['$0 compile specs/raftkvs.tla -o generated/raftkvs.ts', 'Write to another folder'],
+        ['$0 compile pay.tla --program main.ts', 'Also write a program that does what mpcal-ts run does'],
         ['$0 compile raftkvs.tla --json', 'Problems as JSON, for editors'],
       ],
     ),
-  run: (args, terminal) => (args.watch ? watch(terminal, (each) => run(args, each)) : run(args, terminal)),
-};
+  run: (args, terminal) => {
+    refuseCombinations(args);
+    return args.watch ? watch(terminal, (each) => run(args, write, each)) : run(args, write, terminal);
+  },
+});
 
-function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): ExitCode {
+function refuseCombinations({ check, force, program, config, const: constants }: Arguments): void {
+  if (check && (force || program !== undefined))
+    throw new UsageError(
+      `--check writes nothing, so it cannot be combined with ${force ? '--force' : '--program'}.`,
+    );
+  if (program === undefined && (config !== undefined || constants.length > 0))
+    throw new UsageError('-c and --const need --program. A compiled module gets its constants when it runs.');
+  if (program !== undefined && !/\.[cm]?ts$/.test(program))
+    throw new UsageError('--program needs the name of a TypeScript file, such as main.ts.');
+}
+
+async function run(args: Arguments, write: typeof writeProgram, terminal: Terminal): Promise<ExitCode> {
   const specPath = pathOf(args.spec, terminal);
   const output = outputOf(args.output, specPath, terminal);
+  const program = args.program === undefined ? undefined : pathOf(args.program, terminal);
+  if (program === output)
+    throw new UsageError(
+      `--program: ${args.program} is the compiled module. Choose another name, such as main.ts.`,
+    );
   const source = readSource(specPath, terminal);
   const { value, diagnostics } = compile(source, {
     // The user's build parses the file anyway, and loading a parser would double the time.
@@ -73,16 +117,52 @@ function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): Ex
     findModule: findModules(specPath, args.modulePath, terminal),
   });
   const wanted = wantedOf(diagnostics, args.warnings);
-  if (value !== undefined) {
-    refuseToOverwrite(output, specPath, args.force);
-    const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
-    const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
-    const file = shownPath(output, terminal);
-    report(wanted, { file, isNew }, args.json, terminal);
-    return exitCode.ok;
+  const file = shownPath(output, terminal);
+  const report = (fields: object, text: string): void => {
+    if (args.json) return terminal.out(jsonText({ ...fields, diagnostics: diagnosticsToJson(wanted) }));
+    printDiagnostics(wanted, terminal);
+    if (text !== '') terminal.out(text);
+  };
+  if (value === undefined) {
+    report({ output: null }, '');
+    return exitCode.inputProblem;
   }
-  report(wanted, undefined, args.json, terminal);
-  return exitCode.inputProblem;
+  if (args.check) {
+    const fault = stalenessOf(output, file, value);
+    report(
+      { output: file, stale: fault !== undefined },
+      fault === undefined ? `${file} is up to date\n` : '',
+    );
+    if (fault === undefined) return exitCode.ok;
+    throw new InputProblem(`${fault}. Run the same command without --check.`);
+  }
+  refuseToOverwrite(output, specPath, args.force);
+  const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
+  const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
+  const text = isNew ? `wrote ${file}\n` : `${file} is up to date\n`;
+  if (program === undefined) report({ output: file }, text);
+  else if (await write(program, { ...value, path: output }, args, terminal))
+    report({ output: file, program: args.program }, `${text}wrote ${args.program}\n`);
+  else
+    report(
+      { output: file, program: null },
+      `${text}kept ${args.program}, which is yours; delete it to get a new one\n`,
+    );
+  return exitCode.ok;
+}
+
+/** A project need not commit the source map, and git may have changed the ends of lines. */
+function stalenessOf(
+  output: string,
+  file: string,
+  { typescript, sourceMap }: EmittedModule,
+): string | undefined {
+  const [code, map = sourceMap] = [output, `${output}.map`].map(readTextIfThere);
+  if (code === undefined) return `${file} is missing`;
+  if (code.replaceAll('\r\n', '\n') !== typescript) return `${file} is stale`;
+  return map.replaceAll('\\r\\n', '\\n') === sourceMap.replaceAll('\\r\\n', '\\n')
+    ? undefined
+    : `${file}.map is stale`;
 }
 
 /** Returns the output path. The file is named after the spec unless the user named a file. */
@@ -125,20 +205,4 @@ function isMapOf(text: string, file: string): boolean {
   } catch {
     return false;
   }
-}
-
-function report(
-  diagnostics: readonly Diagnostic[],
-  output: { readonly file: string; readonly isNew: boolean } | undefined,
-  json: boolean,
-  terminal: Terminal,
-): void {
-  if (json) {
-    const problems = diagnosticsToJson(diagnostics);
-    terminal.out(jsonText({ output: output?.file ?? null, diagnostics: problems }));
-    return;
-  }
-  printDiagnostics(diagnostics, terminal);
-  if (output !== undefined)
-    terminal.out(output.isNew ? `wrote ${output.file}\n` : `${output.file} is up to date\n`);
 }

@@ -1,3 +1,4 @@
+import { writeProgram } from '../launching/program-file.ts';
 import { verb } from '../verb.ts';
 import type { Verb } from '../verb.ts';
 import { checkCommand } from './check/index.ts';
@@ -11,6 +12,7 @@ import { lspCommand } from './lsp/index.ts';
 import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
 import { replCommand } from './repl/index.ts';
+import { runCommand } from './run.ts';
 import { simulateCommand } from './simulate/index.ts';
 import { stateCommand } from './state/index.ts';
 import { traceCommand } from './trace/index.ts';
@@ -18,7 +20,8 @@ import { traceCommand } from './trace/index.ts';
 /** Every verb, in the order of the help. */
 export const verbs: readonly Verb[] = [
   verb(initCommand),
-  verb(compileCommand),
+  verb(compileCommand(writeProgram)),
+  verb(runCommand),
   verb(checkCommand),
   verb(simulateCommand),
   verb(exploreCommand),

@@ -15,10 +15,12 @@ const itemKinds: ReadonlySet<string> = new Set(
 /**
  * Drops the warnings that `\* mpcal-ts-allow CODE` comments acknowledge, and reports the comments that have no effect. A
  * comment covers the next item, but not the items inside it: an archetype's parameters, but not its variables or body.
+ * `unsought` has the codes that the caller has not looked for.
  */
 export function withoutAllowed(
   diagnostics: readonly Diagnostic[],
   allowances: readonly Allowance[],
+  unsought: readonly string[] = [],
 ): readonly Diagnostic[] {
   const modules = new Set(allowances.map(({ module }) => module));
   const itemsOf = new Map([...modules].map((module) => [module, itemsIn(module)]));
@@ -48,7 +50,7 @@ export function withoutAllowed(
       const warnings = diagnostics.filter((one) => one.code === code && isCovered(one.span));
       for (const warning of warnings) allowed.add(warning);
       // An error may have hidden the warning.
-      if (warnings.length > 0 || hasErrors(diagnostics)) return [];
+      if (warnings.length > 0 || hasErrors(diagnostics) || unsought.includes(code)) return [];
       return problem(
         span,
         `This comment allows ${code}, but the code below it has no such warning.`,

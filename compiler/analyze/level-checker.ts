@@ -66,6 +66,10 @@ export class LevelChecker {
   private readonly limits = new Map<OperatorParameterSymbol, Limit>();
   /** Definitions that were used before their level was known. */
   private readonly assumed = new Set<DefinitionSymbol>();
+  /** Those of them that only their own bodies used so early. They need no further pass over the others. */
+  private readonly selfAssumed = new Set<DefinitionSymbol>();
+  /** The parameters that have been given an argument. */
+  private readonly passed = new Set<OperatorParameterSymbol>();
   /** The names bound by \EE and \AA, which are variables. */
   private readonly flexible = new Set<Symbol>();
 
@@ -147,7 +151,7 @@ export class LevelChecker {
       const known = this.limits.get(param);
       if (limit === levelOf.temporal || (known !== undefined && known.max <= limit)) continue;
       this.limits.set(param, { max: limit, span });
-      this.needsAnotherPass = true;
+      if (this.passed.has(param)) this.needsAnotherPass = true;
     }
     if (level.base <= max) return;
     const message = `${what} must be ${levelWords[max]}, but ${inWords(span)} is ${levelWords[level.base]}.`;
@@ -162,13 +166,16 @@ export class LevelChecker {
 
   private definition(symbol: DefinitionSymbol): void {
     const { definition } = symbol;
+    const wasAssumed = this.assumed.has(symbol);
     const level =
       definition.kind === 'operatorDefinition'
         ? this.of(definition.body)
         : joined([...this.ofBounds(definition.bounds), this.of(definition.body)]);
-    if (this.assumed.has(symbol) && !sameLevel(this.levels.get(symbol) ?? constantLevel, level))
-      this.needsAnotherPass = true;
+    if (!wasAssumed && this.assumed.has(symbol)) this.selfAssumed.add(symbol);
+    const isNew = this.assumed.has(symbol) && !sameLevel(this.levels.get(symbol) ?? constantLevel, level);
     this.levels.set(symbol, level);
+    if (isNew && this.selfAssumed.has(symbol)) this.definition(symbol);
+    else if (isNew) this.needsAnotherPass = true;
   }
 
   private inner(definition: Definition): void {
@@ -245,6 +252,7 @@ export class LevelChecker {
       const argument = args[index];
       const level = argument?.level ?? constantLevel;
       given.set(param, level);
+      this.passed.add(param);
       const limit = this.limits.get(param);
       if (limit === undefined || argument === undefined) continue;
       const what = `Argument ${param.name} of ${symbol.name}`;

@@ -1,6 +1,6 @@
 import type { Bindings, DefinitionSymbol, Symbol, VariableSymbol } from '../resolve/index.ts';
-import { nodesIn, walk } from '../syntax/index.ts';
-import type { Name, TreeNode } from '../syntax/index.ts';
+import { walk } from '../syntax/index.ts';
+import type { Algorithm, Name, TreeNode } from '../syntax/index.ts';
 
 /** A use of a top-level or `define` operator that reads the algorithm's variables. */
 export interface OperatorUse {
@@ -10,6 +10,9 @@ export interface OperatorUse {
   readonly variables: ReadonlySet<VariableSymbol>;
 }
 
+/** The variables and definitions in the body of each definition. Several rules need them. */
+const mentions = new WeakMap<DefinitionSymbol, ReadonlySet<VariableSymbol | DefinitionSymbol>>();
+
 /** Finds and caches the variables that operators read. */
 export class StateReads {
   private readonly bindings: Bindings;
@@ -17,6 +20,16 @@ export class StateReads {
 
   constructor(bindings: Bindings) {
     this.bindings = bindings;
+  }
+
+  /** False if no operator that the algorithm can use reads one of its variables. Only those of `define` see them. */
+  isPossibleIn({ define }: Algorithm): boolean {
+    let isFound = false;
+    walk(define, (node) => {
+      // An instance may substitute a variable without naming it.
+      isFound ||= node.kind.startsWith('instance') || this.bindings.references.get(node)?.kind === 'variable';
+    });
+    return isFound;
   }
 
   /** The uses of variable-reading operators in a tree, in source order. */
@@ -37,16 +50,25 @@ export class StateReads {
     const variables = new Set<VariableSymbol>();
     const visited = new Set([operator]);
     // Iteration includes elements added meanwhile, so each operator is visited once, even with recursion.
-    for (const one of visited) {
-      for (const node of nodesIn(one.definition.body)) {
-        const symbol = this.bindings.references.get(node);
-        if (symbol?.kind === 'variable') variables.add(symbol);
-        const inner = definitionOf(symbol);
-        if (inner !== undefined) visited.add(inner);
-      }
-    }
+    for (const one of visited)
+      this.mentionsOf(one).forEach((symbol) =>
+        symbol.kind === 'variable' ? variables.add(symbol) : visited.add(symbol),
+      );
     this.known.set(operator, variables);
     return variables;
+  }
+
+  private mentionsOf(operator: DefinitionSymbol): ReadonlySet<VariableSymbol | DefinitionSymbol> {
+    const known = mentions.get(operator);
+    if (known !== undefined) return known;
+    const found = new Set<VariableSymbol | DefinitionSymbol>();
+    walk(operator.definition.body, (node) => {
+      const symbol = this.bindings.references.get(node);
+      const used = symbol?.kind === 'variable' ? symbol : definitionOf(symbol);
+      if (used !== undefined) found.add(used);
+    });
+    mentions.set(operator, found);
+    return found;
   }
 }
 

@@ -72,6 +72,8 @@ export const diagnosticTitles = {
   MP916: 'comparison with an unknown label or with an action',
   MP917: 'set of variables instead of a tuple',
   MP918: 'resource without a mapping',
+  MP919: 'field, tag or value that cannot fit its type',
+  MP920: 'second read takes another value',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

@@ -162,6 +162,7 @@ function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefin
   };
   return (
     commentIn(around) ??
+    loopIn(around) ??
     nameIn(around, spanText(span)) ??
     constructIn(around) ??
     assignmentIn(around) ??
@@ -184,6 +185,36 @@ function commentIn({ line, from, after }: Surroundings): Habit | undefined {
   const beginsStatement = /(^|[:;{}]|\b(begin|do|then|else|or))\s*$/.test(line);
   const alone = beginsStatement ? /^(#|--)(?=\s)/.exec(from)?.[1] : undefined;
   return alone === undefined ? undefined : { start: 0, text: alone, hint, message };
+}
+
+/** Recognises a `for` loop, whose head may parse as the call of a macro. */
+function loopIn({ code, from, before, message }: Surroundings): Habit | undefined {
+  // The brace may stand on the line below the head.
+  const line = before.slice((from.startsWith('{') ? before.trimEnd() : before).lastIndexOf('\n') + 1);
+  const loop = /(?<=(?:^|[:;{}]|\b(?:begin|do|then|else))\s*)(for(?:[eE]ach)?)(?:\s*\(|\s+(?=\w))/.exec(
+    line + from,
+  );
+  if (loop === null || loop.index > line.length || !/--(?:fair\s+)?(?:algorithm|mpcal)\b/.test(before))
+    return undefined;
+  const [head, text = ''] = loop;
+  // A spec may define the word, and a comment or a string may contain it.
+  if (new RegExp(`\\bmacro\\s+${text}\\b|\\b${text}\\s*(?:\\([^()]*\\)\\s*)?==`).test(before))
+    return undefined;
+  if (/^[^"]*(?:"[^"]*"[^"]*)*"[^"]*$|\(\*(?!\s*--)/.test(line.slice(0, loop.index))) return undefined;
+  const name = /^\s*(?:(?:const|let|var)\s+)?(\w+)\s*(?:\\in|∈|\bin\b|\bof\b)/.exec(
+    (line + from).slice(loop.index + head.length),
+  )?.[1];
+  if (code === 'MP201' && !message.startsWith(`${name} `)) return undefined;
+  return {
+    start: loop.index - line.length,
+    text,
+    message: `PlusCal has no \`${text}\`.`,
+    hint:
+      name === undefined
+        ? 'Use `while` with a counter variable.'
+        : `Assign the set to a variable \`rest\`, and write \`loop: while (rest # {}) { with (${name} \\in rest) { ...; rest := rest \\ {${name}} } }\`.`,
+    hidesLineEnd: true,
+  };
 }
 
 /** Recognises names common in other languages, and operators applied like functions or vice versa. */
@@ -360,12 +391,6 @@ const foreignConstructs: readonly ForeignConstruct[] = [
     from: /^\(/,
     message: 'TLA+ has no methods.',
     hint: 'Define the operator yourself: `Max(a, b) == IF a > b THEN a ELSE b`.',
-  },
-  {
-    before: /\bfor\s*\(?[^;]*$/,
-    from: /^[^\n]*\)/,
-    message: 'PlusCal has no `for`.',
-    hint: 'Use `while` with a counter variable.',
   },
   {
     before: /\}\s*$/,

@@ -1,5 +1,6 @@
 import { createColors } from 'picocolors';
 import type { Span } from '../source/index.ts';
+import { checkOptions } from './arguments.ts';
 import type { Diagnostic } from './diagnostic.ts';
 
 export interface RenderOptions {
@@ -11,6 +12,7 @@ type Colors = ReturnType<typeof createColors>;
 
 /** Renders each diagnostic with its position, message, underlined source line, related positions and hint. */
 export function renderDiagnostics(diagnostics: readonly Diagnostic[], options: RenderOptions): string {
+  checkOptions('renderDiagnostics', options, { color: true });
   const colors = createColors(options.color);
   return diagnostics.map((diagnostic) => renderOne(diagnostic, colors)).join('\n');
 }

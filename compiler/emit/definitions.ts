@@ -42,27 +42,21 @@ export function stepExpressions(step: Step): readonly Core[] {
   }
 }
 
-/** The steps inside a step. */
-export function stepChildren(step: Step): readonly Step[] {
-  switch (step.kind) {
-    case 'if':
-      return step.then.concat(step.else);
-    case 'either':
-      return step.branches.flat();
-    case 'bind':
-    case 'choose':
-      return step.body;
-    default:
-      return [];
-  }
-}
+const allSteps = new WeakMap<readonly Step[], readonly Step[]>();
 
 /** All steps of a body, outer ones first. */
 export function stepsWithin(steps: readonly Step[]): readonly Step[] {
+  const known = allSteps.get(steps);
+  if (known !== undefined) return known;
   const found: Step[] = [];
+  allSteps.set(steps, found);
   const add = (step: Step): void => {
     found.push(step);
-    stepChildren(step).forEach(add);
+    if (step.kind === 'if') {
+      step.then.forEach(add);
+      step.else.forEach(add);
+    } else if (step.kind === 'either') step.branches.forEach((branch) => branch.forEach(add));
+    else if (step.kind === 'bind' || step.kind === 'choose') step.body.forEach(add);
   };
   steps.forEach(add);
   return found;
@@ -75,13 +69,18 @@ export function expressionsIn(steps: readonly Step[]): readonly Core[] {
   return found;
 }
 
+const expressionsOfSections = new WeakMap<readonly Section[], readonly Core[]>();
+
 /** The expressions of a body's variables and sections. */
 export function bodyExpressions(
   variables: readonly LoweredVariable[],
   sections: readonly Section[],
 ): readonly Core[] {
   const initials = variables.flatMap(({ initial }) => (initial === undefined ? [] : [initial.value]));
-  return initials.concat(expressionsIn(sections.flatMap(({ body }) => body)));
+  const inSections =
+    expressionsOfSections.get(sections) ?? expressionsIn(sections.flatMap(({ body }) => body));
+  expressionsOfSections.set(sections, inSections);
+  return initials.concat(inSections);
 }
 
 /** The definitions of a module and of the expressions given. */

@@ -11,7 +11,7 @@ import { render } from '../layout/index.ts';
 import { moduleDocument } from './program/module.ts';
 import { specDigest } from './spec-digest.ts';
 import { assertSyntax } from './text/morph.ts';
-import { fileNameOf } from './program/site-table.ts';
+import { fileNameOf } from './program/landmarks.ts';
 import { MappingWriter } from './text/source-map.ts';
 import { SpecTypes } from './types/derive.ts';
 

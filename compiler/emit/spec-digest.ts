@@ -3,6 +3,7 @@ import { spanText } from '../source/index.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
 import { withCalled } from './program/called-procedures.ts';
 import { reachableOperators } from './reachable-operators.ts';
+import { checksumOf } from './text/names.ts';
 
 /**
  * A checksum of the text that programs are compiled from: archetypes, procedures, and the macros and definitions that
@@ -24,10 +25,8 @@ export function specDigest({ algorithm, operators }: LoweredSpec): string {
     ]),
     ...used.map(({ definition }) => definition.body.span),
   ];
-  // FNV-1a
-  let hash = 0x811c9dc5;
-  for (const span of spans)
-    for (const character of spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'))
-      hash = Math.imul(hash ^ (character.codePointAt(0) as number), 0x01000193);
-  return (hash >>> 0).toString(16).padStart(8, '0');
+  const texts = spans.map((span) =>
+    spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'),
+  );
+  return checksumOf(texts.join(''));
 }

@@ -51,7 +51,7 @@ export function emitExpression(
     operators.map(({ definition }) => definition),
     [core],
   );
-  const module = new ModuleContext(core.span.source, definitions, [core], surroundings.constants, false);
+  const module = new ModuleContext(definitions, [core], surroundings.constants, false);
   for (const { symbol } of operators) module.declareOperator(symbol);
   for (const constant of surroundings.constants) module.declareConstant(constant);
   const emitter = new ExpressionEmitter(module);

@@ -23,6 +23,8 @@ export const line: Doc = { kind: 'line', flat: ' ' };
 export const softLine: Doc = { kind: 'line', flat: '' };
 export const hardLine: Doc = { kind: 'line', flat: undefined };
 
+const commaLine: Doc = [',', line];
+
 export function group(...doc: readonly Doc[]): Doc {
   return { kind: 'group', doc };
 }
@@ -54,16 +56,17 @@ export function mark(span: Span, doc: Doc): Doc {
 }
 
 export function join(docs: readonly Doc[], separator: Doc): Doc {
-  const joined: Doc[] = [];
-  for (const doc of docs) joined.push(doc, separator);
-  joined.pop();
+  // An array that grows by `push` reserves 17 elements, and most of these have 3 or 5.
+  const joined = new Array<Doc>(Math.max(0, 2 * docs.length - 1));
+  for (let index = 0; index < joined.length; index++)
+    joined[index] = index % 2 === 0 ? (docs[index / 2] as Doc) : separator;
   return joined;
 }
 
 /** `open` item, item, ... `close`, on one line or one item per line. */
 export function list(open: string, items: readonly Doc[], close: string): Doc {
   if (items.length === 0) return open + close;
-  return group(open, indent([softLine, join(items, [',', line])]), softLine, close);
+  return group(open, indent([softLine, join(items, commaLine)]), softLine, close);
 }
 
 export function callOf(name: Doc, args: readonly Doc[]): Doc {
@@ -78,16 +81,22 @@ export function blockOf(statements: readonly Doc[]): Doc {
 
 export const isSequence = Array.isArray as (doc: Doc) => doc is readonly Doc[];
 
-/** All words and names in the documents, including comments. */
+/** All words and names in the documents, except in those that are a line comment. */
 export function wordsIn(docs: readonly Doc[]): Set<string> {
   const texts = new Set<string>();
   const pending = [docs];
   for (let parts = pending.pop(); parts !== undefined; parts = pending.pop())
     for (let index = 0; index < parts.length; index++) {
       let doc = parts[index] ?? '';
+      if (doc === commaLine || doc === softLine || doc === hardLine || doc === '(' || doc === ')') continue;
       while (typeof doc !== 'string' && !isSequence(doc)) doc = doc.kind === 'line' ? '' : doc.doc;
       if (typeof doc === 'string') texts.add(doc);
       else pending.push(doc);
     }
-  return new Set([...texts].join(' ').match(/[\w$]+/g));
+  return new Set(
+    [...texts]
+      .filter((text) => !text.startsWith('// '))
+      .join(' ')
+      .match(/[\w$]+/g),
+  );
 }

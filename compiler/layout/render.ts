@@ -146,8 +146,10 @@ function widthAfter(doc: Doc, width: number, flat: boolean, first = 0): number {
   if (typeof doc === 'string') return width - doc.length;
   if (isSequence(doc)) {
     let left = width;
-    for (let index = first; index < doc.length && left >= 0 && left < Infinity; index++)
-      left = widthAfter(doc[index] ?? '', left, flat);
+    for (let index = first; index < doc.length && left >= 0 && left < Infinity; index++) {
+      const part = doc[index] ?? '';
+      left = typeof part === 'string' ? left - part.length : widthAfter(part, left, flat);
+    }
     return left;
   }
   if (doc.kind === 'line') return !flat ? Infinity : doc.flat === undefined ? -1 : width - doc.flat.length;

@@ -8,7 +8,7 @@ import { spanText } from '../source/index.ts';
 import type { CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol, OperatorSymbol } from './core.ts';
 import { definitionChildren, definitionUsedBy } from './core.ts';
 import type { LoweredOperator } from './lowered-spec.ts';
-import { coreChildren, findInCore } from './map-core.ts';
+import { coreChildren, findInCore, referencesIn } from './map-core.ts';
 
 /** The level of a node, ignoring its operands and the body of any definition that it applies. */
 export function ownLevel(core: CoreArgument): FormulaLevel {
@@ -157,11 +157,15 @@ export function propagateReasons(
   known: Map<DefinitionSymbol, string>,
   reasonIn: (core: CoreArgument, known: ReadonlyMap<DefinitionSymbol, string>) => string | undefined,
 ): ReadonlyMap<DefinitionSymbol, string> {
+  const isKnown = (node: CoreArgument): boolean => known.has(definitionUsedBy(node) as DefinitionSymbol);
   for (let before = -1; before !== known.size;) {
+    const isFirst = before < 0;
     before = known.size;
     for (const definition of definitions) {
       if (known.has(definition.symbol)) continue;
       for (const child of definitionChildren(definition)) {
+        // After the first pass, a reason can only come from another definition.
+        if (!isFirst && !referencesIn([child]).some(isKnown)) continue;
         const because = reasonIn(child, known);
         if (because === undefined) continue;
         known.set(definition.symbol, because);

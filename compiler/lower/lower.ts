@@ -37,9 +37,12 @@ import type {
 } from './lowered-spec.ts';
 import { lowerBody, lowerUnlabelled } from './statements.ts';
 
+/** Some warnings need the lowered form before the emitters do. */
+const lowered = new WeakMap<ResolvedSpec, LoweredSpec>();
+
 /** Turns an error-free spec into critical sections and definitions. Throws only on trees that the earlier phases reject. */
 export function lower(spec: ResolvedSpec): LoweredSpec {
-  return {
+  const result: LoweredSpec = lowered.get(spec) ?? {
     moduleName: spec.moduleName,
     constants: spec.constants,
     variables: spec.variables,
@@ -54,6 +57,8 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
     algorithm:
       spec.algorithm === undefined ? undefined : new AlgorithmLowering(spec.algorithm, spec.bindings).lower(),
   };
+  lowered.set(spec, result);
+  return result;
 }
 
 /** Lowers an expression outside any statement. */
@@ -234,6 +239,7 @@ class AlgorithmLowering {
       archetype: instance.archetype.text,
       args,
       mappings: instance.args.map((_, position) => mappingAt(instance, position)?.macro.text),
+      mappingSpans: instance.args.map((_, position) => mappingAt(instance, position)?.macro.span),
     };
   }
 }

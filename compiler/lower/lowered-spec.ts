@@ -203,6 +203,7 @@ export interface LoweredInstance {
   readonly args: readonly LoweredInstanceArgument[];
   /** The mapping macro, if any, for each parameter of the archetype. */
   readonly mappings: readonly (string | undefined)[];
+  readonly mappingSpans: readonly (Span | undefined)[];
 }
 
 /** A top-level definition. */

@@ -209,8 +209,15 @@ const references = new WeakMap<CoreArgument, readonly CoreArgument[]>();
  * need only these, so they are found once for each expression.
  */
 export function referencesIn(cores: readonly CoreArgument[]): readonly CoreArgument[] {
-  if (cores.length !== 1) return cores.flatMap((core) => referencesIn([core]));
-  const core = cores[0] as CoreArgument;
+  if (cores.length === 1) return referencesOf(cores[0] as CoreArgument);
+  // flatMap takes several times as long.
+  const all: CoreArgument[] = [];
+  const add = (node: CoreArgument): number => all.push(node);
+  cores.forEach((core) => referencesOf(core).forEach(add));
+  return all;
+}
+
+function referencesOf(core: CoreArgument): readonly CoreArgument[] {
   let found = references.get(core);
   if (found === undefined) references.set(core, (found = addReferences(core, [])));
   return found;

@@ -1,5 +1,6 @@
 import { analyze, withoutAllowed } from '../analyze/index.ts';
 import { depthProblem } from '../depth.ts';
+import { checkArguments, rule } from '../diagnostics/arguments.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import { algorithmOf, algorithmText } from '../print/index.ts';
@@ -40,6 +41,7 @@ export function pluscalOf(
     readonly dropsFair?: boolean;
   },
 ): PhaseResult<PlusCalForm | undefined> {
+  checkArguments('pluscalOf', source, options, { findModule: rule.callback, dropsFair: true });
   const parsed = parseModule(source);
   const depth = depthProblem(parsed.value, 'whenWritten');
   if (depth !== undefined) return failed([...parsed.diagnostics, depth]);
@@ -151,7 +153,11 @@ function checkAlgorithm(
     const resolved = resolveSpec(parsed.value, options);
     const rules = analyze(resolved.value, { multipleWrites });
     const found = [...parsed.diagnostics, ...resolved.diagnostics, ...rules];
-    const diagnostics = withoutAllowed(found, [...parsed.allowances, ...resolved.allowances]);
+    const diagnostics = withoutAllowed(
+      found,
+      [...parsed.allowances, ...resolved.allowances],
+      ['MP919', 'MP920'],
+    );
     return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
   };
   // The PlusCal form has the define section, too.

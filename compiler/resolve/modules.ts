@@ -365,8 +365,10 @@ export class ModuleElaborator {
     if (symbol === undefined) return;
     this.statements.add(symbol);
     this.export(definition.name.text, false, to);
-    if (unit.kind === 'assume' && to.instance === undefined && !spanText(unit.span).startsWith('AXIOM'))
-      this.assumptions.push(unit.body);
+    if (unit.kind !== 'assume' || to.instance !== undefined || spanText(unit.span).startsWith('AXIOM'))
+      return;
+    this.assumptions.push(unit.body);
+    this.outline.assumptionNames.push(unit.name?.text);
   }
 
   private algorithmUnit(algorithm: Algorithm, to: Elaboration): void {

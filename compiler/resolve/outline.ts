@@ -44,6 +44,8 @@ export interface Outline {
   readonly aliases: readonly Alias[];
   /** The definitions of built-in modules, with the names of these. */
   readonly libraries: ReadonlyMap<DefinitionSymbol, string>;
+  /** The name of each of the spec's assumptions, if it has one. */
+  readonly assumptionNames: readonly (string | undefined)[];
 }
 
 export class OutlineBuilder implements Outline {
@@ -51,6 +53,7 @@ export class OutlineBuilder implements Outline {
   readonly visible = new Map<string, Symbol>();
   readonly rebindings: Rebinding[] = [];
   readonly libraries = new Map<DefinitionSymbol, string>();
+  readonly assumptionNames: (string | undefined)[] = [];
   readonly importOrder: string[] = [];
   readonly aliases: Alias[] = [];
   readonly parameterised = new Set<string>();

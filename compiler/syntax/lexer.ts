@@ -1,8 +1,8 @@
+import type { IToken, TokenType } from '@chevrotain/types';
 import { closest, errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { tokenMatcher } from './chevrotain.ts';
-import type { IToken, TokenType } from './chevrotain.ts';
 import { symbolSpellings } from './operators.ts';
 import { Scanner } from './scanner.ts';
 import type { TextKind } from './scanner.ts';

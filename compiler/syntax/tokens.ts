@@ -1,5 +1,5 @@
-import { createToken, EOF } from './chevrotain.ts';
-import type { TokenType } from './chevrotain.ts';
+import type { TokenType } from '@chevrotain/types';
+import { createToken, EOF as endOfFile } from './chevrotain.ts';
 import { canonicalSpelling, symbolSpellings } from './operators.ts';
 
 /** Every token type, in definition order. */
@@ -187,4 +187,4 @@ export function keywordType(image: string, vocabulary: Vocabulary): TokenType | 
   return (vocabulary === 'mpcal' ? mpcalKeywords.get(image) : undefined) ?? pluscalKeywords.get(image);
 }
 
-export { EOF };
+export const EOF: TokenType = endOfFile;

@@ -1,4 +1,4 @@
-import type { Expression, FieldAccess, FunctionApplication, Infix } from './expressions.ts';
+import type { Application, Expression, FieldAccess, FunctionApplication, Infix } from './expressions.ts';
 
 export interface TreeNode {
   readonly kind: string;
@@ -14,6 +14,14 @@ export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefine
   const { kind } = tree as Partial<TreeNode>;
   if (kind !== undefined) {
     if (visit(tree as TreeNode) === 'skip' || kind === 'name') return;
+    // Half of all nodes are plain names.
+    if (
+      kind === 'application' &&
+      (tree as Application).args.length + (tree as Application).steps.length === 0
+    ) {
+      visit((tree as Application).name);
+      return;
+    }
     if (kind === 'infix') {
       walkChain(tree as Infix, visit);
       return;

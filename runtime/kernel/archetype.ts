@@ -1,3 +1,4 @@
+import type { Assumption, Mapping } from '../../catalogue/resource-models.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Forecast } from './forecast.ts';
@@ -107,6 +108,8 @@ export interface MPCalModule {
   readonly defaultOperators?: Readonly<Record<string, (...args: Value[]) => Value>>;
   /** The number of slots in `memo`. */
   readonly memoSize: number;
+  /** Modules compiled by earlier versions lack it. */
+  readonly system?: () => MPCalSystem;
 }
 
 /** The schemas of annotated constants and variables, under names such as `MaxAttempts` and `ABroker.jobs`. */
@@ -136,4 +139,49 @@ export interface MPCalArchetype {
   readonly newFrame: () => Frame;
   /** Initialises the archetype's variables in order, after the parameters are bound. */
   readonly preAmble: (iface: ArchetypeInterface, frame: never) => void;
+}
+
+// --- what the check assumed ---
+
+/** It reads only `self`, the constants and `memo`. It throws if a constant is missing. */
+type Computed<Result = Value> = (iface: ArchetypeInterface) => Result;
+
+export interface CompiledMapping extends Mapping {
+  /** The variable's initial value. With `isOwnElement`, that of the element. */
+  readonly initial?: Computed;
+  /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. Default: any. */
+  readonly elements?: (iface: ArchetypeInterface, argument: (name: string) => Value) => readonly Value[];
+  /** The schemas of the data that the host gives and gets. */
+  readonly reads?: Computed<Schema<unknown>>;
+  readonly writes?: Computed<Schema<unknown>>;
+}
+
+/** The part that several mappings of one variable have in common. */
+export type MPCalVariable = Omit<CompiledMapping, 'place' | 'uses'>;
+
+/** `process (Name \in ids) == instance Archetype(...)` */
+export interface ProcessDeclaration {
+  readonly name: string;
+  readonly archetype: string;
+  readonly place: string;
+  readonly ids: Computed | undefined;
+  /** By value parameter. `constant` is set if the argument is just that constant. */
+  readonly values: Readonly<Record<string, { readonly constant?: string; readonly value?: Computed }>>;
+  /** By `ref` parameter. */
+  readonly mappings: Readonly<Record<string, CompiledMapping>>;
+}
+
+export interface CompiledAssumption extends Assumption {
+  readonly value?: Computed;
+}
+
+export interface MPCalSystem {
+  readonly assumptions: readonly CompiledAssumption[];
+  readonly processes: readonly ProcessDeclaration[];
+  /** The ordinary processes, which are not compiled, and the global variables that they change. */
+  readonly environment: readonly {
+    readonly name: string;
+    readonly place: string;
+    readonly changes: readonly string[];
+  }[];
 }

@@ -1,3 +1,4 @@
+import { lenient } from '../option-faults.ts';
 import type { Schema } from '../schema/index.ts';
 import { isValue } from '../tla/host/refusal.ts';
 import { TlaValueError, toValue } from '../tla/index.ts';
@@ -6,6 +7,7 @@ import type { Frame, MPCalArchetype } from './archetype.ts';
 import type { ConstantOperator, ContextSettings, PlainOperator } from './config.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ContextConfigError, reasonOf } from './errors.ts';
+import { checkConstantNames } from './options.ts';
 import type { Resource } from './resource.ts';
 
 /** `AServer.net` -> `net` */
@@ -91,6 +93,7 @@ export function bindConstants(
     ...module.constantNames.filter((name) => !settings.constants.has(name)),
     ...module.constantOperatorNames.filter((name) => !operators.has(name)),
   ].filter((name) => optionalConstantNames?.includes(name) !== true);
+  checkSpelling(archetype, settings, missing);
   if (missing.length > 0) throw missingConstants(archetype, missing);
   return {
     constants: module.constantNames.map(
@@ -106,6 +109,23 @@ export function bindConstants(
           : undefined) as ConstantOperator,
     ),
   };
+}
+
+/** A misspelt constant is refused if the archetype needs the right one, or would take its default. Any other gets a warning. */
+function checkSpelling(
+  { name, module }: MPCalArchetype,
+  settings: ContextSettings,
+  missing: readonly string[],
+): void {
+  const { constants, constantOperators, scheduler } = settings;
+  const declared = [...module.constantNames, ...module.constantOperatorNames];
+  const open = declared.filter((one) => !constants.has(one) && !constantOperators.has(one));
+  if (open.length === 0 || declared.length - open.length === constants.size + constantOperators.size) return;
+  const unknown = [...constants, ...constantOperators].filter(([one]) => !declared.includes(one));
+  const isVital = (one: string): boolean =>
+    missing.includes(one) || module.defaultOperators?.[one] !== undefined;
+  const rules = Object.fromEntries(open.map((one) => [one, { isVital: isVital(one) }]));
+  checkConstantNames(name, Object.fromEntries<unknown>(unknown), rules, lenient, scheduler?.environment);
 }
 
 export function missingConstants(

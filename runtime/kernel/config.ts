@@ -1,3 +1,4 @@
+import { closedFault, isNames, rule } from '../option-faults.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
@@ -6,6 +7,7 @@ import type { MPCalContext } from './context.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
+import { checkContextOptions } from './options.ts';
 import type { Resource } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -34,6 +36,9 @@ export interface ContextSettings {
   durableState: StateHome | undefined;
   chooser: Chooser | undefined;
   tracing: TracingOptions | undefined;
+  /** See `withAssumptions`. */
+  isStrict?: boolean | undefined;
+  waived?: readonly string[] | undefined;
   /** Set if the context runs inside a resource. */
   observer?: StepObserver | undefined;
   /** The archetype that is being configured, if it is known. */
@@ -101,8 +106,34 @@ export function withChooser(chooser: Chooser): MPCalContextConfig {
 
 /** Records the context for `mpcal-ts trace`. By default, a context records only if MPCAL_TRACE_DIR names a folder. */
 export function withTracing(options: TracingOptions): MPCalContextConfig {
+  checkContextOptions('withTracing', options, {
+    maxFileBytes: true,
+    maxBytes: true,
+    disruptionSeed: true,
+    directory: rule.required(rule.text('the folder for the logs', 'dir')),
+  });
   return (settings) => {
     settings.tracing = options;
+  };
+}
+
+export interface AssumptionOptions {
+  /** Refuses to start if a constant breaks an ASSUME, or a resource is weaker than its model. Default: a warning. */
+  readonly strict?: boolean | undefined;
+  /** The `ref` parameters and the ASSUMEs that are not compared. Give an ASSUME's name, or the text of a conjunct. */
+  readonly waive?: readonly string[] | undefined;
+}
+
+/** Says how the context treats the assumptions of the check. */
+export function withAssumptions(options: AssumptionOptions): MPCalContextConfig {
+  const { strict, waive = [] } = options;
+  const fault =
+    closedFault(options, { strict: rule.flag, waive: true }) ??
+    (isNames(waive) ? undefined : "waive must be a list of names, such as ['net']");
+  if (fault !== undefined) throw new ContextConfigError(fault);
+  return (settings) => {
+    settings.isStrict = strict ?? settings.isStrict;
+    settings.waived = [...(settings.waived ?? []), ...waive];
   };
 }
 

@@ -5,6 +5,7 @@ import { activityOfSections } from './activity.ts';
 import type { LabelActivity } from './activity.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
+import { Audit } from './assumptions/audit.ts';
 import { OwnedResources } from './owned-resources.ts';
 import { bindConstants, bindParameters } from './binding.ts';
 import { FairChooser } from './chooser.ts';
@@ -53,6 +54,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. */
   protected readonly keeper: StateKeeper | undefined;
+  protected readonly audit: Audit;
   private readonly chooser: Chooser;
   protected readonly sections: readonly MPCalCriticalSection[];
   /** The counts of each section, for metrics. */
@@ -103,6 +105,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       throw new ContextConfigError(`${archetype.name}: the jump table has no label ${archetype.label}`);
     this.frame = bindParameters(archetype, settings);
     this.refParams = settings.refParams;
+    this.audit = new Audit(archetype, this, settings, this.scheduler);
     const home = settings.durableState;
     this.keeper =
       home && new StateKeeper(home, archetype, this, { refParams: this.refParams, frame: this.frame });

@@ -4,6 +4,7 @@
  */
 
 import type { RecordingTarget } from '../tracing/index.ts';
+import type { Finding } from './assumptions/findings.ts';
 import type { MPCalContext } from './context.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -41,6 +42,8 @@ export interface Environment {
    * unsubscribes.
    */
   onStandstill?(listener: () => void): () => void;
+  /** Runs a pure computation, and throws if it takes longer. Without it, there is no limit. */
+  readonly withinTime?: <Result>(milliseconds: number, compute: () => Result) => Result;
   /** Only `simulate` sets this. It may change in any release. */
   readonly simulation?: SimulationHooks;
 }
@@ -60,6 +63,8 @@ export interface SimulationHooks extends RecordingTarget {
   expectWait(milliseconds: number): Timer | undefined;
   /** Calls `listener` after each jump of the time of day. */
   onClockJump(listener: () => void): void;
+  /** An assumption of the check is not known to hold. */
+  doubt(finding: Finding): void;
   /** A context has failed. */
   died(error: unknown): void;
   /** Each gives the outcome of a call that a fault hits, before its function or after it. */

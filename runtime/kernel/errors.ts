@@ -11,6 +11,17 @@ export class ContextConfigError extends Error {
   }
 }
 
+/** A constant or a resource is not what the check assumed, or that cannot be told. Only a strict node throws it. */
+export class AssumptionError extends Error {
+  readonly code: 'ASSUMPTION_BROKEN' | 'ASSUMPTION_UNCHECKED';
+
+  constructor(code: AssumptionError['code'], message: string) {
+    super(message);
+    this.name = 'AssumptionError';
+    this.code = code;
+  }
+}
+
 /** The stored state of a durable archetype does not fit the spec. Nothing on disk has changed. */
 export class StoredStateError extends Error {
   readonly code = 'STORED_STATE_DIFFERS';
@@ -106,4 +117,13 @@ export class RefusedValueWarning extends Error {
     super(`${label} of process ${toTlaString(self)} waits for a valid value: ${cause.message}`, { cause });
     this.name = 'RefusedValueWarning';
   }
+}
+
+/** Says why a package that loads on demand has failed, and what helps. */
+export function loadFailure(name: string, cause: unknown): string {
+  const [reason = ''] = reasonOf(cause).split('\n');
+  const remedy = reason.startsWith('Dynamic require')
+    ? `Bundle with --banner:js="const require = process.getBuiltinModule('module').createRequire(import.meta.url);"`
+    : `Run \`npm install ${name}\`.`;
+  return `the package ${name} cannot be loaded: ${reason}. ${remedy}`;
 }

@@ -25,12 +25,13 @@ export {
   ensureArchetypeRefParam,
   ensureArchetypeValueParam,
   ensureMPCalContextConfigs,
+  withAssumptions,
   withChooser,
   withDurability,
   withScheduler,
   withTracing,
 } from './config.ts';
-export type { ConstantOperator, MPCalContextConfig } from './config.ts';
+export type { AssumptionOptions, ConstantOperator, MPCalContextConfig } from './config.ts';
 export { newMPCalContext } from './new-context.ts';
 export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
 export type { MPCalContext } from './context.ts';
@@ -40,7 +41,13 @@ export type { StoredCall, StoredState } from './durable-state/stored-state.ts';
 export type { InspectedFrame, Inspection } from './inspection.ts';
 export type { Indexed, Readable, Writable } from './directions.ts';
 export { DurabilityError, DurableStore } from './durable-store.ts';
-export { ArchetypeError, ContextConfigError, DeadlockError, StoredStateError } from './errors.ts';
+export {
+  ArchetypeError,
+  AssumptionError,
+  ContextConfigError,
+  DeadlockError,
+  StoredStateError,
+} from './errors.ts';
 export { Decider } from './decider.ts';
 export { Interruptible } from './durable-state/tasks.ts';
 export { VariableResource } from './variable-resource.ts';

@@ -27,6 +27,11 @@ function onStandstill(listener: () => void): () => void {
   };
 }
 
+/** Browsers load this file too, so it imports nothing from Node. */
+function withinTime<Result>(timeout: number, compute: () => Result): Result {
+  return process.getBuiltinModule('node:vm').runInNewContext('compute()', { compute }, { timeout }) as Result;
+}
+
 /** Shared by all environments, because the process has only one event loop. */
 const turns = new Turns();
 
@@ -47,6 +52,7 @@ export function nodeEnvironment(): Environment {
       print: (line) => void process.stdout.write(`${line}\n`),
       warn: (problem) => process.emitWarning(problem),
       onStandstill,
+      withinTime,
     }
   );
 }

@@ -58,8 +58,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         test(resource) ? `${archetype.name}.${name}` : [],
       );
     const recovered = parametersWith((resource) =>
-      [...durableResources(resource)].some(({ wasOnDisk }) => wasOnDisk === true),
+      partsOf(resource).some(({ wasOnDisk }) => wasOnDisk === true),
     );
+    const { audit } = this;
+    audit.onResource = (name, resource) => this.recorder.note({ resources: { [name]: [resource] } });
     this.recorder = new Recorder(
       {
         archetype: archetype.name,
@@ -79,6 +81,13 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         recovered,
         stored: parametersWith((resource) => durableResources(resource).next().done !== true),
         volatile: parametersWith((resource) => resource.isVolatile),
+        audit: {
+          resources: Object.fromEntries(audit.resources),
+          ...(audit.waived.length > 0 && { waived: audit.waived }),
+          ...(audit.assumptions.length > 0 && {
+            assumptions: audit.assumptions.map(({ key, status, reason }) => [key, status, reason]),
+          }),
+        },
         stay: home?.instance && {
           after: stampOf(home.variable.value),
           shared: parametersWith((resource) => partsOf(resource).some((part) => bound.has(part))),

@@ -148,6 +148,13 @@ export abstract class Resource {
    * access, so that validation can start there.
    */
   storedValue?(): Value;
+  /**
+   * The mapping macros that allow all that this resource does, also in a crash. Binding it for another macro is reported.
+   * Without an answer, verdicts name the binding as unchecked.
+   */
+  satisfiedModels?(): readonly string[] | undefined;
+  /** Kernel only: a map passes each element to `visit`, also later ones. A second call with the same key replaces the first. */
+  followElements?(key: string, visit: (element: Resource) => void): void;
   /** See `Carrier.isLingering`. */
   declare readonly isLingering?: boolean;
   /** Kernel only: the last evaluation that listed this resource to park on. */

@@ -1,7 +1,11 @@
-import { numberFault } from '../option-faults.ts';
+import { lenient, numberFault } from '../option-faults.ts';
+import type { Rules } from '../option-faults.ts';
 import { clear } from './clear.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Environment } from './environment.ts';
+import { checkContextOptions } from './options.ts';
+
+export const schedulerRules: Rules<SchedulerOptions> = { sliceMilliseconds: true, sectionsPerTurn: true };
 
 /** Something the scheduler runs: one call is one critical section. */
 export interface Runnable {
@@ -54,6 +58,7 @@ export class Scheduler {
   private readonly slice = (): void => this.runSlice();
 
   constructor(environment: Environment, options: SchedulerOptions = {}) {
+    checkContextOptions('a scheduler', options, schedulerRules, lenient, environment);
     this.environment = environment;
     this.sliceMilliseconds = options.sliceMilliseconds ?? 4;
     this.sectionsPerTurn = options.sectionsPerTurn ?? 1;

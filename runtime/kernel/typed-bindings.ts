@@ -1,4 +1,5 @@
 /** Checks the plain data that a host gives to a generated factory, or to `model`, against the spec's annotations. */
+import { guarded } from '../option-faults.ts';
 import type { Schema } from '../schema/index.ts';
 import { lazy } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -10,6 +11,7 @@ import type { ContextSettings, MPCalContextConfig, PlainOperator } from './confi
 import type { MPCalContext } from './context.ts';
 import { ContextConfigError } from './errors.ts';
 import { newMPCalContext } from './new-context.ts';
+import { bindingRules, checkContextOptions } from './options.ts';
 import type { Resource } from './resource.ts';
 
 /** The type of one constant may mention another, so each is converted at its first use. */
@@ -85,8 +87,16 @@ export function withConstants(
   module: MPCalModule,
   constants: object,
   schemas?: BindingSchemas,
+  owner = 'model',
 ): ArchetypeInterface {
-  return new ConstantScope('model', module, settingsOf(constantConfigs(constants)), schemas).iface;
+  return new ConstantScope(owner, module, settingsOf(constantConfigs(constants)), schemas).iface;
+}
+
+/** A node must know the archetype before it calls the factory, which may be the host's own. */
+export const linkedArchetypes = new WeakMap<object, MPCalArchetype>();
+
+export function linkFactory(factory: object, archetype: MPCalArchetype): void {
+  linkedArchetypes.set(factory, archetype);
 }
 
 /** The body of every generated factory. It also checks the constants and value parameters that `configs` give. */
@@ -98,6 +108,9 @@ export function newBoundContext(
   schemas = archetype.schemas,
 ): MPCalContext {
   const { name: owner, module, requiredRefParams } = archetype;
+  if (typeof bindings !== 'object' || bindings === null)
+    throw new ContextConfigError(`${owner}: a factory takes one object, such as { self, constants, params }`);
+  checkContextOptions(owner, bindings, bindingRules, guarded);
   if ('durable' in bindings && Boolean(bindings.durable))
     throw new ContextConfigError(
       `${owner}: only node.run takes durable. Give the factory withDurableState instead.`,

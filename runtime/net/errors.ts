@@ -1,4 +1,5 @@
-import { numberFault } from '../option-faults.ts';
+import { numberFault, optionCheck } from '../option-faults.ts';
+import type { OptionCheck } from '../option-faults.ts';
 
 /**
  * - `ADDRESS_INVALID`: the text is not `host:port`.
@@ -42,6 +43,11 @@ export function requireOption(name: string, value: unknown, least: number, whole
   const fault = numberFault(name, value, least, whole);
   if (fault !== undefined) throw new NetworkError('OPTION_INVALID', fault);
 }
+
+export const checkNetworkOptions: OptionCheck = optionCheck(
+  (message) => new NetworkError('OPTION_INVALID', message),
+  ({ environment }) => environment,
+);
 
 /** A local network operation failed. A peer's protocol violations are counted, never thrown. */
 export class NetworkError extends Error {

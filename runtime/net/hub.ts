@@ -1,3 +1,5 @@
+import { lenient, rule } from '../option-faults.ts';
+import type { Rules } from '../option-faults.ts';
 import { simulated } from '../simulated.ts';
 import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
@@ -10,7 +12,7 @@ import type { NetworkCounters } from './counters.ts';
 import type { LinkLimits } from './wire/dialer.ts';
 import { Directory } from './directory.ts';
 import type { Duplex } from './wire/duplex.ts';
-import { NetworkError, requireOption } from './errors.ts';
+import { checkNetworkOptions, NetworkError, requireOption } from './errors.ts';
 import { gated } from './relaxed/gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './wire/introduction.ts';
@@ -29,6 +31,22 @@ import type { TransportOptions } from './tls/index.ts';
 import type { Listener, NetEnvironment, PeerIdentity, Transport } from './transport.ts';
 import { listenOn, usualHandshakeMilliseconds } from './listen.ts';
 import { protocols } from './wire/wire.ts';
+
+// prettier-ignore
+const channelRules: Rules<ChannelOptions> = {
+  blockWhenUnreachable: true, admits: true, bufferMessages: true, bufferBytes: true, isUrgent: true,
+  dialTimeoutMilliseconds: true, writeTimeoutMilliseconds: true, forgetAfterMilliseconds: true,
+};
+
+// prettier-ignore
+const optionRules: Rules<HubOptions> = {
+  name: true, frameLimitBytes: true, frameLimitOf: true, connectionLimit: true, handshakeTimeoutMilliseconds: true,
+  lingerMilliseconds: true, backoffMilliseconds: true, features: true, transport: rule.vital,
+  listenAddress: { aliases: ['listen'] },
+  advertisedAddress: { aliases: ['advertise'] },
+  tls: { isVital: true, aliases: ['ssl'] },
+  environment: rule.required('nodeEnvironment(), or that of a node'),
+};
 
 export interface HubOptions extends TransportOptions {
   /**
@@ -116,6 +134,7 @@ export class Hub {
 
   /** Use `startHub`. */
   constructor(options: HubOptions) {
+    checkNetworkOptions('a hub', options, optionRules);
     this.options = options;
     const { environment, frameLimitOf, frameLimitBytes = 64 * 1024 * 1024 } = options;
     const {
@@ -196,6 +215,11 @@ export class Hub {
     return this.lossOnClose;
   }
 
+  /** The number of reliable messages that their receivers have not acknowledged. */
+  get undelivered(): number {
+    return [...this.reliableLinks.values()].reduce((sum, link) => sum + link.undelivered, 0);
+  }
+
   get isClosed(): boolean {
     return this.closing !== undefined;
   }
@@ -249,6 +273,7 @@ export class Hub {
 
   /** An exactly-once, in-order channel to mailbox `id` of the process at `address`; see ReliableLink. */
   openReliable(address: string, id: Value, options: ChannelOptions): OutgoingChannel {
+    checkNetworkOptions('openReliable', options, channelRules, lenient, this.options.environment);
     const target = this.targetOf(address, options);
     const key = formatAddress(target);
     if (this.isHere(key, id)) {
@@ -267,6 +292,7 @@ export class Hub {
 
   /** An at-most-once channel to mailbox `id` of the process at `address`; see RelaxedLink. */
   openRelaxed(address: string, id: Value, options: ChannelOptions): OutgoingChannel {
+    checkNetworkOptions('openRelaxed', options, channelRules, lenient, this.options.environment);
     const target = this.targetOf(address, options);
     const key = formatAddress(target);
     const channel = this.isHere(key, id)
@@ -282,6 +308,7 @@ export class Hub {
    * mailbox. While there is none, messages are dropped and counted in `messagesDroppedNoRoute`.
    */
   openRouted(id: Value, options: ChannelOptions): OutgoingChannel {
+    checkNetworkOptions('openRouted', options, channelRules, lenient, this.options.environment);
     if (this.isClosed) throw new NetworkError('CLOSED', 'this hub has been closed');
     return this.relaxedLinks.toMailbox(id, options, options.admits);
   }

@@ -1,7 +1,7 @@
 /** The grace period of contexts that are about to stop: their tasks end, and no others start. */
 import type { Clock, Environment, MPCalContext, Resource } from '../kernel/index.ts';
 import { partsOf } from '../kernel/owned-resources.ts';
-import { numberFault, unknownFault } from '../option-faults.ts';
+import { closedFault, numberFault } from '../option-faults.ts';
 import { graces, Task } from '../resources/calls/task.ts';
 import type { AnyTask, Grace } from '../resources/calls/task.ts';
 import { ResourceError } from '../resources/errors.ts';
@@ -18,7 +18,7 @@ export function graceOf(options: CloseOptions | undefined, environment: Environm
   if (typeof options === 'number')
     return problem(`the argument is a number. Write { graceMilliseconds: ${String(options)} }.`);
   if (typeof options !== 'object' || options === null) return 0;
-  const unknown = unknownFault(options, ['graceMilliseconds']);
+  const unknown = closedFault(options, { graceMilliseconds: true });
   if (unknown !== undefined) environment.warn?.(problem(`${unknown} It is ignored.`));
   const { graceMilliseconds = 0 } = options;
   const fault = numberFault('graceMilliseconds', graceMilliseconds, 0, false);

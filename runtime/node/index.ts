@@ -1,4 +1,5 @@
 /** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
+export type { NodeMailboxesOptions } from './binding/types.ts';
 export type { CloseOptions } from './grace.ts';
 export type { InstanceQuery, Instances, InstancesOptions } from './instances/instances.ts';
 export type { Instance } from './instances/rows.ts';
@@ -9,11 +10,5 @@ export { openMetricsPort } from './metrics-port.ts';
 export type { MetricsPort, MetricsPortOptions, MetricsPortPage } from './metrics-port.ts';
 export { openNode } from './open-node.ts';
 export type { NodeOptions } from './open-node.ts';
-export type {
-  DurableOptions,
-  NodeBindings,
-  NodeCrdtOptions,
-  NodeMailboxesOptions,
-  SystemNode,
-} from './node.ts';
+export type { DurableOptions, NodeBindings, NodeCrdtOptions, Started, SystemNode } from './node.ts';
 export type { Peers } from './peers.ts';

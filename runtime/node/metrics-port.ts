@@ -2,6 +2,8 @@ import type { ServerResponse } from 'node:http';
 import { reasonOf } from '../kernel/errors.ts';
 import { formatAddress, parseAddress } from '../net/index.ts';
 import { listenError } from '../net/tcp-transport.ts';
+import { rule } from '../option-faults.ts';
+import { checkResourceOptions } from '../resources/options.ts';
 
 export interface MetricsPort {
   /** With the actual port. */
@@ -33,10 +35,13 @@ const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
  * Answers GET and HEAD over HTTP at `host:port`. A callback that fails gives status 500. Rejects with a NetworkError if
  * it cannot listen.
  */
-export async function openMetricsPort(
-  address: string,
-  { metrics, page, maxConnections = 64 }: MetricsPortOptions,
-): Promise<MetricsPort> {
+export async function openMetricsPort(address: string, options: MetricsPortOptions): Promise<MetricsPort> {
+  checkResourceOptions('openMetricsPort', options, {
+    page: true,
+    maxConnections: true,
+    metrics: rule.required(rule.callback),
+  });
+  const { metrics, page, maxConnections = 64 } = options;
   const { host, port } = parseAddress(address);
   const metricsPage = async (): Promise<MetricsPortPage> => ({
     status: 200,

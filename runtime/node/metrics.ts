@@ -1,7 +1,10 @@
 import { activityOf } from '../kernel/activity.ts';
 import type { Durations, LabelActivity } from '../kernel/activity.ts';
+import { ContextConfigError, loadFailure } from '../kernel/errors.ts';
 import type { DurableStore, Scheduler } from '../kernel/index.ts';
 import type { Hub, NetworkCounters } from '../net/index.ts';
+import { rule } from '../option-faults.ts';
+import { checkResourceOptions } from '../resources/options.ts';
 import type { Census } from './instances/census.ts';
 
 /** The parts of a process that count their work. */
@@ -42,7 +45,13 @@ interface Metric {
  * Renders the commits and waits of each label, the syncs and the network's counters in Prometheus' text format. The
  * counts are kept anyway, so a process that never calls this pays nothing for it.
  */
-export function runtimeMetrics(sources: MetricSources): Promise<string> {
+export async function runtimeMetrics(sources: MetricSources): Promise<string> {
+  checkResourceOptions('runtimeMetrics', sources, {
+    hub: true,
+    store: true,
+    histograms: true,
+    scheduler: rule.required('a Scheduler'),
+  });
   return nodeMetrics(sources, []);
 }
 
@@ -61,7 +70,9 @@ export async function nodeMetrics(
     ...histograms.map(histogram),
     ...(hub === undefined ? [] : networkMetrics(hub.counters)),
   ];
-  const { AggregatorRegistry } = await import('prom-client');
+  const { AggregatorRegistry } = await import('prom-client').catch((cause: unknown) => {
+    throw new ContextConfigError(loadFailure('prom-client', cause), { cause });
+  });
   return AggregatorRegistry.aggregate([
     metrics.map((metric) => ({ ...metric, aggregator: 'sum' })),
   ]).metrics();

@@ -1,6 +1,6 @@
 import type { StateHome } from '../kernel/durable-state/keeper.ts';
 import type { DurableStateOptions } from '../kernel/durable-state/migration.ts';
-import { ContextConfigError, Resource, withScheduler } from '../kernel/index.ts';
+import { ContextConfigError, Resource, withAssumptions, withScheduler } from '../kernel/index.ts';
 import type {
   DurableStore,
   Environment,
@@ -8,30 +8,44 @@ import type {
   MPCalContext,
   MPCalContextConfig,
 } from '../kernel/index.ts';
-import type { Carrier, Scheduler } from '../kernel/index.ts';
+import type { AssumptionOptions, Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import { OwnedResources, partsOf } from '../kernel/owned-resources.ts';
 import { isCreating } from '../kernel/resource.ts';
+import { linkedArchetypes } from '../kernel/typed-bindings.ts';
 import type { Hub, Transport } from '../net/index.ts';
-import { unknownFault } from '../option-faults.ts';
+import { lenient } from '../option-faults.ts';
+import { checkCallOptions } from '../resources/calls/endpoint.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, hasCode, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
+import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
+import { Binder, Binding, startOf } from './binding/binder.ts';
+import type { Given } from './binding/binder.ts';
+import { openParameters } from './binding/plan.ts';
+import type {
+  HostBindings,
+  HostParams,
+  MadeResources,
+  Method,
+  NodeMailboxesOptions,
+} from './binding/types.ts';
 import type { CloseLimit } from './close-limit.ts';
 import { drain, graceOf } from './grace.ts';
 import type { CloseOptions } from './grace.ts';
 import { HostEnds } from './host-ends.ts';
 import { Instances } from './instances/instances.ts';
-import type { IdOf, InputOf, InstancesOptions, RefParamsOf } from './instances/instances.ts';
+import type { BoundParams, IdOf, InputOf, InstancesOptions, RefParamsOf } from './instances/instances.ts';
 import { textOf } from './instances/rows.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { nodeMetrics } from './metrics.ts';
+import { checkStart, crdtRules, nodeMailboxesRules } from './options.ts';
 import type { AddressBook } from './peers.ts';
 
 export interface DurableOptions extends DurableStateOptions {
@@ -40,17 +54,28 @@ export interface DurableOptions extends DurableStateOptions {
 }
 
 /** The bindings of a generated factory, where `self` is the node's by default. */
-export type NodeBindings<Bindings, Self> = Omit<Bindings, 'self'> &
+export type NodeBindings<Bindings, Self, By extends Method = 'run'> = HostBindings<Bindings, By> &
   (Bindings extends { readonly self: infer Id }
     ? [Self] extends [Id]
       ? { readonly self?: Id }
       : { readonly self: Id }
-    : never) & {
-    /** Stores the label, the variables and the call stack with each section, and resumes there after a restart. */
-    readonly durable?: boolean | DurableOptions;
-  };
+    : never) &
+  RunOptions;
 
-export type NodeMailboxesOptions = Partial<Omit<resources.MailboxesOptions, 'hub' | 'schema'>>;
+/** An archetype that `node.start` has started. */
+export interface Started<Bindings> {
+  /** The resources of its mapped parameters, such as an endpoint to call. For `x[self]`, the node gives the element. */
+  readonly resources: MadeResources<Bindings>;
+  /** Settles as `node.run` does. */
+  readonly running: Promise<void>;
+}
+
+type Factory<Bindings> = (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext;
+
+export interface RunOptions extends Pick<AssumptionOptions, 'waive'> {
+  /** Stores the label, the variables and the call stack with each section, and resumes there after a restart. */
+  readonly durable?: boolean | DurableOptions;
+}
 
 export interface NodeCrdtOptions extends Pick<resources.CrdtOptions, 'peers' | 'lingerMilliseconds'> {
   /** The id of the replica. Default: the node's. */
@@ -86,6 +111,7 @@ export class SystemNode<Self = Plain> {
   /** By name. Undefined while they open. */
   private readonly allInstances = new Map<string, Instances | undefined>();
   private readonly hostEnds = new HostEnds();
+  private readonly binder: Binder = new Binder(this, (resource) => this.own(resource));
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
   private readonly nestedResources: Pick<resources.NestedArchetype, 'inspect' | 'close'>[] = [];
   /** The reads from the storage that have not finished. */
@@ -176,8 +202,10 @@ export class SystemNode<Self = Plain> {
   async crdt<State, View, Command>(
     name: string,
     type: resources.CrdtType<State, View, Command>,
-    { durable = false, ...options }: NodeCrdtOptions,
+    given: NodeCrdtOptions,
   ): Promise<resources.Crdt<View, Command>> {
+    checkResourceOptions('a CRDT', given, crdtRules, lenient, this.environment);
+    const { durable = false, ...options } = { ...given };
     const { hub, addressOf } = this.parts;
     const all = { self: this.self as Plain, ...options, name, hub, addressOf };
     this.requireOpen();
@@ -194,6 +222,7 @@ export class SystemNode<Self = Plain> {
   /** Resolves after a time on the node's clock, so it also works in a simulation. Rejects when `signal` aborts. */
   sleep(milliseconds: number, options?: resources.CallOptions): Promise<void> {
     return new Promise((resolve, reject) => {
+      checkCallOptions('sleep', options, this.environment);
       const signal = options?.signal;
       signal?.throwIfAborted();
       requireNumber('the time to sleep', milliseconds, 0, false);
@@ -243,41 +272,27 @@ export class SystemNode<Self = Plain> {
    * `run` that is under way rejects with that failure. A start that is refused leaves the other archetypes running.
    * @param factory A generated factory, such as `newABroker`.
    */
-  async run<Bindings>(
-    factory: (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext,
-    { durable = false, ...bindings }: NoInfer<NodeBindings<Bindings, Self>>,
+  run<Bindings>(
+    factory: Factory<Bindings>,
+    bindings: NoInfer<NodeBindings<Bindings, Self>>,
     ...configs: MPCalContextConfig[]
   ): Promise<void> {
-    this.requireOpen();
-    this.startCount += 1;
-    const { self, params } = bindings as { self?: unknown; params?: object };
-    const options = durable === true ? {} : durable === false ? undefined : durable;
-    const isInstance = self !== undefined || options?.name !== undefined;
-    const claim = this.hostEnds.claim(params);
-    let home: StateHome | undefined;
-    let context: MPCalContext | undefined;
-    try {
-      if (options !== undefined) home = await this.stateHome(options);
-      if ((this.closing ?? this.graceful) === undefined) {
-        const all = home === undefined ? configs : [withStateHome(home), ...configs];
-        context = this.newContext(factory, { self: this.self, ...bindings } as Bindings, all);
-        await this.runContext(context);
-        claim.finish(!isInstance && this.closing === undefined);
-      }
-    } catch (error) {
-      // A program with one archetype has nothing left to do, and must be able to end.
-      if (context === undefined && (isInstance || this.startCount > 1)) {
-        claim.refuse(error);
-        await home?.variable.close();
-        throw error;
-      }
-      this.failure ??= { error };
-      void this.close().catch(() => undefined);
-      this.hostEnds.close(this.failure.error);
-    }
-    // The failure comes first, since it explains whatever was lost on closing.
-    await (this.closing ?? this.graceful)?.catch(() => undefined);
-    if (this.failure !== undefined) throw this.failure.error;
+    return this.launch(factory, bindings, configs);
+  }
+
+  /** Like `run`, but resolves as soon as the archetype has started, with its resources. Rejects if the start is refused. */
+  start<Bindings>(
+    factory: Factory<Bindings>,
+    bindings: NoInfer<NodeBindings<Bindings, Self, 'start'>>,
+    ...configs: MPCalContextConfig[]
+  ): Promise<Started<Bindings>> {
+    return new Promise((resolve, reject) => {
+      const ended: Promise<void> = this.launch(factory, bindings, configs, (made) => {
+        // A promise of its own, so that a failure which the host ignores is still an unhandled rejection.
+        resolve({ resources: made as MadeResources<Bindings>, running: Promise.resolve().then(() => ended) });
+      });
+      ended.then(() => reject(closedError('node')), reject);
+    });
   }
 
   /**
@@ -285,17 +300,18 @@ export class SystemNode<Self = Plain> {
    * themselves. One that fails is parked, and the node goes on.
    * @param name The name under which they are stored, such as `order`.
    */
-  async instances<Bindings, Params extends RefParamsOf<Bindings>>(
+  async instances<Bindings, Params extends HostParams<Bindings, 'instances', RefParamsOf<Bindings>>>(
     name: string,
-    factory: (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext,
-    options: NoInfer<Omit<Bindings, 'self' | 'params'>> & InstancesOptions<IdOf<NoInfer<Bindings>>, Params>,
-  ): Promise<Instances<IdOf<Bindings>, InputOf<Bindings>, Params>> {
+    factory: Factory<Bindings>,
+    options: NoInfer<Omit<Bindings, 'self' | 'params' | '~models'>> &
+      InstancesOptions<IdOf<NoInfer<Bindings>>, Params>,
+  ): Promise<Instances<IdOf<Bindings>, InputOf<Bindings>, BoundParams<Bindings, Params>>> {
     const key = textOf(name, 'the name of instances');
     const store = this.storeFor('an instance');
     if (this.allInstances.has(key))
       throw new ContextConfigError(`the instances ${key} are open already; give each kind its own name`);
-    const { scheduler, clock } = this;
-    const home = { store, scheduler, clock, keep: (resource: Resource) => this.owned.add(resource) };
+    const { scheduler, clock, binder } = this;
+    const home = { store, scheduler, clock, binder, keep: (resource: Resource) => this.owned.add(resource) };
     this.allInstances.set(key, undefined);
     const open = async (): Promise<Instances> => {
       const opened = await Instances.open(key, factory, { ...options } as never, home);
@@ -352,6 +368,79 @@ export class SystemNode<Self = Plain> {
     ));
   }
 
+  private async launch<Bindings>(
+    factory: Factory<Bindings>,
+    passed: RunOptions & Partial<Given> = {},
+    configs: readonly MPCalContextConfig[],
+    onStarted?: (resources: object) => void,
+  ): Promise<void> {
+    const { durable = false, waive, ...bindings } = passed;
+    const method = onStarted === undefined ? 'run' : 'start';
+    this.requireOpen();
+    this.startCount += 1;
+    const given = { self: this.self, ...bindings };
+    const options = durable === true ? {} : durable === false ? undefined : durable;
+    const isInstance = bindings.self !== undefined || options?.name !== undefined;
+    const claims = [this.hostEnds.claim(given.params)];
+    const [made, ended] = [new Binding(), new AbortController()];
+    let home: StateHome | undefined;
+    let context: MPCalContext | undefined;
+    try {
+      checkStart(`node.${method}`, factory, passed, this.environment);
+      const all = [withAssumptions({ waive }), ...configs];
+      const isBound = this.bind(factory, method, given, configs, made);
+      claims.push(this.hostEnds.claim(made.params));
+      if (made.opening.length > 0) await this.opened(Promise.all(made.opening));
+      // The node may have closed meanwhile.
+      if (options !== undefined && this.closing === undefined) home = await this.stateHome(options);
+      if ((this.closing ?? this.graceful) === undefined) {
+        if (home !== undefined) all.unshift(withStateHome(home));
+        const complete = !isBound ? given : { ...given, params: { ...given.params, ...made.params } };
+        context = this.newContext(factory, complete as Bindings, all);
+        for (const work of made.work) work(ended.signal).catch((error: unknown) => this.fail(error));
+        onStarted?.({ ...Object.fromEntries(context.refParams), ...made.resources });
+        await this.runContext(context);
+        const [ofHost, ofNode] = claims;
+        ofHost?.finish(!isInstance && this.closing === undefined);
+        ofNode?.finish(this.closing === undefined);
+      }
+    } catch (error) {
+      // A program with one archetype has nothing left to do, and must be able to end.
+      if (context === undefined && (isInstance || this.startCount > 1)) {
+        for (const claim of claims) claim.refuse(error);
+        await Promise.all([home?.variable.close(), this.binder.discard(made)]);
+        throw error;
+      }
+      this.fail(error);
+    }
+    if (made.work.length > 0) ended.abort();
+    // The failure comes first, since it explains whatever was lost on closing.
+    await (this.closing ?? this.graceful)?.catch(() => undefined);
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  /** False if the host has given all resources, or if the factory does not say what the spec maps. */
+  private bind(
+    factory: object,
+    method: Method,
+    given: Given,
+    configs: readonly MPCalContextConfig[],
+    made: Binding,
+  ): boolean {
+    const archetype = linkedArchetypes.get(factory);
+    if (archetype === undefined) return false;
+    this.binder.requireOneSource(archetype, given.params);
+    if (openParameters(archetype, given.params ?? {}).length === 0) return false;
+    this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs), made);
+    return true;
+  }
+
+  private fail(error: unknown): void {
+    this.failure ??= { error };
+    void this.close().catch(() => undefined);
+    this.hostEnds.close(this.failure.error);
+  }
+
   private allContexts(): MPCalContext[] {
     return [...this.contexts, ...[...this.allInstances.values()].flatMap((one) => one?.contexts ?? [])];
   }
@@ -405,7 +494,7 @@ export class SystemNode<Self = Plain> {
 
   /** The node keeps the bound resources open, because a later archetype may get them too. */
   private newContext<Bindings>(
-    factory: (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext,
+    factory: Factory<Bindings>,
     bindings: Bindings,
     configs: readonly MPCalContextConfig[],
   ): MPCalContext {
@@ -430,11 +519,6 @@ export class SystemNode<Self = Plain> {
   }
 
   private stateHome({ name = 'main', ...options }: DurableOptions): Promise<StateHome> {
-    const fault = unknownFault(options, ['name', 'version', 'migrate'], 'durable.');
-    if (fault !== undefined)
-      this.environment.warn?.(
-        new ContextConfigError(`${fault} It is ignored, and the state is stored as "${name}".`),
-      );
     return this.opened(openStateHome(this.storeFor('a durable archetype'), name, options));
   }
 
@@ -463,6 +547,7 @@ export class SystemNode<Self = Plain> {
     schema: Schema<Message> | undefined,
     options: NodeMailboxesOptions | undefined,
   ): resources.MailboxesOptions<Message> {
+    checkResourceOptions('mailboxes', options, nodeMailboxesRules, lenient, this.environment);
     const { hub, addressOf } = this.parts;
     return {
       local: [this.self as Plain],

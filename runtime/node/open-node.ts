@@ -1,8 +1,11 @@
+import { strictSchedulers } from '../kernel/assumptions/audit.ts';
 import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts';
+import { schedulerRules } from '../kernel/scheduler.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
-import { unknownFault } from '../option-faults.ts';
+import { closedFault, isFields, rule } from '../option-faults.ts';
+import type { Rules } from '../option-faults.ts';
 import { openLevelStorage } from '../resources/durable/level-storage.ts';
 import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
@@ -27,6 +30,8 @@ export interface NodeOptions<Self> {
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
   readonly directory?: string | undefined;
+  /** Refuses to start an archetype whose constants or resources are not what the check assumed. Default: a warning. */
+  readonly strict?: boolean | undefined;
   /** The id that the node had when it last used `directory`. Default: the directory of another id is refused. */
   readonly formerSelf?: Plain | undefined;
   /** The time that `close` waits for each commit, sync or resource that is stuck. Default: 10,000. */
@@ -38,31 +43,32 @@ export interface NodeOptions<Self> {
   /** Default: TCP. */
   readonly transport?: Transport | undefined;
   /** The limits and features of the network, such as `frameLimitBytes`. Its `environment` is the node's by default. */
-  readonly hub?: Partial<Pick<HubOptions, (typeof optionNames.hub)[number]>> | undefined;
+  readonly hub?: Partial<Pick<HubOptions, keyof typeof hubRules>> | undefined;
   /** Limits the time that archetypes run before they yield to other archetypes and to I/O. */
   readonly scheduler?: SchedulerOptions | undefined;
 }
 
 // prettier-ignore
-const optionNames = {
-  node: [
-    'self', 'listen', 'advertise', 'tls', 'peers', 'directory', 'formerSelf', 'closeTimeoutMilliseconds', 'storage',
-    'environment', 'transport', 'hub', 'scheduler',
-  ],
-  hub: [
-    'name', 'frameLimitBytes', 'frameLimitOf', 'connectionLimit', 'handshakeTimeoutMilliseconds', 'lingerMilliseconds',
-    'backoffMilliseconds', 'features', 'environment',
-  ],
-  scheduler: ['sliceMilliseconds', 'sectionsPerTurn'],
+const hubRules = {
+  name: true, frameLimitBytes: true, frameLimitOf: true, connectionLimit: true, handshakeTimeoutMilliseconds: true,
+  lingerMilliseconds: true, backoffMilliseconds: true, features: true, environment: true,
 } as const;
+
+// prettier-ignore
+const optionRules: Rules<NodeOptions<Plain>> = {
+  self: true, listen: true, advertise: true, tls: true, peers: true, formerSelf: true,
+  closeTimeoutMilliseconds: true, environment: true, transport: true, strict: true, hub: true, scheduler: true,
+  directory: rule.text('the path of a folder'),
+  storage: rule.object('an open storage (await it, or give a path as directory)'),
+};
 
 /** Opens the storage, then listens. If either fails, nothing stays open. */
 export async function openNode<Self extends Plain = string>(
   options: NodeOptions<Self>,
 ): Promise<SystemNode<Self>> {
-  const { self, listen, advertise, directory, environment = nodeEnvironment() } = options;
   const fault = faultOf(options);
   if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
+  const { self, listen, advertise, directory, environment = nodeEnvironment() } = options;
   const { formerSelf, closeTimeoutMilliseconds = 10_000 } = options;
   requireNumber('closeTimeoutMilliseconds', closeTimeoutMilliseconds, 1, false);
   const limit = new CloseLimit(environment.clock, closeTimeoutMilliseconds);
@@ -73,6 +79,7 @@ export async function openNode<Self extends Plain = string>(
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment, options.scheduler);
+  if (options.strict === true) strictSchedulers.add(scheduler);
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
   const storage =
     directory === undefined
@@ -120,12 +127,14 @@ function secureTransport(options: NodeOptions<Plain>, environment: Environment):
 }
 
 function faultOf(options: NodeOptions<Plain>): string | undefined {
+  if (!isFields(options as unknown)) return 'expected options such as { self, listen, directory }';
   const { self, listen, advertise, directory, storage, tls, transport } = options;
   const unknown =
-    unknownFault(options, optionNames.node) ??
-    unknownFault(options.hub, optionNames.hub, 'hub.') ??
-    unknownFault(options.scheduler, optionNames.scheduler, 'scheduler.');
+    closedFault(options, optionRules) ??
+    closedFault(options.hub, hubRules, 'hub.') ??
+    closedFault(options.scheduler, schedulerRules, 'scheduler.');
   if (unknown !== undefined) return unknown;
+  if (typeof (options.strict ?? false) !== 'boolean') return 'strict must be true or false';
   if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
   if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';
   if (self !== undefined) return undefined;

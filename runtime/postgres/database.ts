@@ -1,9 +1,24 @@
 import type { Client, ClientConfig } from 'pg';
-import { reasonOf } from '../kernel/errors.ts';
-import { numberFault, unknownFault } from '../option-faults.ts';
+import { loadFailure, reasonOf } from '../kernel/errors.ts';
+import { closedFault, numberFault, rule } from '../option-faults.ts';
+import type { Policy, Rules } from '../option-faults.ts';
 import { ResourceError } from '../resources/errors.ts';
 import type { ResourceErrorCode } from '../resources/errors.ts';
+import { checkResourceOptions } from '../resources/options.ts';
 import type { PostgresConfig, PostgresOptions } from './api.ts';
+
+/** pg has further settings. It would replace a misspelt one by its default, and so reach another database. */
+// prettier-ignore
+const targetRules: Rules<PostgresConfig> = {
+  connectionString: rule.vital, host: rule.vital, port: rule.vital, user: rule.vital, password: true,
+  ssl: rule.vital, options: true, application_name: true,
+  database: { isVital: true, aliases: ['db', 'dbName'] },
+};
+const misplaced = 'Pass it in the second argument of openPostgresStorage.';
+const targetPolicy: Policy = {
+  nearMisses: 'warn',
+  strays: { name: misplaced, schema: misplaced, url: 'Write connectionString.' },
+};
 
 /** PostgreSQL's settings and Node's timers hold 31 bits, and we add two of these times. */
 const longestMilliseconds = 1e9;
@@ -36,8 +51,7 @@ export class Database {
   static async at(target: string | PostgresConfig, options: PostgresOptions, warn?: Warn): Promise<Database> {
     requireOptions(target, options);
     const pg = await import('pg').catch((cause: unknown) => {
-      const message = `the package pg cannot be loaded: ${reasonOf(cause).split('\n')[0]}. Run \`npm install pg\`.`;
-      throw new ResourceError('STORAGE_UNUSABLE', message, { cause });
+      throw new ResourceError('STORAGE_UNUSABLE', loadFailure('pg', cause), { cause });
     });
     const config = {
       fallback_application_name: 'mpcal-ts',
@@ -77,13 +91,21 @@ export function requireOptions(target: unknown, options: PostgresOptions): void 
   const { name, schema, timeoutMilliseconds, silenceMilliseconds } = options;
   const fault =
     targetFault(target) ??
-    unknownFault(options, ['name', 'schema', 'signal', 'timeoutMilliseconds', 'silenceMilliseconds']) ??
+    closedFault(options, {
+      name: true,
+      schema: true,
+      signal: true,
+      timeoutMilliseconds: true,
+      silenceMilliseconds: true,
+    }) ??
     textFault('name', name, 512) ??
     // PostgreSQL would cut a longer one, so two schemas could become one.
     textFault('schema', schema, 63) ??
     timeFault('timeoutMilliseconds', timeoutMilliseconds, 1) ??
     timeFault('silenceMilliseconds', silenceMilliseconds, 1000);
   if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', fault);
+  if (typeof target === 'object')
+    checkResourceOptions('the database', target as PostgresConfig, targetRules, targetPolicy);
 }
 
 /** Given nothing, pg would connect to a default database. An unset variable must not lead there. */

@@ -2,7 +2,7 @@ import type { QueryConfig } from 'pg';
 import { ContextConfigError, Resource } from '../kernel/index.ts';
 import type { Attempt, CommitScope, Storage } from '../kernel/index.ts';
 import { reasonOf } from '../kernel/errors.ts';
-import { unknownFault } from '../option-faults.ts';
+import { closedFault } from '../option-faults.ts';
 import { ResourceError } from '../resources/errors.ts';
 import type { Schema } from '../schema/index.ts';
 import { anyValue } from '../schema/index.ts';
@@ -19,7 +19,7 @@ export function statementsFor(isOurs: (storage: Storage) => boolean): PostgresSt
   return (run, options) => {
     const fault =
       typeof run === 'function'
-        ? unknownFault(options, ['schema'])
+        ? closedFault(options, { schema: true })
         : 'statements needs a function that runs them';
     if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', fault);
     return new StatementsResource(run, options?.schema ?? (anyValue as Schema<never>), isOurs);
@@ -38,6 +38,10 @@ class StatementsResource<T> extends Resource {
     this.run = run;
     this.schema = schema;
     this.isOurs = isOurs;
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Statements', 'OutputChannel'];
   }
 
   /** Instances have a store each and may share this resource, so each section is a participant of its own. */

@@ -1,4 +1,6 @@
 import type { Environment, Storage } from '../kernel/index.ts';
+import { checkContextOptions } from '../kernel/options.ts';
+import { rule } from '../option-faults.ts';
 import type { Value } from '../tla/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { seededRandom } from './seeded-random.ts';
@@ -16,6 +18,7 @@ export class Harness {
   private attempts = 0;
 
   constructor(options: { readonly seed?: number; readonly storage?: Storage } = {}) {
+    checkContextOptions('a harness', options, { seed: true, storage: rule.vital });
     this.domain = new TestDomain(options.storage);
     this.environment = {
       clock: this.clock,

@@ -3,7 +3,7 @@ import type { DefineTest } from './driver.ts';
 import { deciderTests, hostTests, reopeningTests, resultTests } from './hook-tests.ts';
 import { closedTests, committingTests, dirtyTests, freshTests } from './lifecycle-tests.ts';
 import { takingTests, valueTests } from './read-tests.ts';
-import { requireKnown } from './subject.ts';
+import { checkCapabilities } from './subject.ts';
 import type { ResourceCapabilities, Subject, SubjectFactory } from './subject.ts';
 import { durableTests, sendingTests, updateTests } from './write-tests.ts';
 
@@ -22,7 +22,7 @@ export function resourceSuite(
   capabilities: ResourceCapabilities,
   factory: SubjectFactory,
 ): void {
-  requireKnown(name, capabilities);
+  checkCapabilities(name, capabilities);
   const it: DefineTest = (behaviour, body) => {
     register(`${name} ${behaviour}`, async () => {
       const subject = await factory();

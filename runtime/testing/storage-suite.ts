@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StorageOperation } from '../kernel/index.ts';
+import { guarded, optionCheck } from '../option-faults.ts';
 import type { RegisterTest } from './resource-suite.ts';
 import { assertKeys, bytesOf, keysOf, put, remove, StorageDriver } from './storage-subject.ts';
 import type { StorageCapabilities, StorageSubject } from './storage-subject.ts';
@@ -31,6 +32,12 @@ export function storageSuite(
   for (const key of ['instances', 'fails'] as const)
     if (typeof capabilities[key] !== 'boolean')
       throw new TypeError(`storageSuite of ${name}: ${key} must be true or false.`);
+  optionCheck((text) => new TypeError(text))(
+    'storageSuite',
+    capabilities,
+    { instances: true, fails: true },
+    guarded,
+  );
   const it: DefineTest = (behaviour, body) => {
     register(`${name} ${behaviour}`, async () => {
       const subject = await factory();

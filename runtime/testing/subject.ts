@@ -1,6 +1,7 @@
 import { nodeEnvironment } from '../kernel/index.ts';
 import type { Resource } from '../kernel/index.ts';
-import { unknownFault } from '../option-faults.ts';
+import { optionCheck } from '../option-faults.ts';
+import type { Rules } from '../option-faults.ts';
 import type { Value } from '../tla/index.ts';
 import type { Harness } from './harness.ts';
 
@@ -50,29 +51,25 @@ const choices = {
   writes: ['none', 'updates', 'sends', 'ignored'],
   afterClose: ['error', 'unaffected'],
 } as const;
-const others: readonly (keyof ResourceCapabilities)[] = [
-  'indexable',
-  'bounded',
-  'sendsOnce',
-  'staysInProcess',
-  'durable',
-  'reopens',
-  'decides',
-  'readsFromHost',
-  'suspends',
-  'timersWhileParked',
-];
+// prettier-ignore
+const capabilityRules: Rules<ResourceCapabilities> = {
+  reads: true, writes: true, afterClose: true, indexable: true, bounded: true, sendsOnce: true,
+  staysInProcess: true, durable: true, reopens: true, decides: true, readsFromHost: true, suspends: true,
+  timersWhileParked: true,
+};
 
 /** A test runner may check no types, and a misspelt capability would leave its tests out. */
-export function requireKnown(name: string, capabilities: ResourceCapabilities): void {
+export function checkCapabilities(name: string, capabilities: ResourceCapabilities): void {
   const mistake = (text: string): Error => new TypeError(`resourceSuite of ${name}: ${text}`);
+  optionCheck(mistake, nodeEnvironment)('', capabilities, capabilityRules, {
+    nearMisses: 'refuse',
+    others: 'warn',
+  });
   for (const [key, values] of Object.entries<readonly unknown[]>(choices))
     if (!values.includes(capabilities[key as keyof typeof choices]))
       throw mistake(`${key} must be one of ${values.join(', ')}.`);
   if (capabilities.reads === 'results' && capabilities.writes !== 'sends')
     throw mistake("a write starts the work, so reads: 'results' needs writes: 'sends'.");
-  const fault = unknownFault(capabilities, [...Object.keys(choices), ...others]);
-  if (fault !== undefined) nodeEnvironment().warn?.(mistake(`${fault} It selects no test.`));
 }
 
 /** A fresh resource for one test, with the hooks that the suite needs to drive it. */

@@ -85,6 +85,8 @@ export interface RecordedProcess {
   readonly isNested?: boolean;
   /** Those of `stored` that were opened with data. */
   readonly recovered?: readonly string[];
+  /** The header's fields on the assumptions of the check. */
+  readonly audit?: object;
   /** Set for a stay of one of a node's instances. */
   readonly stay?:
     | {
@@ -146,6 +148,7 @@ export class Recorder {
       isFresh,
       isNested,
       recovered = [],
+      audit,
       stay,
     }: RecordedProcess,
     options: TracingOptions,
@@ -175,6 +178,7 @@ export class Recorder {
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
       ...(params.size > 0 && { params: textsOf(params) }),
+      ...audit,
     });
     const name = `${archetype}-${selfText}`.replace(/[^\w-]+/g, '_').slice(0, 80);
     this.files = this.target.newSink(`trace-${name}-${this.life}`, header);
@@ -210,7 +214,12 @@ export class Recorder {
   found({ name }: VariableText, indices: readonly Value[], value: Value): void {
     if (!fitsIn(value, mostStoredCharacters)) return;
     const found = [name, indices.map((index) => toTlaString(index)), toTlaString(value)];
-    const line = `${JSON.stringify({ found })}\n`;
+    this.note({ found });
+  }
+
+  /** Logs a line that is no event. */
+  note(fields: object): void {
+    const line = `${JSON.stringify(fields)}\n`;
     if (this.early !== undefined) this.early.push(line);
     else if (this.files.isRecording()) this.files.add(line);
   }

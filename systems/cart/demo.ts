@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openNode } from 'mpcal-ts/runtime';
+import { outliveReader } from '../shared/lost-output.ts';
 import { openCart } from './host.ts';
 
+outliveReader();
 const folder = mkdtempSync(join(tmpdir(), 'cart-'));
 const addresses = new Map<unknown, string | undefined>();
 const screens = new EventEmitter();

@@ -1,6 +1,7 @@
-import { addWinsSet, newOutputChannel } from 'mpcal-ts/runtime';
+import { newOutputChannel } from 'mpcal-ts/runtime';
 import type { Endpoint, SystemNode } from 'mpcal-ts/runtime';
-import { Item, Items, newADevice, Request } from '../../generated/cart/cart.ts';
+import { Items, newADevice } from '../../generated/cart/cart.ts';
+import type { Request } from '../../generated/cart/cart.ts';
 
 /** Runs one device of the cart until its node closes. `show` gets the items whenever they change. */
 export async function openCart(
@@ -8,9 +9,9 @@ export async function openCart(
   devices: readonly string[],
   show: (items: Items) => void,
 ): Promise<Endpoint<Request, Items>> {
-  const api = node.endpoint(Request, Items);
-  const cart = await node.crdt('cart', addWinsSet(Item), { peers: devices, durable: true });
   const screen = newOutputChannel({ schema: Items, consumer: show });
-  void node.run(newADevice, { params: { api, cart, screen } });
-  return api;
+  const { resources } = await node.start(newADevice, {
+    params: { cart: { name: 'cart', peers: devices }, screen },
+  });
+  return resources.api;
 }

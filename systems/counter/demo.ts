@@ -1,6 +1,8 @@
 import { openNode } from 'mpcal-ts/runtime';
+import { outliveReader } from '../shared/lost-output.ts';
 import { count } from './host.ts';
 
+outliveReader();
 const ids = ['a', 'b', 'c'];
 const addresses = new Map<unknown, string | undefined>();
 const nodes = await Promise.all(

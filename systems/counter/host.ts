@@ -1,5 +1,5 @@
 import type { SystemNode } from 'mpcal-ts/runtime';
-import { model, newANode } from '../../generated/counter/counter.ts';
+import { newANode } from '../../generated/counter/counter.ts';
 
 /** Adds 1 to the shared counter `times` times, and resolves to the total once all nodes have done so. */
 export async function count(
@@ -7,12 +7,10 @@ export async function count(
   ids: readonly string[],
   times: number,
 ): Promise<number> {
-  const constants = { Nodes: new Set(ids), Times: times };
-  const { initial, schemas } = model(constants);
-  const counter = await node.replicated('counter', initial.shared, {
-    replicas: ids,
-    schema: schemas.Counter,
+  const { resources, running } = await node.start(newANode, {
+    constants: { Nodes: new Set(ids), Times: times },
+    params: { counter: { name: 'counter' } },
   });
-  await node.run(newANode, { constants, params: { counter } });
-  return counter.data.total;
+  await running;
+  return resources.counter.data.total;
 }

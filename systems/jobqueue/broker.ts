@@ -3,12 +3,14 @@ import { sValidator } from '@hono/standard-validator';
 import { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { openNode } from 'mpcal-ts/runtime';
-import { Job, newABroker, Request, Status, ToBroker } from '../../generated/jobqueue/jobqueue.ts';
+import { Job, newABroker } from '../../generated/jobqueue/jobqueue.ts';
 
 const { BROKER = '127.0.0.1:7500', PORT = '7580', DATA = 'data/broker', LEASE = '10000' } = process.env;
 
-const node = await openNode({ self: 'broker', listen: BROKER, directory: DATA });
-const api = node.endpoint(Request, Status);
+const node = await openNode({ self: 'broker', listen: BROKER, directory: DATA, strict: true });
+const params = { leaseTime: Number(LEASE) };
+const { resources, running } = await node.start(newABroker, { durable: true, params });
+const { api } = resources;
 
 const app = new Hono()
   .post('/jobs', bodyLimit({ maxSize: 1 << 20 }), sValidator('json', Job), async (c) =>
@@ -23,5 +25,4 @@ const http = serve({ fetch: app.fetch, hostname: '127.0.0.1', port: Number(PORT)
 );
 
 process.once('SIGINT', () => void node.close());
-const params = { api, net: node.relaxedMailboxes(ToBroker), clock: node.clock, leaseTime: Number(LEASE) };
-await node.run(newABroker, { durable: true, params }).finally(() => http.close());
+await running.finally(() => http.close());

@@ -10,8 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { serve } from '@hono/node-server';
 import type { Instance } from 'mpcal-ts/runtime';
 import type { Order, Signal, State } from '../../generated/orders/orders.ts';
+import { outliveReader } from '../shared/lost-output.ts';
 import { Books, providerApp } from './books.ts';
 
+outliveReader();
 const folder = mkdtempSync(join(tmpdir(), 'orders-'));
 const books = new Books();
 let isAnswered = (): boolean | Promise<boolean> => true;

@@ -10,7 +10,7 @@ import { openOrders } from './host.ts';
 
 const { DATABASE_URL, DATA = 'data/orders', PORT = '7680', PROVIDER, PATIENCE = '86400000' } = process.env;
 const disk = DATABASE_URL ? { storage: await openPostgresStorage(DATABASE_URL) } : { directory: DATA };
-const node = await openNode({ self: 'shop', ...disk });
+const node = await openNode({ self: 'shop', strict: true, ...disk });
 const orders = await openOrders(node, providerAt(PROVIDER), Number(PATIENCE));
 
 type Statuses = Record<string, 400 | 404 | 409>;

@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { openNode } from 'mpcal-ts/runtime';
 import type { Request } from '../../generated/pbstore/pbstore.ts';
+import { outliveReader } from '../shared/lost-output.ts';
 import { serve } from './host.ts';
 
+outliveReader();
 const ids = ['a', 'b', 'c'];
 const folder = mkdtempSync(join(tmpdir(), 'pbstore-'));
 const addresses = new Map<unknown, string | undefined>();

@@ -4,6 +4,7 @@ import { open, readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { addressFlag, durationFlag, idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
 import type { Flag, FlagValues } from '../shared/flags.ts';
+import { exitOnLostOutput } from '../shared/lost-output.ts';
 import { exitCodes, runProgram } from '../shared/program.ts';
 import { promptWhileOpen } from '../shared/prompt.ts';
 import { messageOf } from '../shared/text.ts';
@@ -14,7 +15,7 @@ import { lastingCommandHelp, storeCommandHelp } from './client/lines.ts';
 import { commandOf, reportFailure, runOneShot } from './client/one-shot.ts';
 import { runSession } from './client/session.ts';
 import type { RaftkvsStore } from './client/store.ts';
-import { exitOnLostOutput, progressReporter } from './client/terminal.ts';
+import { progressReporter } from './client/terminal.ts';
 import { configOfAddresses } from './config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from './config/config.ts';
 import type { RaftkvsConfig } from './config/config.ts';
@@ -29,6 +30,7 @@ ${[storeCommandHelp, lastingCommandHelp].join('\n').replace(/^/gmu, '  ')}
 
   -c, --config FILE          the configuration, in YAML
   --servers HOST:PORT,...    instead: the mailbox address of one or more servers
+  --module FILE              runs this output of mpcal-ts compile raftkvs.tla
   --json                     prints each answer as one line of JSON
   --give-up, --timeout TIME  abandons an unanswered request after this time;
                              10s for a COMMAND, and otherwise no limit
@@ -55,6 +57,7 @@ Example: raftkvs-client --servers 127.0.0.1:8001 put color blue`;
 const flags: readonly Flag[] = [
   { name: 'client-id', aliases: ['clientId'], kind: 'text' },
   { name: 'config', aliases: ['c'], kind: 'text' },
+  { name: 'module', aliases: [], kind: 'text' },
   { name: 'servers', aliases: [], kind: 'text' },
   { name: 'workload', aliases: ['f'], kind: 'text' },
   { name: 'give-up', aliases: ['giveUp', 'timeout'], kind: 'text' },
@@ -68,7 +71,7 @@ const flags: readonly Flag[] = [
 const oneShotMilliseconds = 10_000;
 
 async function main(values: FlagValues): Promise<number> {
-  exitOnLostOutput();
+  exitOnLostOutput('raftkvs-client');
   const [verb] = [...values.words, ...values.literalWords];
   if (verb === 'help') {
     process.stdout.write(`${usage}\n`);
@@ -92,6 +95,7 @@ async function main(values: FlagValues): Promise<number> {
   const command = verb === undefined || lasting !== undefined ? undefined : await commandOf(values);
   const store = await connect(servers === undefined ? config : { servers }, {
     ...(await credentialsOf(values, config)),
+    module: values.text('module'),
     clientIds: id === undefined ? [] : [id],
     requestTimeoutMilliseconds: giveUp,
   });

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { styleText } from 'node:util';
+import { exitOnLostOutput } from '../shared/lost-output.ts';
 import { exitCodes, runProgram } from '../shared/program.ts';
 import { promptWhileOpen } from '../shared/prompt.ts';
 import { runSession } from './client/session.ts';
@@ -34,6 +35,7 @@ function tell(text: string): void {
 }
 
 async function main(): Promise<number> {
+  exitOnLostOutput('raftkvs-demo', exitCodes.ok);
   say('Starting three servers, each in its own process, on free local ports.');
   const cluster = await LocalCluster.start({ numServers: 3, numClients: 2 });
   const stopOnSignal = (): void => process.exit(130);

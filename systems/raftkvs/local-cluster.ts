@@ -91,9 +91,10 @@ export class LocalCluster {
 
   /** Starts all servers without waiting for an election. */
   static async start(options: LocalClusterOptions): Promise<LocalCluster> {
+    const ports = await freePorts(3 * options.numServers + 1);
     const directory = mkdtempSync(join(tmpdir(), 'raftkvs-'));
     mkdirSync(join(directory, 'data'));
-    const cluster = new LocalCluster(directory, await freePorts(3 * options.numServers + 1), options);
+    const cluster = new LocalCluster(directory, ports, options);
     for (const id of cluster.config.servers.keys()) cluster.startServer(id);
     return cluster;
   }

@@ -23,6 +23,7 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
 
   -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
+  --module FILE        runs this output of mpcal-ts compile raftkvs.tla
   --listen HOST:PORT   listens here instead of at its mailboxAddr, which the
                        others still dial; for containers, proxies and NAT
   --listen-monitor HOST:PORT
@@ -53,6 +54,7 @@ Example: raftkvs-server -srvId 1 -c configs/local-3.yaml`;
 const flags: readonly Flag[] = [
   { name: 'srv-id', aliases: ['srvId'], kind: 'text' },
   { name: 'config', aliases: ['c'], kind: 'text' },
+  { name: 'module', aliases: [], kind: 'text' },
   { name: 'listen', aliases: [], kind: 'text' },
   { name: 'listen-monitor', aliases: [], kind: 'text' },
   { name: 'http', aliases: [], kind: 'text' },
@@ -73,8 +75,9 @@ async function main(values: FlagValues): Promise<number> {
   if (!config.servers.has(id)) {
     throw new FlagError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
+  const module = values.text('module');
   const backup = values.text('restore');
-  if (backup !== undefined) return await restore(config, id, backup);
+  if (backup !== undefined) return await restore(config, id, backup, module);
   const statusAddress = addressFlag(values, 'status');
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
   const logger = makeLogger({ debug: config.debug, forPeople });
@@ -90,6 +93,7 @@ async function main(values: FlagValues): Promise<number> {
   limitGarbage();
   const server = await startServer(config, id, {
     logger,
+    module,
     configPath,
     listen: {
       mailboxAddr: addressFlag(values, 'listen'),
@@ -101,8 +105,13 @@ async function main(values: FlagValues): Promise<number> {
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }
 
-async function restore(config: RaftkvsConfig, id: number, backup: string): Promise<number> {
-  const { cluster, directory, keys } = await restoreBackup(config, id, backup);
+async function restore(
+  config: RaftkvsConfig,
+  id: number,
+  backup: string,
+  module: string | undefined,
+): Promise<number> {
+  const { cluster, directory, keys } = await restoreBackup(config, id, backup, { module });
   const others =
     config.numServers > 1
       ? 'When it has logged its start, start the others with empty directories.\nDo not restore on them: they get the data from this one.\n'

@@ -1,5 +1,6 @@
 import { FlagError, parseFlags } from './flags.ts';
 import type { Flag, FlagValues } from './flags.ts';
+import { outliveReader } from './lost-output.ts';
 import { messageOf } from './text.ts';
 import { packageVersion } from './version.ts';
 
@@ -33,6 +34,7 @@ export async function runProgram(
   program: Program,
   main: (values: FlagValues) => Promise<number>,
 ): Promise<void> {
+  outliveReader();
   try {
     const values = parseFlags(process.argv.slice(2), [...program.flags, ...commonFlags], program.takesWords);
     if (values.isSet('help')) process.stdout.write(`${program.usage}\n`);

@@ -43,7 +43,7 @@ describe('check', () => {
   });
 
   it('an invalid spec throws an error with source positions', async () => {
-    const problem = check({ spec: 'specs/locksvc/locksvc.tla' });
+    const problem = check({ spec: 'specs/locksvc/locksvc.tla', config: false });
     await expect(problem).rejects.toThrow(SpecProblem);
     await expect(problem).rejects.toThrow('NumClients');
   });

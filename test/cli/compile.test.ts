@@ -200,7 +200,7 @@ describe('mpcal-ts compile', () => {
       'Steps.tla': '---- MODULE Steps ----\nEXTENDS Integers\nNext(x) == x + 1\n====\n',
     });
     expect((await runIn(folder, 'compile', 'Right.tla')).code).toBe(0);
-    expect(read(folder, 'Right.ts')).toContain(`site('Steps.tla', 3,`);
+    expect(read(folder, 'Right.ts')).toMatch(/(\w+): 3\b[^]*site\('Steps.tla', line\$\.\1,/);
   });
 
   it('finds modules in the folders of --module-path', async () => {

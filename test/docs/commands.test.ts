@@ -39,6 +39,12 @@ async function build(folder: string): Promise<void> {
 
 async function run(folder: string, command: string, shouldFail = false): Promise<string> {
   if (command === 'npm run build') return build(folder).then(() => '');
+  // `run` uses the streams of its process.
+  if (command.includes('npx mpcal-ts run '))
+    return shell(
+      folder,
+      `${command.replace('npx mpcal-ts', 'node node_modules/mpcal-ts/dist/cli/main.js')} 2>&1`,
+    );
   if (!command.startsWith('npx mpcal-ts ')) return shell(folder, command);
   const { code, out, error } = await runIn(folder, ...wordsOf(command).slice(2));
   expect(code !== 0, `${command}\n${out}${error}`).toBe(shouldFail);
@@ -103,7 +109,10 @@ describe('the flags in the manual', async () => {
     'checking/restarts',
     'testing/step-logs',
     'checking/tlc',
+    'hosting/running',
     'testing/validating',
+    'debugging',
+    'verdicts',
   ];
   it.each(topics)('every flag in the text of docs/%s.md exists', (name) => {
     const known = flagsIn([...helpTexts.values()].join(''));
@@ -185,7 +194,7 @@ describe('docs/testing/validating.md', () => {
     await import(join(folder, 'example.ts'));
   });
 
-  it('a reordered message gives the documented rejection', async () => {
+  it('a reordered message gives the rejection in docs/debugging.md', async () => {
     const message = (n: number): string => `[item |-> <<1, ${n}>>, number |-> ${n}, producer |-> 1]`;
     const sends = [1, 2].flatMap((n) => [
       { of: 'AProducer(1)', step: 'producerLoop -> produce', does: [`read stream[1] = <<1, ${n}>>`] },
@@ -206,7 +215,7 @@ describe('docs/testing/validating.md', () => {
     const command = 'npx mpcal-ts trace validate specs/dqueue/dqueue.tla logs --const BufferSize=2';
     const withoutPositions = (text: string): string => text.replace(/:\d+:\d+/gu, '');
     expect(withoutPositions(await run(folder, command, true))).toContain(
-      withoutPositions(firstBlock('docs/testing/validating.md', 'text')),
+      withoutPositions(firstBlock('docs/debugging.md', 'text')),
     );
   });
 

@@ -69,6 +69,7 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
 
 describe.each([
   'hosting/host-programs.md',
+  'hosting/assumptions.md',
   'hosting/types.md',
   'hosting/durability.md',
   'hosting/contexts.md',

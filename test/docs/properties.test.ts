@@ -42,6 +42,14 @@ it('a false invariant shows how the queue fills', async () => {
   expect((await checkLock(['--inv', 'Len(queue) < 3'])).out).toContain('Len(queue) = 3');
 });
 
+it.each([
+  { name: 'ada', code: 0 },
+  { name: 'nobody', code: 12 },
+])('_POSSIBLE exits with $code for a condition on "$name"', async ({ name, code }) => {
+  const added = `Queued == queue = <<"${name}">>\n====\n---- CONFIG lock ----\n_POSSIBLE Queued\n====`;
+  expect((await checkLock([], ['====', added])).code).toBe(code);
+});
+
 it('a missing element is an error, unless it is guarded', async () => {
   const [guarded = ''] = codeIn(/so guard it:\s(.*)/u.exec(read(page))?.[1]);
   expect((await checkLock(['--prop', '<>(queue[1] = "ada")'])).code).toBe(75);

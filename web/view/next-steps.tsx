@@ -176,13 +176,15 @@ function Blocked({
       <SourceLink position={position} open={openSource} />
     </div>
   );
-  const lineOf = ({ kind, text, value, values, place: position }: Wait): JSX.Element => {
-    // The guard of a built-in mapping macro means little to the user. The first value is the mapped variable.
-    if (!exploration.state.spec?.sources.some(({ name }) => name === position.file))
+  const lineOf = ({ kind, text, value, values, access, place: position }: Wait): JSX.Element => {
+    const isShown = exploration.state.spec?.sources.some(({ name }) => name === position.file) === true;
+    // A built-in guard means little to the user. For an access, the first value is the mapped variable.
+    if (access !== undefined || !isShown)
       return line(
-        place,
+        isShown ? position : place,
         <>
           waits for <code>{values[0]?.name ?? text}</code>
+          {access?.earlier.includes(access.verb) === true && `, to ${access.verb} it once more in this step`}
         </>,
         values.slice(0, 1),
       );

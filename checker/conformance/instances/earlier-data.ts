@@ -22,7 +22,11 @@ export function earlierData(
       const keyOf = ({ variable, indices }: LoggedAccess, depth: number): string =>
         [variableOf(variable), ...indices.slice(0, depth).map((index) => toTlaString(index))].join(' ');
       const isEarlier = (name: string): boolean => hadData.get(`${node} ${variableOf(name)}`) === true;
-      for (const name of start?.stored ?? [])
+      // A replica has a disk too, but not in the batches of the section.
+      const replicated = [...(start?.resources ?? [])].flatMap(([name, [first]]) =>
+        first?.replicas === undefined ? [] : `${context.archetype}.${name}`,
+      );
+      for (const name of [...(start?.stored ?? []), ...replicated])
         if (!hadData.has(`${node} ${variableOf(name)}`))
           hadData.set(`${node} ${variableOf(name)}`, start?.recovered?.includes(name) === true);
       const found = starts

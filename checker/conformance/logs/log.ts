@@ -1,3 +1,4 @@
+import type { ResourceDescription } from '../../../runtime/kernel/assumptions/findings.ts';
 import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
@@ -125,6 +126,12 @@ export interface LoggedStart {
   readonly stored?: readonly string[];
   /** The parameters whose resources are only in memory. */
   readonly volatile?: readonly string[];
+  /** The resources of each `ref` parameter, by its short name. Older programs do not log them. */
+  resources?: Map<string, readonly ResourceDescription[]>;
+  /** The entries of the host's option `waive`. */
+  readonly waived?: readonly string[];
+  /** The text, the status and the reason of each ASSUME that the program found broken, or could not evaluate. */
+  readonly assumptions?: readonly (readonly string[])[];
   /** Those of `stored` that were opened with data. Older programs do not list them. */
   readonly recovered?: readonly string[] | undefined;
   /** Set for a stay of one of a node's instances in memory. */

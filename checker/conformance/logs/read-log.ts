@@ -1,4 +1,6 @@
+import { guarded } from '../../../runtime/option-faults.ts';
 import { traceFormat } from '../../../runtime/tracing/index.ts';
+import { checkOptions } from '../../errors.ts';
 import { decimalOf } from './decimals.ts';
 import type { Fields } from './formats/fields.ts';
 import { Interner, isFields } from './formats/fields.ts';
@@ -31,6 +33,7 @@ export class LogReader {
   private readonly options: LogReaderOptions;
 
   constructor(options: LogReaderOptions = {}) {
+    checkOptions('LogReader', options, { toSteps: true, ignoredKeys: true, stepKey: true }, guarded);
     this.options = options;
   }
 
@@ -148,6 +151,7 @@ export class LineParser {
       else if ('locals' in fields) recorded.begin(fields, place);
       else if ('resumes' in fields) recorded.resume(fields, place);
       else if ('found' in fields) recorded.find(fields, place);
+      else if ('resources' in fields) recorded.bind(fields, place);
       else if ('unchanged' in fields) recorded.keep(fields, place);
       else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));

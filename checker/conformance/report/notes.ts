@@ -1,3 +1,4 @@
+import { anyCore, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
 import type { SlotValues } from '../../model/internals.ts';
@@ -6,6 +7,7 @@ import { isConsumed } from '../search/bind-logs.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
+import type { SharedVariable } from '../search/process-variables.ts';
 import type { StepRunner } from '../search/step-runner.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { shortened } from './reasons.ts';
@@ -98,7 +100,9 @@ function heldOutputs({ timeline, lives }: BoundLogs): number {
 export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: StepRunner): readonly string[] {
   const taken = variables.map((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot));
   const boxes = new Map<number, { name: string; unread: number; isSentTo: boolean }>();
-  const noMailboxes = new Set<number>();
+  const all = variables.flatMap((own) => [...own.values()].filter((one) => one.kind === 'shared'));
+  const noMailboxes = new Set(all.map(({ slot }) => slot));
+  for (const { slot } of all.filter(keepsWrites)) noMailboxes.delete(slot);
   for (const { logged, shared, process } of timeline)
     for (const access of logged.isAborted ? [] : shared) {
       const { kind, part, indices, isMessage, isOutput } = access;
@@ -126,6 +130,16 @@ export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: StepR
   const list = full.slice(0, mostMailboxes).map(({ name, unread }) => `${unread} to ${name}`);
   if (full.length > mostMailboxes) list.push('…');
   return total === 0 ? [] : [`Sent, but never received: ${counted(total, 'message')} (${list.join(', ')}).`];
+}
+
+/** A timer's macro ignores the value that is written. */
+function keepsWrites({ macro }: SharedVariable): boolean {
+  return (
+    macro === undefined ||
+    stepsWithin(macro.write)
+      .flatMap(stepExpressions)
+      .some((core) => anyCore(core, (node) => node.kind === 'special' && node.name === 'value'))
+  );
 }
 
 /** Names the first log whose code was compiled from another text than the spec has now. */

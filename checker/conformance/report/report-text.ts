@@ -1,4 +1,5 @@
 import { grouped } from '../../../compiler/internals.ts';
+import { checkOptions } from '../../errors.ts';
 import type { Painter } from '../../trace/index.ts';
 import { placeText as inSpec, plainPainter, wrapped } from '../../trace/index.ts';
 import { placeText } from '../logs/log.ts';
@@ -14,10 +15,9 @@ export interface ReportTextOptions {
 }
 
 /** A report for people, wrapped to 80 columns. */
-export function conformanceText(
-  report: ConformanceReport,
-  { coverage = false, painter = plainPainter }: ReportTextOptions = {},
-): string {
+export function conformanceText(report: ConformanceReport, options: ReportTextOptions = {}): string {
+  checkOptions('conformanceText', options, { coverage: true, painter: true });
+  const { coverage = false, painter = plainPainter } = options;
   const [first, ...others] = report.differences;
   const covered = report.coverage.filter(({ events }) => events > 0).length;
   const lines = [

@@ -14,6 +14,7 @@ import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
 import type { StepRunner } from './step-runner.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
+import { idNamesOf } from '../run-time-ids.ts';
 import { timelineOf } from '../logs/timeline.ts';
 import type { Unjudged } from './unjudged.ts';
 import { withoutUnjudged } from './unjudged.ts';
@@ -161,9 +162,11 @@ class Binder {
     const selves = this.spec.processes
       .filter((process) => process.archetype === archetype)
       .map((process) => toTlaString(process.self));
+    const flags = idNamesOf(this.spec.compiled.bound.spec, archetype).map((set) => `--ids ${set}`);
+    const fromLogs = flags.length === 0 ? '' : `, or take the ids from the logs with ${flags.join(' or ')}`;
     const remedy =
       start?.stay === undefined
-        ? 'Set the constants of the run with -c or --const, or take the ids from the logs with --ids CONSTANT.'
+        ? `Set the constants of the run with -c or --const${fromLogs}.`
         : 'Declare the instances once, as in "process (Order \\in Orders)" with a constant or definition Orders. Validation then sets that to the logged ids.';
     throw new LogProblem(
       place,

@@ -98,7 +98,7 @@ export class ScriptedMachine extends Machine {
   }
 
   /** Called by detailed programs. */
-  noteRefusal(number: number): void {
+  override noteRefusal(number: number): void {
     this.refusal = number;
   }
 

@@ -23,7 +23,7 @@ export function idsOfSteps(logs: readonly Log[]): IdSource {
       };
       for (const step of isOfProcesses || parameters.size + variables.size > 0 ? stepsIn(logs) : []) {
         const { label = '', args = [], place } = step;
-        if (declarationOf(step, declarations)?.name === name) add(step.process);
+        if (declarationsOf(step, declarations).some((one) => one.name === name)) add(step.process);
         for (const [key, argument] of Object.entries(args))
           if (parameters.has(`${label} ${key}`)) add(argument);
         for (const [key, json] of Object.entries(step.variables)) {
@@ -42,19 +42,20 @@ export function idsOfSteps(logs: readonly Log[]): IdSource {
   };
 }
 
-/** The declaration of the process that a line names by its id, if the label tells. */
-function declarationOf(
+/** The sets that may have the process that a line names by its id, if the label tells its archetype. */
+function declarationsOf(
   { process, label }: LoggedStep,
   declarations: readonly NamedIds[],
-): NamedIds | undefined {
+): readonly NamedIds[] {
   const isName = ({ owners }: NamedIds): boolean =>
     owners.some(
       (owner) => process === owner || (typeof process === 'string' && process.startsWith(`${owner}(`)),
     );
-  const [only, other] = declarations.filter(
+  const found = declarations.filter(
     ({ labels }) => label === undefined || labels.includes(splitName(label)[1]),
   );
-  return other === undefined && !declarations.some(isName) ? only : undefined;
+  const bodies = new Set(found.map(({ owners }) => owners.at(-1)));
+  return bodies.size === 1 && !declarations.some(isName) ? found : [];
 }
 
 /**

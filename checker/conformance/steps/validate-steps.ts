@@ -3,6 +3,7 @@ import { emptyConfig } from '../../config/index.ts';
 import type { Config } from '../../config/index.ts';
 import { buildModel } from '../../model/index.ts';
 import type { BuiltModel } from '../../model/index.ts';
+import { RunAudit } from '../audit.ts';
 import { Invariants } from '../invariants.ts';
 import type { SpecToCompile } from '../logged-spec.ts';
 import type { Log } from '../logs/log.ts';
@@ -59,7 +60,8 @@ export function validateSteps(
   const ids = fits && wanted.length === 0 ? undefined : withLoggedIds(spec, idsOfSteps(logs), wanted);
   const { value: model, diagnostics } = ids === undefined ? configured : build(ids.spec);
   if (model === undefined) return { value: undefined, diagnostics };
-  const report = validate(model, spec.config, logs, survey, options);
+  const audit = new RunAudit(model.spec, logs, options.waive, [...(ids?.taken.keys() ?? [])]);
+  const report = audit.appliedTo(validate(model, spec.config, logs, survey, options));
   const notes = ids === undefined ? report.notes : [ids.note, ...report.notes];
   return { value: { ...report, notes, seconds: (performance.now() - begin) / 1000 }, diagnostics };
 }

@@ -20,6 +20,16 @@ export interface Wait extends DecisivePart {
   readonly kind: 'await' | 'with';
   /** The number of choices that block here. The values are those of the first. */
   readonly attempts: number;
+  /** Set if `span` is a read or a write of a resource. The only value is then the resource before the step. */
+  readonly access?: BlockedAccess;
+  /** The variables whose values may differ from the state's, because the step assigns them before it blocks. */
+  readonly assigned?: readonly string[];
+}
+
+export interface BlockedAccess {
+  readonly verb: 'read' | 'write';
+  /** The accesses of this step to the same resource that came before. */
+  readonly earlier: readonly ('read' | 'write')[];
 }
 
 /** A process that has not ended and cannot take its step. */

@@ -98,6 +98,8 @@ export class Machine {
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */
   onBlocked: ((variable: NamedValue) => void) | undefined;
+  /** Called last if a read or a write blocked, with its number among the program's refusals. */
+  onRefusal: ((number: number) => void) | undefined;
   /** The commit operators of the mapped variables and elements that the current run of a section has accessed. */
   readonly commits = new Map<string, () => void>();
   /** If set, it collects the accessed variables and elements whose macro has a bound. Each function evaluates that. */
@@ -396,6 +398,10 @@ export class Machine {
   /** Recording code calls this when it blocks at wait `number`. */
   noteWait(number: number, values: readonly unknown[]): void {
     this.onWait?.(number, values);
+  }
+
+  noteRefusal(number: number): void {
+    this.onRefusal?.(number);
   }
 
   chooseInitial(set: Value, site: Site): Value {

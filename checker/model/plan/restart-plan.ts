@@ -7,16 +7,15 @@ import type {
   ModelVariable,
   PhaseResult,
   Span,
+  VariableUse,
 } from '../../../compiler/internals.ts';
-import { Source, errorAt, levelOf, stepExpressions } from '../../../compiler/internals.ts';
+import { Source, errorAt, levelOf, stepExpressions, variableUses } from '../../../compiler/internals.ts';
 import type { Assumptions } from '../../config/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { Expressions } from './expressions.ts';
 import type { FilledRole, PlannedPredicate, Role } from './plan.ts';
 import { bodyOf } from './plan.ts';
 import type { Unfolding } from './unfold.ts';
-import type { VariableUse } from './variable-uses.ts';
-import { variableUses } from './variable-uses.ts';
 
 /** A request to explore crashes. Plain data. */
 export interface RestartRequest {
@@ -89,9 +88,7 @@ export function planRestarts(
     return { name, span: at, index: expressions.add(unfolding.actions(core)) };
   };
   const isConstant = (core: Core): boolean =>
-    levels.of(core) === levelOf.constant &&
-    !unfolding.hasEffects(core) &&
-    !(core.kind === 'apply' && 'level' in core.operator && core.operator.level === 'let');
+    levels.of(core) === levelOf.constant && !unfolding.hasEffects(core);
   const durable = [...(rules.durable ?? []), ...request.durable];
   const plan: RestartPlan = {
     request,

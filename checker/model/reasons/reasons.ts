@@ -1,10 +1,17 @@
 import type { Core, ModelProgram, Span } from '../../../compiler/internals.ts';
+import { isOfLibrary } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../../runtime/tla/index.ts';
 import type { CompiledSpec, LoadedProgram, Processes } from '../compiled-spec.ts';
 import type { Compile, FormulaPlace } from './explainer.ts';
 import { Explainer, emptyScope } from './explainer.ts';
-import type { DecisivePart, Wait, WaitingProcess } from '../machine/explanation.ts';
+import type {
+  BlockedAccess,
+  DecisivePart,
+  NamedValue,
+  Wait,
+  WaitingProcess,
+} from '../machine/explanation.ts';
 import { populationOf } from '../machine/processes.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { SlotValues } from '../model.ts';
@@ -14,6 +21,23 @@ import { StepFailure } from '../model.ts';
 export type Explicable =
   | { readonly formula: string; readonly isProperty?: boolean }
   | { readonly assumption: { readonly file: string; readonly line: number; readonly column: number } };
+
+/** A run of a mapping macro, with the value that it found in its resource. */
+interface Access {
+  readonly name: string;
+  readonly verb: BlockedAccess['verb'];
+  readonly before: Value | undefined;
+}
+
+/** A run of a step that has blocked. If it did so in a mapping macro, it has the last two fields. */
+interface Attempt {
+  readonly number: number;
+  readonly wait: Wait;
+  /** Its accesses to the resource that it used last. */
+  readonly accesses: readonly Access[];
+  variable?: NamedValue;
+  refusal?: Span | undefined;
+}
 
 /**
  * Explains the violation in a single state. It recompiles the spec with instrumentation, so it is used only after a
@@ -40,7 +64,7 @@ export class Reasons {
             spec: checked,
             core: checked.bound.spec.assumptions.find(({ span }) => wanted && isAt(span, wanted.assumption)),
           };
-    const loaded = spec.program({ notesChoices: true }).value;
+    const loaded = spec.program({ notesChoices: true, notesRefusals: true }).value;
     const population = loaded && populationOf(spec, loaded.program).value;
     return loaded && population && new Reasons(spec, { ...loaded, population }, core);
   }
@@ -60,27 +84,12 @@ export class Reasons {
 
   /** Lists what each unfinished process waits for in a state without successors. */
   waitingIn(state: SlotValues): readonly WaitingProcess[] {
-    const { waits } = this.processes;
     const machine = this.spec.newMachine(this.processes);
     const runner = this.spec.newRunner(this.processes, machine);
-    const found = new Map<number, Wait>();
-    let last = -1;
-    machine.onWait = (number, values) => {
-      last = number;
-      const known = found.get(number);
-      const wait = waits[number];
-      if (known !== undefined) found.set(number, { ...known, attempts: known.attempts + 1 });
-      else if (wait !== undefined) found.set(number, this.explained(wait, values, machine));
-    };
-    machine.onBlocked = (variable) => {
-      const wait = found.get(last);
-      // The values are those of the first attempt.
-      if (wait?.attempts === 1) found.set(last, { ...wait, values: [variable, ...wait.values] });
-    };
     return runner.pcSlots.flatMap((slot, process): readonly WaitingProcess[] => {
       const step = runner.stepAt(process, String(state[slot]));
       if (step === undefined) return [];
-      found.clear();
+      const attempts = this.watch(machine);
       let canHappen = false;
       try {
         runner.successorsOf(state, step, () => {
@@ -89,12 +98,69 @@ export class Reasons {
       } catch (error) {
         if (!(error instanceof StepFailure)) throw error;
       }
-      return [{ step, waits: canHappen ? [] : [...found.values()] }];
+      return [{ step, waits: canHappen ? [] : this.waitsOf(attempts) }];
     });
   }
 
+  /** Collects the blocked attempts of the step that the machine takes next. */
+  private watch(machine: Machine): readonly Attempt[] {
+    const attempts: Attempt[] = [];
+    const explained = new Map<number, Wait>();
+    let accesses: Access[] = [];
+    /** The attempt that has just blocked. */
+    let last: Attempt | undefined;
+    machine.onAccess = (name, part, _, isWrite) => {
+      accesses.push({
+        name,
+        verb: isWrite ? 'write' : 'read',
+        before: valueOr(undefined, () => part.get(machine)),
+      });
+      return undefined;
+    };
+    machine.onWait = (number, values) => {
+      const noted = this.processes.waits[number] as ModelProgram['waits'][number];
+      // An explanation compiles code, so only the first attempt gets one, and the first that repeats no access.
+      const own = accesses.filter(({ name }) => name === accesses.at(-1)?.name);
+      const key = own.length > 1 ? -1 - number : number;
+      const wait = explained.get(key) ?? this.explained(noted, values, machine);
+      explained.set(key, wait);
+      attempts.push((last = { number, wait, accesses: own }));
+      accesses = [];
+    };
+    machine.onBlocked = (variable) => {
+      if (last !== undefined) last.variable = variable;
+    };
+    machine.onRefusal = (number) => {
+      if (last?.variable !== undefined) last.refusal ??= this.processes.refusals[number];
+    };
+    return attempts;
+  }
+
+  /** The inside of a macro explains nothing if it is built in, or if it sees what this step has left of the resource. */
+  private waitsOf(attempts: readonly Attempt[]): readonly Wait[] {
+    const found = new Map<unknown, Wait>();
+    for (const { number, wait, accesses, variable, refusal } of attempts) {
+      let key: unknown = number;
+      let shown = variable === undefined ? wait : { ...wait, values: [variable, ...wait.values] };
+      if (
+        variable !== undefined &&
+        refusal !== undefined &&
+        (accesses.length > 1 ||
+          isOfLibrary(this.processes.waits[number]?.expression.span.source ?? wait.span.source))
+      ) {
+        const earlier = accesses.map(({ verb }) => verb);
+        const access = { verb: earlier.pop() ?? 'read', earlier };
+        const values = [{ name: variable.name, value: accesses[0]?.before ?? variable.value }];
+        [key, shown] = [refusal, { ...wait, span: refusal, value: false, values, access }];
+      }
+      const known = found.get(key);
+      found.set(key, known === undefined ? shown : { ...known, attempts: known.attempts + 1 });
+    }
+    return [...found.values()];
+  }
+
   private explained(
-    { kind, expression, reads }: ModelProgram['waits'][number],
+    { kind, expression, reads, assigned }: ModelProgram['waits'][number],
     values: readonly unknown[],
     machine: Machine,
   ): Wait {
@@ -105,7 +171,7 @@ export class Reasons {
       value: false,
       values: explainer.valuesIn(expression, scope),
     };
-    return { ...part, kind, attempts: 1 };
+    return { ...part, kind, attempts: 1, ...(assigned.length > 0 && { assigned }) };
   }
 
   /** An explainer for the machine's current state. */

@@ -17,7 +17,7 @@ export function createProject(folder: string): readonly string[] {
   );
   files.set('package.json', manifestText(tarball));
   // npm leaves .gitignore out of packages, so it cannot be in the template.
-  files.set('.gitignore', 'node_modules/\ndist/\ndata/\ntickets.ts\ntickets.ts.map\n');
+  files.set('.gitignore', 'node_modules/\ndist/\ndata/\ntickets.data/\ntickets.ts\ntickets.ts.map\n');
   try {
     refuseExisting(folder, [...files.keys(), tarball]);
     files.set(tarball, packSelf());

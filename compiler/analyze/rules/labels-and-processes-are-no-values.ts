@@ -36,7 +36,20 @@ export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
       ? [warningAt('MP916', name.span, message, { hint })]
       : [errorAt('MP211', name.span, message, { hint })];
   };
-  return (nodesIn(trees) as readonly Expression[]).flatMap((node) => {
+  const isSuspect = (use: Expression): boolean => {
+    let inner = use;
+    while (inner.kind === 'postfix' || inner.kind === 'functionApplication')
+      inner = inner.kind === 'postfix' ? inner.operand : inner.function;
+    return (
+      inner.kind === 'application' && (analysis.symbolOf(inner)?.kind ?? 'translation') === 'translation'
+    );
+  };
+  const suspects = (nodesIn(trees) as readonly Expression[]).filter((node) => {
+    if (node.kind === 'infix') return isSuspect(node.left) || isSuspect(node.right);
+    if (node.kind === 'fieldAccess') return isSuspect(node.record);
+    return node.kind === 'functionApplication' && (isSuspect(node.function) || node.args.some(isSuspect));
+  });
+  return suspects.flatMap((node) => {
     if (node.kind === 'fieldAccess') return processIn(node.record);
     if (node.kind === 'functionApplication')
       return [node.function, ...node.args].flatMap((e) => processIn(e));

@@ -9,6 +9,7 @@ import { StateReads } from '../state-reads.ts';
 export const operatorsHideNoGlobals: Rule = ({ algorithm, bodies, spec }) => {
   if (algorithm.dialect !== 'mpcal') return [];
   const reads = new StateReads(spec.bindings);
+  if (spec.variables.length === 0 && !reads.isPossibleIn(algorithm)) return [];
   const modular = [
     ...bodies.flatMap(({ kind, variables, statements }) =>
       kind === 'archetype' || kind === 'procedure' ? [variables, statements] : [],

@@ -13,6 +13,7 @@ import { StateReads } from '../state-reads.ts';
 export const operatorsReadWhatStays: Rule = (analysis) => {
   const problems: Diagnostic[] = [];
   const reads = new StateReads(analysis.spec.bindings);
+  if (analysis.spec.variables.length === 0 && !reads.isPossibleIn(analysis.algorithm)) return [];
   for (const { statements } of analysis.bodies)
     alongPaths(statements, new Set(), { analysis, reads, problems });
   return problems;

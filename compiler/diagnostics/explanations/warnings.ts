@@ -4,6 +4,9 @@ import type { Explanation } from './explanation.ts';
 const timed = (mapping: string): string =>
   `---- MODULE Example ----\nEXTENDS Resources\n(* --mpcal Example {\n  archetype A(ref timeout) { a: await timeout }\n  process (P = 1) == instance A(NewTimer)${mapping};\n} *)\n====`;
 
+const hearing = (statement: string): string =>
+  `---- MODULE Example ----\nEXTENDS Resources\n(* --mpcal Example {\n  archetype A(ref input) { a: ${statement} }\n  process (P = 1) == instance A(NewInputChannel({1}, 1)) mapping @1 via InputChannel;\n} *)\n====`;
+
 export const warningExplanations = {
   MP901: {
     meaning:
@@ -184,6 +187,24 @@ Few == cooked <= 5 /\\ washed <= 1
       kind: 'module',
       wrong: timed(''),
       right: timed(' mapping @1 via Timer'),
+    },
+  },
+  MP919: {
+    meaning:
+      'By the annotations, this field does not exist, this tag never occurs, or this value is outside the type of its target. The checker would notice a wrong field or value only in a step that the model takes, and a comparison with a wrong tag never.',
+    examples: {
+      kind: 'mpcal',
+      wrong: '\\* @reads Node.input: [from: STRING]\narchetype Node(ref input) { a: print input.form }',
+      right: '\\* @reads Node.input: [from: STRING]\narchetype Node(ref input) { a: print input.from }',
+    },
+  },
+  MP920: {
+    meaning:
+      'Each occurrence of a ref parameter is a read of its own, and each read of a mailbox, a channel, an endpoint or a task takes another value. So the step waits for two. If it should, give each a name with `with`.',
+    examples: {
+      kind: 'module',
+      wrong: hearing('if (input > 0) { print input }'),
+      right: hearing('with (n = input) { if (n > 0) { print n } }'),
     },
   },
 } as const satisfies Readonly<Record<string, Explanation>>;

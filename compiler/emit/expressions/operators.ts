@@ -9,6 +9,7 @@ import { functionValue } from './function-definitions.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, join, list, mark } from '../../layout/index.ts';
 import { isLiteral } from './literals.ts';
+import { fileNameOf } from '../program/landmarks.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 import { parameterType } from './parameter-types.ts';
@@ -257,8 +258,7 @@ function tailCallsOf(symbol: OperatorDefinitionSymbol, body: Core): readonly Cor
 
 /** The comment above the code for a definition. */
 export function docComment(name: string, span: Span, comment: string | undefined): Doc {
-  const { line: lineNumber } = span.source.positionAt(span.start);
-  const where = `${span.source.name.replace(/^.*[\\/]/, '')}:${lineNumber}`;
+  const where = fileNameOf(span.source);
   const lines = (comment ?? '')
     .replaceAll('*/', '* /')
     .split('\n')

@@ -1,6 +1,6 @@
 import type { Diagnostic, PhaseResult } from '../../diagnostics/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
-import type { Source, Span } from '../../source/index.ts';
+import type { Span } from '../../source/index.ts';
 import type { Core, CoreArgument, LoweredOperator } from '../../lower/index.ts';
 import { coreChildren, definitionChildren } from '../../lower/index.ts';
 import { collectDefinitions } from '../definitions.ts';
@@ -30,8 +30,6 @@ import { checkedParameters, emitTypeSets, typeRoots } from './type-checks.ts';
 import { beginningRoots, bodyRoots, initialRoots, stepRoots, transitionRoots } from './roots.ts';
 
 export interface ModelProgramRequest {
-  /** The spec's own file. */
-  readonly main: Source;
   readonly layout: ModelLayout;
   readonly constants: readonly ConstantSymbol[];
   /** All definitions of the spec. Unused ones are not emitted. */
@@ -167,7 +165,7 @@ class ProgramEmitter {
       operators.map(({ definition }) => definition),
       roots,
     );
-    this.module = new ModuleContext(request.main, definitions, roots, request.constants, false);
+    this.module = new ModuleContext(definitions, roots, request.constants, false);
     for (const { symbol } of operators) this.module.declareOperator(symbol);
     for (const constant of request.constants) this.module.declareConstant(constant);
     this.emitter = new ExpressionEmitter(this.module);

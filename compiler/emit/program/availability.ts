@@ -23,12 +23,18 @@ import { standardOperator } from '../expressions/standard-operators.ts';
 /** The definitions that cannot be compiled, each with the reason. */
 export type Unavailable = ReadonlyMap<DefinitionSymbol, string>;
 
+const unavailableAmong = new WeakMap<readonly LoweredOperator[], Unavailable>();
+
 /** Finds the operators that depend, directly or indirectly, on states, behaviours or features that the runtime lacks. */
 export function unavailableOperators(operators: readonly LoweredOperator[]): Unavailable {
+  const known = unavailableAmong.get(operators);
+  if (known !== undefined) return known;
   const found = new Map<DefinitionSymbol, string>();
   for (const { symbol, dependsOn } of operators) if (dependsOn !== undefined) found.set(symbol, dependsOn);
   const definitions = operators.map(({ definition }) => definition);
-  return propagateReasons(definitions, found, (core) => firstObstacle(core, found)?.what);
+  propagateReasons(definitions, found, (core) => firstObstacle(core, found)?.what);
+  unavailableAmong.set(operators, found);
+  return found;
 }
 
 interface Obstacle {

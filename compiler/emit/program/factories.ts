@@ -34,6 +34,8 @@ const data = 'Data$';
 
 /** Create it after emitting the rest of the module, so that the spec's own names win any clash. */
 export class FactoryEmitter {
+  /** Statements that tell the runtime the archetype of each factory. They must follow the archetypes. */
+  readonly links: string[] = [];
   /** The name of the interface. Undefined if the spec has no constants. */
   private readonly constantsName: string | undefined;
   private readonly required: ReadonlySet<object>;
@@ -82,11 +84,14 @@ export class FactoryEmitter {
   private readonly dataParameter = (): string => `${data} = ${this.module.useType('Value')}`;
 
   /** `archetypes` maps each archetype to its exported name. */
-  emit(archetypes: ReadonlyMap<LoweredArchetype, string>): readonly Doc[] {
+  emit(
+    archetypes: ReadonlyMap<LoweredArchetype, string>,
+    modelsOf: (archetype: LoweredArchetype) => readonly Doc[],
+  ): readonly Doc[] {
     return [
       '// -------- typed factories --------',
       ...this.constantsInterface(),
-      ...[...archetypes].flatMap(([archetype, name]) => this.factory(archetype, name)),
+      ...[...archetypes].flatMap(([archetype, name]) => this.factory(archetype, name, modelsOf(archetype))),
     ];
   }
 
@@ -108,7 +113,7 @@ export class FactoryEmitter {
     ];
   }
 
-  private factory(archetype: LoweredArchetype, exported: string): readonly Doc[] {
+  private factory(archetype: LoweredArchetype, exported: string, models: readonly Doc[]): readonly Doc[] {
     const { module } = this;
     const name = module.declare(`new${capitalised(exported)}`);
     const type = module.declare(`${capitalised(exported)}Bindings`);
@@ -116,11 +121,16 @@ export class FactoryEmitter {
     const configs = uniqueName('configs', (candidate) => candidate === exported);
     const values = ['self', ...archetype.params.filter(({ ref }) => !ref).map((parameter) => parameter.name)];
     const names = [...this.constantNames, ...values.map((value) => `${archetype.name}.${value}`)];
+    const forNodes = [
+      '/** For tsc only: the parameters that a node can bind. */',
+      member('~models', blockOf(models), false),
+    ];
+    this.links.push(`${module.useStandard('linkFactory')}(${name}, ${exported});`);
     return [
       this.labelType(archetype, exported),
       [
         `export interface ${type}${this.typeArguments(names, this.dataParameter)} `,
-        blockOf(this.bindingMembers(archetype)),
+        blockOf([...this.bindingMembers(archetype), ...(models.length === 0 ? [] : forNodes)]),
       ],
       [
         `/** Creates a context that runs ${archetype.name}. */`,

@@ -1,11 +1,12 @@
 import type { ConstantSymbol, OperatorDefinitionSymbol } from '../../resolve/index.ts';
-import type { Source, Span } from '../../source/index.ts';
+import type { Span } from '../../source/index.ts';
 import type { CoreArgument, CoreDefinition, DefinitionSymbol } from '../../lower/index.ts';
 import { definitionChildren } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import type { Doc } from '../../layout/index.ts';
-import { functionNameFor, identifierFor, uniqueName } from '../text/names.ts';
+import { checksumOf, functionNameFor, identifierFor, uniqueName } from '../text/names.ts';
+import { Landmarks } from './landmarks.ts';
 import { SiteTable } from './site-table.ts';
 import { standardFunctionsIn } from '../expressions/standard-operators.ts';
 import type { StateEmitting } from '../expressions/state-emitting.ts';
@@ -30,7 +31,15 @@ const runtimeTypes = [
 
 /** Only factories and types need these, so other code may use their names. */
 type BindingType =
-  'Indexed' | 'MPCalContext' | 'MPCalContextConfig' | 'Plain' | 'Readable' | 'Schema' | 'Writable';
+  | 'Indexed'
+  | 'MPCalContext'
+  | 'MPCalContextConfig'
+  | 'MPCalSystem'
+  | 'MPCalVariable'
+  | 'Plain'
+  | 'Readable'
+  | 'Schema'
+  | 'Writable';
 
 export type RuntimeValue = (typeof runtimeValues)[number];
 export type RuntimeType = (typeof runtimeTypes)[number];
@@ -71,23 +80,22 @@ export class ModuleContext {
   private readonly operatorNames = new Map<DefinitionSymbol, OperatorNames>();
   private readonly constantNames = new Map<ConstantSymbol, string>();
   private readonly sectionNames = new Map<string, string>();
-  private readonly hoistedOf = new Map<string, number>();
   private readonly nextNumbers = new Map<string, number>();
   private effectful: ReadonlySet<CoreDefinition> | undefined;
   private impure: ReadonlySet<CoreDefinition> | undefined;
 
   /** `cores` has every expression of the module outside its definitions. */
   constructor(
-    main: Source,
     definitions: Definitions,
     cores: readonly CoreArgument[],
     constants: readonly ConstantSymbol[],
     typed: boolean,
+    landmarks = new Landmarks(),
   ) {
     this.typed = typed;
     const all = [...cores, ...[...definitions.values()].flatMap(definitionChildren)];
     this.reserved = new Set([...runtimeValues, ...runtimeTypes, ...standardFunctionsIn(all)]);
-    this.sites = new SiteTable(main);
+    this.sites = new SiteTable(landmarks);
     this.definitions = definitions;
     this.strictness = new Strictness(definitions, all);
     this.types = new StaticTypes(definitions);
@@ -192,9 +200,8 @@ export class ModuleContext {
   hoist(kind: string, key: string, initializer: Doc): string {
     const known = this.hoisted.get(key);
     if (known !== undefined) return known.name;
-    const number = (this.hoistedOf.get(kind) ?? 0) + 1;
-    this.hoistedOf.set(kind, number);
-    const name = this.declare(`${kind}$${number}`);
+    // A counter would rename all later constants when the spec gets a new one.
+    const name = this.declare(`${kind}$${checksumOf(key).slice(0, 4)}`);
     this.hoisted.set(key, { name, initializer });
     return name;
   }

@@ -14,7 +14,7 @@ import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
-import { ModelFunctionEmitter, initialValuesOf } from './model-function.ts';
+import { ModelFunctionEmitter } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
@@ -23,10 +23,13 @@ import { constantsIn, neededConstants } from './needed-constants.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
-import { placeComment, placeOf } from './section-helpers.ts';
+import { placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
-import { fileNameOf } from './site-table.ts';
+import { Landmarks, fileNameOf } from './landmarks.ts';
+import { Computable } from '../system/computable.ts';
+import { SystemEmitter, systemName } from '../system/system.ts';
+import { lines, objectOf, stringList } from '../text/literals.ts';
 import { timedSections } from '../time/timed-sections.ts';
 import type { TimedSection } from '../time/timed-sections.ts';
 import type { SpecTypes } from '../types/derive.ts';
@@ -70,6 +73,7 @@ class ModuleEmitter {
   private readonly timed: ReadonlyMap<Section, TimedSection>;
   private readonly modelName: string;
   private readonly exported: ExportedTypes;
+  private readonly system: SystemEmitter;
 
   constructor(spec: LoweredSpec, types: SpecTypes, main: Source, digest: string) {
     this.spec = spec;
@@ -83,11 +87,14 @@ class ModuleEmitter {
         neededConstants([...withCalled([body], this.procedures)], spec, types),
       ]),
     );
-    this.initialValues = initialValuesOf(spec, unavailable);
+    const computable = new Computable(spec, unavailable);
+    this.initialValues = computable.initialValues;
+    this.system = new SystemEmitter(spec, types, computable);
     const expressions = [
       ...archetypeExpressions(spec),
       ...expressionsOf(types.annotations.map(({ type }) => type)),
       ...this.initialValues.values(),
+      ...this.system.expressions,
     ];
     const available = spec.operators.filter(({ symbol }) => !unavailable.has(symbol));
     const own = available.filter(({ symbol }) => !isOfResources(symbol, spec));
@@ -99,7 +106,7 @@ class ModuleEmitter {
     this.timed = timedSections([...this.archetypes, ...this.procedures], topLevel);
     expressions.push(...[...this.timed.values()].flatMap(({ section }) => expressionsIn(section.body)));
     const definitions = collectDefinitions(topLevel, expressions);
-    this.module = new ModuleContext(main, definitions, expressions, spec.constants, true);
+    this.module = new ModuleContext(definitions, expressions, spec.constants, true, new Landmarks(spec));
     this.emitter = new ExpressionEmitter(this.module);
     this.operatorEmitter = new OperatorEmitter(this.emitter);
     this.declareExports();
@@ -162,22 +169,25 @@ class ModuleEmitter {
     const archetypes = this.bodies
       .filter(({ body }) => body.kind === 'archetype')
       .map((body) => this.archetypeValue(body));
-    const forHosts = this.forHosts();
+    const { forHosts, links } = this.forHosts();
+    const system = this.system.emit(this.emitter, this.exported);
     const lazyOperators = this.operatorEmitter.emitLazyVariants();
     const moduleValue = this.moduleValue();
-    const code = [...operators, ...lazyOperators, ...bodies, ...tables, ...archetypes];
+    const code = [...operators, ...lazyOperators, ...bodies, ...tables, ...archetypes, ...links, system];
     // Unused `with` bindings are dropped, which can leave other names unused too.
     const used = wordsIn([moduleValue, ...forHosts, ...code]);
     const hoisted = this.hoisted(used);
     const constants = this.constantAccessors(used);
     const sites = this.siteDeclarations(used);
-    for (const word of wordsIn([...hoisted, ...constants, ...sites])) used.add(word);
+    for (const word of wordsIn(constants)) used.add(word);
+    if (sites.length > 0) used.add(this.module.use('site'));
     const parts = [
       this.header(),
       this.imports(used),
       moduleValue,
       ...forHosts,
       '// -------- the compiled spec --------',
+      ...this.module.sites.landmarks.declarations(),
       ...hoisted,
       ...this.labels(),
       ...constants,
@@ -188,18 +198,19 @@ class ModuleEmitter {
   }
 
   /** These come first in the file. So they may use the rest only inside functions. */
-  private forHosts(): readonly Doc[] {
+  private forHosts(): Record<'forHosts' | 'links', readonly Doc[]> {
     const { spec, exported, operators, initialValues } = this;
     const types = exported.emit();
     const bodies = this.bodies.map(({ body }) => body);
     const factories = new FactoryEmitter(bodies, this.needed, this.neededBy, exported, this.module);
     const { constantsType } = factories;
     const contents = { spec, name: this.modelName, constantsType, operators, initialValues };
-    return [
-      ...factories.emit(this.archetypeNames),
+    const forHosts = [
+      ...factories.emit(this.archetypeNames, (archetype) => this.system.modelsOf(archetype, exported)),
       ...types,
       new ModelFunctionEmitter(this.emitter, exported).emit(contents),
     ];
+    return { forHosts, links: factories.links.length === 0 ? [] : [join(factories.links, hardLine)] };
   }
 
   private header(): Doc {
@@ -207,7 +218,7 @@ class ModuleEmitter {
     return join(
       [
         `${generatedMarker} from ${file}. Do not edit: change the spec and compile it again.`,
-        `// Comments and the names of sites ($line_column) give positions in ${file}.`,
+        '// Comments quote the spec. The source map and the sites ($Name_1) give positions in it.',
       ],
       hardLine,
     );
@@ -242,6 +253,7 @@ class ModuleEmitter {
         ['constantOperatorNames', names(module.constantOperators)],
         ...this.optionalConstants(this.needed),
         ['memoSize', String(this.operatorEmitter.memoSize)],
+        ['system', `() => ${systemName}`],
       ]),
       ';',
     ];
@@ -421,7 +433,6 @@ class ModuleEmitter {
     const { symbol, initial } = variable;
     if (initial === undefined) return;
     const span = symbol.span ?? initial.value.span;
-    block.add(placeComment(span));
     const value = this.emitter.value(initial.value, block);
     const field = `frame.${fieldNameFor(symbol.name)}`;
     if (initial.relation === '=') {
@@ -452,7 +463,7 @@ class ModuleEmitter {
     const sections = this.bodies.flatMap(({ body, sectionNames }) =>
       body.sections.map(
         (section, position): Doc =>
-          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${quote(placeOf(section.span))}${this.timedFields(section)} }`,
+          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${module.sites.landmarks.placeCode(placeOf(section.span))}${this.timedFields(section)} }`,
       ),
     );
     const procedures = this.bodies
@@ -534,28 +545,6 @@ function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: L
   return [...outline.libraries].some(
     ([symbol, module]) => module === 'Resources' && symbol.definition === definition,
   );
-}
-
-function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
-  return lines(
-    '{',
-    properties.map(([name, value]): Doc => (name === value ? name : [`${name}: `, value])),
-    '}',
-  );
-}
-
-function stringList(texts: readonly string[]): Doc {
-  return list('[', texts.map(quote), ']');
-}
-
-/** One item per line, each with a comma. */
-function lines(open: string, items: readonly Doc[], close: string): Doc {
-  if (items.length === 0) return open + close;
-  const body = join(
-    items.map((item): Doc => [item, ',']),
-    hardLine,
-  );
-  return [open, indent([hardLine, body]), hardLine, close];
 }
 
 /** Several names per line. */

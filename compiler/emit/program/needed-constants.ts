@@ -1,5 +1,5 @@
 import type { CoreArgument, LoweredArchetype, LoweredSpec } from '../../lower/index.ts';
-import { coreNodes, definitionChildren, operatorUsedBy } from '../../lower/index.ts';
+import { definitionChildren, operatorUsedBy, referencesIn } from '../../lower/index.ts';
 import { bodyExpressions } from '../definitions.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { isReference } from '../types/derive.ts';
@@ -31,8 +31,14 @@ export function constantsIn(cores: readonly CoreArgument[], { operators }: Lower
   const bodies = reachableOperators(cores, operators).flatMap(({ definition }) =>
     definitionChildren(definition),
   );
-  const symbols = coreNodes([...cores, ...bodies]).map((node) =>
+  const symbols = referencesIn([...cores, ...bodies]).map((node) =>
     node.kind === 'name' ? node.symbol : operatorUsedBy(node),
   );
   return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));
+}
+
+/** Their names, in the order of their declaration. */
+export function constantNamesIn(cores: readonly CoreArgument[], spec: LoweredSpec): readonly string[] {
+  const read = constantsIn(cores, spec);
+  return spec.constants.filter((constant) => read.has(constant)).map(({ name }) => name);
 }

@@ -72,4 +72,6 @@ export interface NotedWait {
   /** The condition that is FALSE, or the set that is empty. */
   readonly expression: Core;
   readonly reads: readonly object[];
+  /** The variables and ref parameters in `expression` that the step may have assigned before. */
+  readonly assigned: readonly string[];
 }

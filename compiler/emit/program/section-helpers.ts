@@ -7,7 +7,8 @@ import { stepExpressions, stepsWithin } from '../definitions.ts';
 import type { Doc } from '../../layout/index.ts';
 import { group, indent, line } from '../../layout/index.ts';
 import type { StateSymbol } from './section-context.ts';
-import { fileNameOf } from './site-table.ts';
+import { fileNameOf } from './landmarks.ts';
+import { shortText } from './site-table.ts';
 
 /** A name that an expression reads, with its binding in the generated code. */
 export interface NameRead {
@@ -70,8 +71,10 @@ export function placeOf(span: Span): string {
   return `${fileNameOf(span.source)}:${span.source.positionAt(span.start).line}`;
 }
 
-export function placeComment(span: Span): string {
-  return `// ${placeOf(span)}`;
+/** Quotes the first line of a statement. A line number would change with each edit above it. */
+export function statementComment(span: Span): string {
+  const lineEnd = span.source.text.indexOf('\n', span.start);
+  return `// ${shortText(lineEnd < 0 || lineEnd > span.end ? span : { ...span, end: lineEnd }).replace(/ ?\{$/, '')}`;
 }
 
 /** `if (!condition) statement` */

@@ -43,8 +43,8 @@ import {
   mappedVariableIn,
   merge,
   namesRead,
-  placeComment,
   readValues,
+  statementComment,
   unless,
 } from './section-helpers.ts';
 import { assignedIn, evaluates, onlyFallsThrough, isOnDemand } from './section-paths.ts';
@@ -84,11 +84,13 @@ class SectionEmitter implements Caller {
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
   private readonly assignedAnywhere: ReadonlySet<object>;
+  /** The temporaries that were read from a parameter after a write to it. */
+  private readonly readsOfWritten = new Map<object, StateSymbol>();
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
   private mapped = { variable: '', result: '' };
   private mappedChanges = false;
   private keepsValues: boolean | undefined;
-  /** The macro that the last position comment lies in. */
+  /** The macro that the last comment lies in. */
   private macro: string | undefined;
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
@@ -168,11 +170,20 @@ class SectionEmitter implements Caller {
   }
 
   /** Like `blocked`, for a false `await` or an empty `with`. Reports the cause if the context asks for that. */
-  private waiting(kind: NotedWait['kind'], expression: Core, block: Block): Doc {
+  private waiting(
+    kind: NotedWait['kind'],
+    expression: Core,
+    block: Block,
+    assigned: ReadonlySet<StateSymbol>,
+  ): Doc {
     const { noteWait } = this.context;
     if (noteWait === undefined) return this.blocked();
     const reads = namesRead(expression, block);
-    const number = noteWait({ kind, expression, reads: reads.map(({ key }) => key) });
+    const keys = reads.map(({ key }) => key);
+    const changed = [...assigned].filter((symbol) =>
+      keys.some((key) => key === symbol || this.readsOfWritten.get(key) === symbol),
+    );
+    const number = noteWait({ kind, expression, reads: keys, assigned: changed.map(({ name }) => name) });
     for (const { binding } of reads) binding.uses += 1;
     const values = list(
       '[',
@@ -239,7 +250,7 @@ class SectionEmitter implements Caller {
 
   /**
    * Emits steps, adding the variables they may assign to `assigned`. `around` is the enclosing statement, whose
-   * position comment was already emitted.
+   * comment was already emitted.
    */
   private steps(steps: readonly Step[], block: Block, assigned: Set<StateSymbol>, around?: Span): void {
     let commented = around;
@@ -262,12 +273,12 @@ class SectionEmitter implements Caller {
     });
   }
 
-  /** The position of a statement, with its macro if the statement before it is not of that macro. */
+  /** The text of a statement, with its macro if the statement before it is not of that macro. */
   private comment(span: Span): string {
     const previous = this.macro;
     this.macro = this.context.macros?.find((macro) => startsIn(span, macro.span))?.name;
     const isNew = this.macro !== undefined && this.macro !== previous;
-    return isNew ? `${placeComment(span)}, macro ${this.macro}` : placeComment(span);
+    return isNew ? `${statementComment(span)}  (macro ${this.macro})` : statementComment(span);
   }
 
   private nested(steps: readonly Step[], block: Block, assigned: Set<StateSymbol>): Doc {
@@ -283,6 +294,7 @@ class SectionEmitter implements Caller {
         const call = this.access('read', step.parameter, step.indices, undefined, block, step.access);
         const name = block.declare(step.temporary.hint);
         block.bind(step.temporary, name);
+        if (assigned.has(step.parameter)) this.readsOfWritten.set(step.temporary, step.parameter);
         block.add([`const ${name} = `, mark(step.access, call), ';']);
         block.add(`if (${name} === undefined) ${this.refused(step.access)}`);
         return;
@@ -292,6 +304,7 @@ class SectionEmitter implements Caller {
           this.access('write', step.parameter, step.indices, step.value, block, step.span),
         );
         block.add(unless(call, this.refused(step.span)));
+        assigned.add(step.parameter);
         return;
       }
       case 'evaluate': {
@@ -321,7 +334,7 @@ class SectionEmitter implements Caller {
         return;
       case 'await': {
         const condition = atLeast(emitter.condition(step.condition, block), level.unary);
-        block.add(unless(condition, this.waiting('await', step.condition, block)));
+        block.add(unless(condition, this.waiting('await', step.condition, block, assigned)));
         return;
       }
       case 'assert':
@@ -467,7 +480,7 @@ class SectionEmitter implements Caller {
     inner.add([`const ${set} = `, this.kept(step.set, inner), ';']);
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
-    inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner)]);
+    inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner, assigned)]);
     if (step.guard !== undefined) inner.add(narrowing(step, step.guard, set, this.emitter, inner));
     const name = inner.declare(step.symbol.name);
     const binding = inner.bind(step.symbol, name);

@@ -1,69 +1,77 @@
 import { spanText } from '../../source/index.ts';
-import type { Source, Span } from '../../source/index.ts';
-import { identifierFor, quote } from '../text/names.ts';
+import type { Span } from '../../source/index.ts';
+import { quote } from '../text/names.ts';
+import { fileNameOf } from './landmarks.ts';
+import type { Landmark, Landmarks } from './landmarks.ts';
 
 const longestText = 72;
 
-/** `specs/raftkvs/raftkvs.tla` -> `raftkvs.tla` */
-export function fileNameOf(source: Source): string {
-  return source.name.replace(/^.*[\\/]/, '');
-}
-
 /** The text of an expression on one line, cut when long. */
 export function shortText(span: Span): string {
-  const text = spanText(span).replace(/\s+/g, ' ').trim();
+  const text = spanText(span)
+    .replace(/\s{2,}|[^\S ]/g, ' ')
+    .trim();
   return text.length <= longestText ? text : `${text.slice(0, longestText - 3)}...`;
 }
 
-/** The sites a module uses: constants named by position, `$210_15` for line 210, column 15 of the spec's own file. */
-export class SiteTable {
-  private readonly main: Source;
-  private readonly sites = new Map<string, { readonly name: string; readonly span: Span }>();
-  private readonly names = new Set<string>();
+interface Site {
+  readonly name: string;
+  readonly span: Span;
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
 
-  constructor(main: Source) {
-    this.main = main;
+/** The sites a module uses. Each is a constant that is named after its landmark: `$Send_3` is the third in Send. */
+export class SiteTable {
+  readonly landmarks: Landmarks;
+  private readonly byStart = new Map<number, Site[]>();
+  private readonly byLandmark = new Map<Landmark | undefined, Site[]>();
+
+  constructor(landmarks: Landmarks) {
+    this.landmarks = landmarks;
   }
 
   /** The constant for an expression's site. */
   nameOf(span: Span): string {
-    const key = `${span.source.name}:${span.start}:${span.end}`;
-    const known = this.sites.get(key);
+    const { source, start, end } = span;
+    const rivals = listIn(this.byStart, start);
+    const known = rivals.find((site) => site.span.end === end && site.span.source.name === source.name);
     if (known !== undefined) return known.name;
-    const { line, column } = span.source.positionAt(span.start);
-    const file =
-      span.source === this.main ? '' : `${identifierFor(fileNameOf(span.source).replace(/\.\w+$/, ''))}_`;
-    // A letter disambiguates expressions that start at the same position (`a`, `a[i]`, `a[i].f`).
-    let name = `$${file}${line}_${column}`;
-    for (let letter = 0; this.names.has(name); letter += 1)
-      name = `$${file}${line}_${column}${letterFor(letter)}`;
-    this.names.add(name);
-    this.sites.set(key, { name, span });
-    return name;
+    const { line, column } = source.positionAt(start);
+    const file = fileNameOf(source);
+    const landmark = this.landmarks.above(file, line);
+    const siblings = listIn(this.byLandmark, landmark);
+    const site = { name: `$${landmark?.name ?? ''}_${siblings.length + 1}`, span, file, line, column };
+    rivals.push(site);
+    siblings.push(site);
+    return site.name;
   }
 
-  /** Declares the sites in use, in source order. `maker` is the local name of the runtime's `site`. */
+  /** Declares the sites in use. `maker` is the local name of the runtime's `site`. */
   declarations(maker: string, isUsed: (name: string) => boolean = () => true): readonly string[] {
-    return [...this.sites.values()]
-      .filter(({ name }) => isUsed(name))
-      .sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end)
-      .map(({ name, span }) => {
-        const { line, column } = span.source.positionAt(span.start);
-        return `const ${name} = ${maker}(${quote(fileNameOf(span.source))}, ${line}, ${column}, ${quote(shortText(span))});`;
-      });
+    return [...this.byLandmark].flatMap(([landmark, sites]) =>
+      sites
+        .filter(({ name }) => isUsed(name))
+        .map(
+          ({ name, span, file, line, column }) =>
+            `const ${name} = ${maker}(${quote(file)}, ${this.landmarks.lineCode(line, landmark)}, ${column}, ${quote(shortText(span))});`,
+        ),
+    );
   }
 
   clear(): void {
-    this.sites.clear();
-    this.names.clear();
+    this.byStart.clear();
+    this.byLandmark.clear();
   }
 
   get isEmpty(): boolean {
-    return this.sites.size === 0;
+    return this.byStart.size === 0;
   }
 }
 
-function letterFor(number: number): string {
-  const letter = String.fromCharCode('b'.charCodeAt(0) + (number % 25));
-  return number < 25 ? letter : `${letter}${Math.floor(number / 25)}`;
+function listIn<Key>(lists: Map<Key, Site[]>, key: Key): Site[] {
+  let list = lists.get(key);
+  if (list === undefined) lists.set(key, (list = []));
+  return list;
 }

@@ -70,6 +70,17 @@ export function functionNameFor(name: string): string {
   return identifierFor(lowered);
 }
 
+/** The FNV-1a hash of the code points, as eight hexadecimal digits. */
+export function checksumOf(text: string): string {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at += 1) {
+    const point = text.codePointAt(at) as number;
+    if (point > 0xffff) at += 1;
+    hash = Math.imul(hash ^ point, 0x01000193);
+  }
+  return (hash >>> 0).toString(16).padStart(8, '0');
+}
+
 export function capitalised(name: string): string {
   return name.charAt(0).toUpperCase() + name.slice(1);
 }

@@ -4,7 +4,9 @@ import type { Source, Span } from '../../source/index.ts';
 
 /** Collects generated text, and maps each mark to its source. Empty lines are not indented. */
 export class MappingWriter implements LayoutSink {
-  text = '';
+  /** Joining each line at its end leaves the garbage collector one string to move, and not all its parts. */
+  private readonly lines: string[] = [];
+  private parts: string[] = [];
   private readonly map: GenMapping;
   private readonly pathOf: (source: Source) => string;
   private readonly paths = new Map<Source, string>();
@@ -13,7 +15,6 @@ export class MappingWriter implements LayoutSink {
   /** Lines and columns count from 0. */
   private line = 0;
   private column = 0;
-  private isLineEmpty = true;
 
   /** `file` is the name of the generated file, `pathOf` the path from the map to a spec. */
   constructor(file: string, pathOf: (source: Source) => string) {
@@ -21,18 +22,22 @@ export class MappingWriter implements LayoutSink {
     this.pathOf = pathOf;
   }
 
+  get text(): string {
+    return [...this.lines, this.parts.join('')].join('\n');
+  }
+
   write(text: string): void {
     if (text === '') return;
     if (this.pending !== undefined) this.mapTo(this.pending);
     this.pending = undefined;
-    this.text += this.isLineEmpty ? ' '.repeat(this.column) + text : text;
-    this.isLineEmpty = false;
+    if (this.parts.length === 0) this.parts.push(' '.repeat(this.column));
+    this.parts.push(text);
     this.column += text.length;
   }
 
   newLine(indent: number): void {
-    this.text += '\n';
-    this.isLineEmpty = true;
+    this.lines.push(this.parts.join(''));
+    this.parts = [];
     this.line += 1;
     this.column = indent;
   }

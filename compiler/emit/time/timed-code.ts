@@ -76,7 +76,11 @@ function loopArguments(
   return [
     block.use('iface'),
     // The runtime tells loops apart by the identity of this object.
-    module.hoist('loop', `loop ${module.hoisted.size}`, `{ ${fields.join(', ')} }`),
+    module.hoist(
+      'loop',
+      `loop ${[...module.hoisted.keys()].filter((key) => key.startsWith('loop ')).length}`,
+      `{ ${fields.join(', ')} }`,
+    ),
     map === undefined ? set() : emitter.value(map, block),
     [
       '() => ',

@@ -16,6 +16,7 @@ import { isPatternTuple, mapArgument, mapCore, mentionsAny, substituted } from '
 import type { AnnotationRole, BoundNameSymbol } from '../../resolve/index.ts';
 import { unavailableOperators, unsupportedInExpression } from '../program/availability.ts';
 import { shortText } from '../program/site-table.ts';
+import { reachableOperators } from '../reachable-operators.ts';
 import { alternativesOf, isInfinite, primitiveOf, shapeOf, unionOf, widened } from './spec-type.ts';
 import type { Condition, NamedType, SpecType } from './spec-type.ts';
 import { ValueTypes, any, elementsOf, integer, standardName } from './value-types.ts';
@@ -54,7 +55,12 @@ export class SpecTypes {
     this.given = annotations;
     this.definitions = definitions;
     this.values = new ValueTypes(definitions, (symbol) => this.ofConstant(symbol));
-    const unavailable = unavailableOperators(annotations.length === 0 ? [] : operators);
+    const unavailable = unavailableOperators(
+      reachableOperators(
+        annotations.map(({ set }) => set),
+        operators,
+      ),
+    );
     for (const { set } of annotations)
       for (const { span, message, hint = '' } of unsupportedInExpression(set, unavailable))
         this.diagnostics.push(

@@ -76,6 +76,11 @@ export class ExportedTypes implements TypeNames {
     return new SchemaEmitter(this.emitter, () => this.module.use('schema'), named).schema(type, block);
   }
 
+  /** A schema in a scope that has nothing but `iface`. */
+  standaloneSchema(type: SpecType, block: Block): Doc {
+    return this.schema(type, block, () => `${setSchemas}(${block.use('iface')})`);
+  }
+
   emit(): readonly Doc[] {
     const { module } = this;
     const block = this.newBlock();

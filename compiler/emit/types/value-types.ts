@@ -11,11 +11,12 @@ import { boundSymbols, isPatternTuple } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { StaticTypes } from '../expressions/types.ts';
 import { alternativesOf, isSmall, primitiveOf, unionOf } from './spec-type.ts';
-import type { SpecType, shapeOf } from './spec-type.ts';
+import type { Literal, SpecType, shapeOf } from './spec-type.ts';
 
-type Shape = ReturnType<typeof shapeOf>;
+export type Shape = ReturnType<typeof shapeOf>;
 
 export const any: SpecType = { kind: 'any' };
+export const boolean: SpecType = { kind: 'boolean' };
 export const integer: SpecType = { kind: 'integer' };
 const integerOperators: readonly string[] = ['+', '-', '*', '^', '\\div', '%', '-.', 'Len', 'Cardinality'];
 
@@ -74,10 +75,7 @@ export class ValueTypes {
         return valuesOf(this.of(core.record), core.name);
       case 'functionApplication': {
         const key = core.args.length === 1 ? this.of(core.args[0] as Core) : any;
-        return valuesOf(
-          this.of(core.function),
-          key.kind === 'oneOf' && key.values.length === 1 ? key.values[0] : undefined,
-        );
+        return valuesOf(this.of(core.function), onlyValueOf(key));
       }
       case 'function': {
         // A function on other keys may be a sequence, whose plain form is not a Map.
@@ -124,7 +122,7 @@ export class ValueTypes {
     const first = (): SpecType => this.of(core.args[0] as Core);
     switch (core.operator) {
       case 'DOMAIN':
-        return setOf(keysOf(first()));
+        return setOf(partsIn(first(), keysIn));
       case 'UNION':
         return setOf(elementsOf(elementsOf(first())));
       case '\\cup':
@@ -148,7 +146,7 @@ export class ValueTypes {
   }
 
   private booleanOrAny(core: Core): SpecType {
-    return this.staticTypes.of(core) === 'boolean' ? { kind: 'boolean' } : any;
+    return this.staticTypes.of(core) === 'boolean' ? boolean : any;
   }
 }
 
@@ -180,25 +178,34 @@ function partsIn(type: SpecType, select: (shape: Shape) => readonly SpecType[]):
 
 /** The elements of the sets that have this type. */
 export function elementsOf(type: SpecType): SpecType {
-  return partsIn(type, (shape) => (shape.kind === 'subset' ? [shape.element] : []));
+  return partsIn(type, elementsIn);
 }
 
-/** The arguments of the functions that have this type. */
-function keysOf(type: SpecType): SpecType {
-  return partsIn(type, (shape) => {
-    if (shape.kind === 'record') return [{ kind: 'oneOf', values: shape.fields.map(([name]) => name) }];
-    if (shape.kind === 'function') return [shape.key];
-    return shape.kind === 'sequence' || shape.kind === 'tuple' ? [integer] : [];
-  });
-}
-
-/** The results of the functions that have this type, at one key or at all. */
 function valuesOf(type: SpecType, key?: unknown): SpecType {
-  return partsIn(type, (shape) => {
-    if (shape.kind === 'record')
-      return shape.fields.flatMap(([name, field]) => ((key ?? name) === name ? [field] : []));
-    if (shape.kind === 'tuple') return shape.parts.filter((_, at) => (key ?? at + 1) === at + 1);
-    if (shape.kind === 'function') return [shape.result];
-    return shape.kind === 'sequence' ? [shape.element] : [];
-  });
+  return partsIn(type, (shape) => valuesIn(shape, key));
+}
+
+export function elementsIn(shape: Shape): readonly SpecType[] {
+  return shape.kind === 'subset' ? [shape.element] : [];
+}
+
+/** The arguments of the functions that have this shape. */
+export function keysIn(shape: Shape): readonly SpecType[] {
+  if (shape.kind === 'record') return [{ kind: 'oneOf', values: shape.fields.map(([name]) => name) }];
+  if (shape.kind === 'function') return [shape.key];
+  return shape.kind === 'sequence' || shape.kind === 'tuple' ? [integer] : [];
+}
+
+/** The results of the functions that have this shape, at one key or at all. */
+export function valuesIn(shape: Shape, key?: unknown): readonly SpecType[] {
+  if (shape.kind === 'record')
+    return shape.fields.filter((field) => (key ?? field[0]) === field[0]).map((field) => field[1]);
+  if (shape.kind === 'tuple') return shape.parts.filter((_, at) => (key ?? at + 1) === at + 1);
+  if (shape.kind === 'function') return [shape.result];
+  return shape.kind === 'sequence' && typeof key !== 'string' ? [shape.element] : [];
+}
+
+/** The value of a type that has only one. */
+export function onlyValueOf(type: SpecType): Literal | undefined {
+  return type.kind === 'oneOf' && type.values.length === 1 ? type.values[0] : undefined;
 }

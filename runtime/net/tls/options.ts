@@ -1,4 +1,5 @@
-import { unknownFault } from '../../option-faults.ts';
+import { closedFault } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { NetworkError } from '../errors.ts';
 import type { PeerPolicy } from './authenticator.ts';
 import { greetingLimitBytes } from './connection.ts';
@@ -16,18 +17,11 @@ export interface TlsOptions extends CredentialOptions, PeerPolicy {
   readonly token?: string | undefined;
 }
 
-const optionNames = [
-  'ca',
-  'cert',
-  'key',
-  'mode',
-  'token',
-  'hosts',
-  'nameOf',
-  'mayActAs',
-  'refusalOf',
-  'nameOfToken',
-];
+// prettier-ignore
+const optionRules: Rules<TlsOptions> = {
+  ca: true, cert: true, key: true, mode: true, token: true, hosts: true, nameOf: true, mayActAs: true,
+  refusalOf: true, nameOfToken: true,
+};
 
 /** Throws NetworkError `OPTION_INVALID`. */
 export function checkTlsOptions(options: TlsOptions): void {
@@ -39,7 +33,7 @@ export function checkTlsOptions(options: TlsOptions): void {
 function faultOf(options: TlsOptions): string | undefined {
   if (typeof options !== 'object' || options === null) return 'tls expects { ca, cert, key }: three paths';
   const { cert, key, mode = 'require', token, hosts = [], nameOf } = options;
-  const unknown = unknownFault(options, optionNames, 'tls.');
+  const unknown = closedFault(options, optionRules, 'tls.');
   if (unknown !== undefined) return unknown;
   const wanted =
     cert === undefined && key === undefined ? (['ca'] as const) : (['ca', 'cert', 'key'] as const);

@@ -3,9 +3,12 @@ import type { DurableStateOptions } from '../../kernel/durable-state/migration.t
 import { errorOf } from '../../kernel/errors.ts';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { Clock, DurableStore, MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
-import { unknownFault } from '../../option-faults.ts';
+import { closedFault, rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { closedError, hasCode, requireNumber, ResourceError } from '../../resources/errors.ts';
 import type { CallOptions, ClockResource, Endpoint } from '../../resources/index.ts';
+import type { Binder } from '../binding/binder.ts';
+import type { MadeResources, ParamsOf } from '../binding/types.ts';
 import { Census } from './census.ts';
 import { EntryTable } from './entry-table.ts';
 import { Program } from './program.ts';
@@ -26,12 +29,14 @@ import { Share } from './share.ts';
 import { instanceStatuses } from './table.ts';
 import type { InstanceHost, InstanceRow, InstanceStatus, InstanceTable, SharedStorage } from './table.ts';
 
-type ParamsOf<Bindings> = Bindings extends { readonly params?: infer Params } ? NonNullable<Params> : unknown;
 type RefNames<Params> = {
   [Name in keyof Params]: Params[Name] extends Resource ? Name : never;
 }[keyof Params];
 export type RefParamsOf<Bindings> = Pick<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
 export type InputOf<Bindings> = Omit<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
+/** The host's resources, and those that the node adds. */
+export type BoundParams<Bindings, Params> = Pick<Params, RefNames<Params>> &
+  Omit<MadeResources<Bindings>, RefNames<Params>>;
 export type IdOf<Bindings> = Bindings extends { readonly self: infer Self }
   ? Extract<Self, InstanceId>
   : never;
@@ -53,6 +58,8 @@ export interface InstancesOptions<Id, Params> extends DurableStateOptions {
    * instance's own, and all others are shared.
    */
   readonly params: (self: Id) => Params;
+  /** The `ref` parameters and the ASSUMEs that are not compared with the spec. */
+  readonly waive?: readonly string[];
   /** A finished instance is deleted after this time. Default: never. */
   readonly retentionMilliseconds?: number;
   /** Called when an instance has been parked. Default: a warning. */
@@ -73,16 +80,21 @@ export interface InstancesHome {
   readonly store: DurableStore;
   readonly scheduler: Scheduler;
   readonly clock: ClockResource;
+  readonly binder: Binder;
   readonly keep: (resource: Resource) => void;
 }
 
 type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
 
-const optionNames = ['constants', 'params', 'version', 'migrate', 'retentionMilliseconds', 'onFailure'];
+// prettier-ignore
+const optionRules: Rules<Options> = {
+  constants: true, params: true, version: true, migrate: true, retentionMilliseconds: true, onFailure: true,
+  waive: true,
+};
 
 /** An option such as `timeout` would be ignored, and the request could then wait for ever. */
 function signalOf(method: string, options: CallOptions | undefined): AbortSignal | undefined {
-  const fault = unknownFault(options, ['signal']);
+  const fault = closedFault(options, { signal: rule.signal });
   if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', `${method}: ${fault}`);
   return options?.signal;
 }
@@ -119,12 +131,12 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   ): Promise<Instances> {
     const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
     const { store, scheduler } = home;
-    const fault = unknownFault(options, optionNames);
+    const fault = closedFault(options, optionRules);
     if (fault !== undefined) throw new ContextConfigError(`instances: ${fault}`);
     requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
     requireNumber('the version of instances', version, 0, true);
     const isShared = 'openInstances' in store.storage;
-    const program = new Program(factory, options, isShared);
+    const program = new Program(factory, options, isShared, home);
     const warn = (error: unknown): void => scheduler.environment.warn?.(errorOf(error));
     const warnOf = (id: InstanceId, cause: Error): void => {
       const message = `${titleOf(name, id)} has failed: ${cause.message}`;
@@ -215,7 +227,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   async list(query: InstanceQuery<Id> = {}): Promise<Instance<Id>[]> {
     const { status, label, after, limit = 100 } = query;
     const fault =
-      unknownFault(query, ['status', 'label', 'after', 'limit']) ??
+      closedFault(query, { status: true, label: true, after: true, limit: true }) ??
       (status === undefined || instanceStatuses.includes(status)
         ? undefined
         : `the status is ${String(status)}, but must be one of ${instanceStatuses.join(', ')}`);

@@ -1,10 +1,17 @@
 /** What all instances of one name have in common: the archetype, its constants and types, and the way to bind it. */
 import { createHash } from 'node:crypto';
+import { Audit } from '../../kernel/assumptions/audit.ts';
 import { bindConstants, shortName } from '../../kernel/binding.ts';
-import { settingsOf } from '../../kernel/config.ts';
+import { settingsOf, withAssumptions } from '../../kernel/config.ts';
 import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
 import { ContextConfigError, Interruptible, Resource, VariableResource } from '../../kernel/index.ts';
-import type { MPCalArchetype, MPCalContext, MPCalContextConfig } from '../../kernel/index.ts';
+import type {
+  ArchetypeInterface,
+  MPCalArchetype,
+  MPCalContext,
+  MPCalContextConfig,
+  Scheduler,
+} from '../../kernel/index.ts';
 import { archetypeOf } from '../../kernel/new-context.ts';
 import { partsOf } from '../../kernel/owned-resources.ts';
 import { createdBy } from '../../kernel/resource.ts';
@@ -16,6 +23,9 @@ import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { asString, asTuple, fieldOf, isRecord, toTlaString, TlaValueError } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import type { Binder } from '../binding/binder.ts';
+import { openParameters } from '../binding/plan.ts';
+import type { Start } from '../binding/plan.ts';
 import type { InstanceId } from './rows.ts';
 import type { InstanceRow } from './table.ts';
 
@@ -24,6 +34,7 @@ export type Factory = (bindings: never, ...configs: MPCalContextConfig[]) => MPC
 export interface ProgramOptions extends DurableStateOptions {
   readonly constants?: object | undefined;
   readonly params?: ((self: never) => object) | undefined;
+  readonly waive?: readonly string[] | undefined;
 }
 
 /** The resources of one stay. */
@@ -47,10 +58,18 @@ export class Program {
   readonly places: ReadonlyMap<string, string | undefined>;
   private readonly factory: Factory;
   private readonly isShared: boolean;
+  private readonly binder: Binder;
+  private readonly scope: ArchetypeInterface;
+  private readonly waivers: MPCalContextConfig;
   private endpointTypes: ReadonlyMap<string, Types> | undefined = undefined;
 
   /** @param isShared Other processes may run the instances too. */
-  constructor(factory: Factory, options: ProgramOptions, isShared: boolean) {
+  constructor(
+    factory: Factory,
+    options: ProgramOptions,
+    isShared: boolean,
+    node: { binder: Binder; scheduler: Scheduler },
+  ) {
     const archetype = archetypeOf(factory);
     const { name, module, jumpTable } = archetype;
     const { constants = {}, params = () => ({}), version = 1 } = options;
@@ -62,16 +81,19 @@ export class Program {
     this.archetype = archetype;
     this.options = options;
     this.isShared = isShared;
-    const scope = withConstants(module, constants, archetype.schemas);
+    this.binder = node.binder;
+    this.waivers = withAssumptions({ waive: options.waive });
+    const scope = (this.scope = withConstants(module, constants, archetype.schemas));
     this.schemas = archetype.schemas?.(scope) ?? {};
-    const given = settingsOf(constantConfigs(constants));
+    const given = settingsOf([...constantConfigs(constants), this.waivers]);
     const texts = module.constantNames.map((constant, position) => {
       if (!given.constants.has(constant)) return '';
       const value = scope.constants[position] as Value;
       given.constants.set(constant, value);
       return toTlaString(value);
     });
-    bindConstants(archetype, given);
+    // A strict node refuses wrong constants now, instead of parking every stored instance.
+    new Audit(archetype, { ...scope, ...bindConstants(archetype, given) }, given, node.scheduler);
     const operators = [...given.constantOperators.values()].map(String);
     const code = module.digest ?? jumpTable.map(({ body }) => String(body));
     const whole = JSON.stringify([code, version, texts, operators]);
@@ -132,7 +154,9 @@ export class Program {
 
   /** Calls the host's `params`. Throws a ContextConfigError if instances could not work with its resources. */
   bind(self: InstanceId): Bound {
-    const { result, created } = createdBy(() => this.options.params?.(self as never) ?? {});
+    const { result, created } = createdBy(() =>
+      this.completed(self, this.options.params?.(self as never) ?? {}),
+    );
     const shared = new Set<Resource>();
     const endpoints = new Map<string, Endpoint>();
     const refuse = (problem: string): never => {
@@ -174,7 +198,26 @@ export class Program {
   }
 
   newContext(self: InstanceId, params: object, ...configs: MPCalContextConfig[]): MPCalContext {
-    return this.factory({ self, constants: this.options.constants, params } as never, ...configs);
+    return this.factory(
+      { self, constants: this.options.constants, params } as never,
+      this.waivers,
+      ...configs,
+    );
+  }
+
+  /** Adds the resources that the spec's mappings describe. */
+  private completed(self: InstanceId, given: object): object {
+    const { archetype, options } = this;
+    const params = given as Start['params'];
+    const isMapped = archetype.module.system?.().processes.some((one) => one.archetype === archetype.name);
+    if (isMapped !== true || given instanceof Promise || openParameters(archetype, params).length === 0)
+      return given;
+    const [iface, constants] = [{ ...this.scope, self }, { ...options.constants }];
+    return {
+      ...given,
+      ...this.binder.bind({ archetype, method: 'instances', iface, constants, params, hasStorage: true })
+        .params,
+    };
   }
 
   private schemaOf(variable: string): Schema<unknown> {

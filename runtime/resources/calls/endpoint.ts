@@ -5,12 +5,33 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { CommitScope } from '../../kernel/resource.ts';
+import type { Policy, Rules, Warner } from '../../option-faults.ts';
+import { rule } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { isRecord, recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { requireNumber, ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
+
+const callRules: Rules<CallOptions> = { signal: rule.signal };
+const callPolicy: Policy = {
+  nearMisses: 'warn',
+  strays: { timeout: 'Pass { signal: AbortSignal.timeout(milliseconds) }.' },
+};
+
+/** Spares the usual call the general check, which takes almost as long as queueing it. */
+function hasOnlySignal(options: CallOptions): boolean {
+  for (const name in options) if (name !== 'signal') return false;
+  return options?.signal instanceof AbortSignal;
+}
+
+/** The options of a call that may wait. */
+export function checkCallOptions(owner: string, options: CallOptions | undefined, warner: Warner): void {
+  if (options === undefined || hasOnlySignal(options)) return;
+  checkResourceOptions(owner, options, callRules, callPolicy, warner);
+}
 
 export interface EndpointOptions {
   /** The most calls that may await their answer. A further one is rejected with RESOURCE_FULL. Default: 16,384. */
@@ -67,14 +88,21 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   /** Gives the error of a closed endpoint. It is made on demand, since each instance that leaves memory closes one. */
   private closure: (() => ResourceError) | undefined = undefined;
   private suspension: ResourceError | undefined = undefined;
+  private readonly warner: Warner;
 
   constructor(requests: Schema<Request>, replies: Schema<Reply>, options: EndpointOptions) {
     super();
+    checkResourceOptions('an endpoint', options, { capacity: true, environment: true });
+    this.warner = options.environment ?? nodeEnvironment();
     this.capacity = options.capacity ?? 16_384;
     requireNumber('the capacity of an endpoint', this.capacity, 1, true);
     this.requests = requests;
     this.replies = replies;
     this.idOffset = Math.floor((options.environment ?? nodeEnvironment()).random() * 2 ** 52);
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Endpoint'];
   }
 
   /** The number of calls that await their answer. */
@@ -88,6 +116,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
    */
   call(request: Request, options?: CallOptions): Promise<Reply> {
     return new Promise((resolve, reject) => {
+      checkCallOptions('call', options, this.warner);
       const signal = options?.signal;
       signal?.throwIfAborted();
       const refusal = this.closure?.() ?? this.suspension;

@@ -3,13 +3,15 @@ import type { Environment, Timer } from '../../kernel/environment.ts';
 import { reasonOf, reasonWithCauses } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import type { Attempt, CommitScope, Outlet, Waiter } from '../../kernel/resource.ts';
-import { unknownFault } from '../../option-faults.ts';
+import { watchful } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { setLongTimer } from '../../timers.ts';
 import { recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 
 /** The host's side of a task. `signal` aborts when the call times out or the task closes. */
 export type TaskFunction<Input, Output> = (input: Input, signal: AbortSignal) => Output | PromiseLike<Output>;
@@ -45,7 +47,12 @@ interface Call {
   onEnd: (() => void)[] | undefined;
 }
 
-const optionNames = ['input', 'output', 'timeoutMilliseconds', 'environment'];
+const optionRules: Rules<TaskOptions<unknown, unknown>> = {
+  input: true,
+  output: true,
+  timeoutMilliseconds: true,
+  environment: true,
+};
 const successRecord = recordMaker(['ok', 'value']);
 const failureRecord = recordMaker(['ok', 'error']);
 
@@ -89,14 +96,16 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
       throw new ResourceError('RESOURCE_BAD_OPTION', 'the first argument of a task must be a function');
     const { input, output, timeoutMilliseconds = Infinity, environment = nodeEnvironment() } = options;
     requireNumber('timeoutMilliseconds of a task', timeoutMilliseconds, 1, false);
-    const fault = unknownFault(options, optionNames);
-    if (fault !== undefined)
-      environment.warn?.(new ResourceError('RESOURCE_BAD_OPTION', `a task ignores an option: ${fault}`));
+    checkResourceOptions('a task', options, optionRules, watchful);
     this.work = work;
     this.inputs = input ?? (anyValue as Schema<Input>);
     this.outputs = output;
     this.timeoutMilliseconds = timeoutMilliseconds;
     this.environment = environment;
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Task'];
   }
 
   /** Node only: the progress of the last call. One that waits for its commit or for the disk counts as running. */

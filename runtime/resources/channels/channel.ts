@@ -25,6 +25,11 @@ export class Channel extends Resource {
     this.capacity = capacity;
   }
 
+  /** It may also link the archetypes of two specs. */
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Channel', 'InputChannel', 'OutputChannel'];
+  }
+
   /** Number of committed values in the channel. */
   get length(): number {
     return this.queue.length;

@@ -4,6 +4,7 @@ import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, Waiter } from '../../kernel/resource.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { Alarm } from './alarm.ts';
 
 export interface ClockOptions {
@@ -38,8 +39,10 @@ export class ClockResource extends Resource {
   private reading: number | undefined = undefined;
   private closed = false;
 
-  constructor({ tickMilliseconds = 20, environment = nodeEnvironment() }: ClockOptions) {
+  constructor(options: ClockOptions) {
     super();
+    checkResourceOptions('a clock', options, { tickMilliseconds: true, environment: true });
+    const { tickMilliseconds = 20, environment = nodeEnvironment() } = options;
     requireNumber('the tick of a clock', tickMilliseconds, 1, false);
     this.environment = environment;
     this.clock = environment.clock;
@@ -47,6 +50,10 @@ export class ClockResource extends Resource {
     this.tick = new Alarm(this.clock, () => this.wake());
     this.alarm = new Alarm(this.clock, () => this.ring());
     environment.simulation?.onClockJump(() => this.ring());
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Clock'];
   }
 
   /** Node only: the Unix time that a section would read now. */

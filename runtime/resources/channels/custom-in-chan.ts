@@ -2,10 +2,18 @@ import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Environment } from '../../kernel/environment.ts';
+import type { Rules } from '../../option-faults.ts';
 import { toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { checkResourceOptions } from '../options.ts';
 import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from '../errors.ts';
+
+const optionRules: Rules<CustomInChanOptions> = {
+  environment: true,
+  defaultValue: true,
+  signalsRestartInterval: true,
+};
 
 export interface CustomInChanOptions {
   /** Supplies the clock. Default: Node's. */
@@ -44,6 +52,7 @@ export class CustomInChan extends Resource {
 
   constructor(channel: Resource, timeoutMilliseconds: number, options: CustomInChanOptions = {}) {
     super();
+    checkResourceOptions('a custom input channel', options, optionRules);
     requireNumber('the interval of a custom input channel', timeoutMilliseconds, 0, false);
     this.channel = channel;
     this.timeoutMilliseconds = timeoutMilliseconds;
@@ -53,6 +62,10 @@ export class CustomInChan extends Resource {
     this.signalsRestartInterval = options.signalsRestartInterval ?? true;
     this.alarm = new Alarm(this.environment.clock, () => this.ring());
     this.lastReadMilliseconds = this.environment.clock.nowMilliseconds();
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['IntervalChannel'];
   }
 
   override innerResources(): readonly Resource[] {

@@ -6,6 +6,7 @@ import type { Schema } from '../../schema/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { Deque } from '../../deque.ts';
+import { checkResourceOptions } from '../options.ts';
 
 interface WaitingSender {
   readonly value: Value;
@@ -34,9 +35,14 @@ export class InputChannel<T = Plain> extends Resource {
 
   constructor(options: InputChannelOptions<T> = {}) {
     super();
+    checkResourceOptions('an input channel', options, { schema: true, capacity: true });
     this.schema = options.schema ?? anyValue;
     this.capacity = options.capacity ?? 1024;
     requireNumber('the capacity of an input channel', this.capacity, 1, true);
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['InputChannel'];
   }
 
   /** Number of values in the channel. */

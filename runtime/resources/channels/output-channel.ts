@@ -3,6 +3,7 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Schema } from '../../schema/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { checkResourceOptions } from '../options.ts';
 import { ConsumerFeed } from './consumer-feed.ts';
 import type { Consumer } from './consumer-feed.ts';
 import { outputForm } from './output-form.ts';
@@ -52,6 +53,7 @@ export class OutputChannel<T = Value> extends Resource {
 
   constructor(options: OutputChannelOptions<T> = {}) {
     super();
+    checkResourceOptions('an output channel', options, { schema: true, capacity: true, consumer: true });
     this.schema = options.schema;
     this.capacity = options.capacity ?? 1024;
     requireNumber('the capacity of an output channel', this.capacity, 1, true);
@@ -59,6 +61,10 @@ export class OutputChannel<T = Value> extends Resource {
     this.feed = new ConsumerFeed(options.consumer, () => this.consumed());
     // Otherwise sections blocked on a full channel would wait forever.
     this.feed.onFailure(() => this.wake());
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['OutputChannel', 'SingleOutputChannel'];
   }
 
   /**

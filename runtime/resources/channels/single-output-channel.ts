@@ -25,6 +25,10 @@ export class SingleOutputChannel<T = Value> extends Resource {
     this.schema = schema;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['SingleOutputChannel'];
+  }
+
   /**
    * Resolves with the value once its section is durable. Rejects with RESOURCE_CLOSED if the channel closes without
    * one. If the value is lost, rejects with the cause, such as a DurabilityError.

@@ -47,6 +47,11 @@ export class TimerResource extends Resource {
     this.reset(environment.clock.nowMilliseconds());
   }
 
+  /** An election timer may expire again at once, so its model allows staying expired. */
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Timer', 'ElectionTimer'];
+  }
+
   override onStarting({ durableArchetype }: CommitScope): void {
     const { environment, timeoutMilliseconds } = this;
     const names = warned.get(environment) ?? new Set();
@@ -154,6 +159,10 @@ export function newTimerResource(
 
 class ElectionTimer extends TimerResource {
   protected override readonly restartsOnRead = true;
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['ElectionTimer'];
+  }
 }
 
 /**

@@ -16,7 +16,7 @@ export interface SetCommand<Element = Plain> {
   readonly elem: Element;
 }
 
-function typeOf<View, Command>(make: () => Lattice<View>): CrdtType<Plain, View, Command> {
+function typeOf<View, Command>(model: string, make: () => Lattice<View>): CrdtType<Plain, View, Command> {
   const lattice = make();
   const parsed = (state: Plain): Value => lattice.parse(toValue(state));
   // A host may build its own type from these functions. Its state is sent as it is, so a set in it keeps the former form.
@@ -29,7 +29,7 @@ function typeOf<View, Command>(make: () => Lattice<View>): CrdtType<Plain, View,
     write: (state, id, command) => shown(lattice.write(parsed(state), id, toValue(command as Plain))),
     merge: (a, b) => shown(lattice.merge(parsed(a), parsed(b))),
   };
-  builtInLattices.set(type, make);
+  builtInLattices.set(type, () => Object.assign(make(), { model }));
   return type;
 }
 
@@ -39,7 +39,7 @@ export function growOnlyCounter(): CrdtType<Plain, number, number> {
     entriesOf(shares).reduce((sum, [, share]) => sum + (share as number), 0);
   // Replicas that are apart cannot know that their shares add up to more.
   const read = (shares: Value): number => Math.min(sumOf(shares), Number.MAX_SAFE_INTEGER);
-  return typeOf(() => ({
+  return typeOf('NewGrowOnlyCounter', () => ({
     initial: emptyTuple,
     merge: maximum,
     news: excess,
@@ -85,7 +85,7 @@ export function addWinsSet<Element = Plain>(
       return cancelled.length === 0 ? undefined : makeFunctionFromEntries(cancelled);
     },
   };
-  return typeOf(() => new SetLattice(rules, elements ?? (anyValue as Schema<Element>)));
+  return typeOf('NewAddWinsSet', () => new SetLattice(rules, elements ?? (anyValue as Schema<Element>)));
 }
 
 /**
@@ -102,5 +102,8 @@ export function lastWriterWinsSet<Element = Plain>(
     isPresent: isOdd,
     write: (count = 0, _id, isAdd) => (count as number) + (isOdd(count) ? 1 : 2) + Number(isAdd),
   };
-  return typeOf(() => new SetLattice(rules, elements ?? (anyValue as Schema<Element>)));
+  return typeOf(
+    'NewLastWriterWinsSet',
+    () => new SetLattice(rules, elements ?? (anyValue as Schema<Element>)),
+  );
 }

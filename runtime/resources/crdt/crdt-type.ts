@@ -25,6 +25,8 @@ export interface CrdtType<State = Plain, View = Plain, Command = Plain> {
 
 /** A CRDT on TLA+ values, as a replica uses it. Each function may throw. */
 export interface Lattice<View = unknown> {
+  /** The operator of Resources that models a built-in type, such as `NewAddWinsSet`. */
+  readonly model?: string;
   readonly initial: Value;
   read(state: Value): Value;
   readPlain(state: Value): View;

@@ -8,6 +8,8 @@ import type { Attempt, Carrier, CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { NetTimer } from '../../net/index.ts';
 import { randomId } from '../../net/wire/protocol.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { emptyTuple, encodeValue, makeTuple, sameValue, singletonFunction } from '../../tla/index.ts';
 import { toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
@@ -15,6 +17,7 @@ import { setLongTimer } from '../../timers.ts';
 import type { Listener, Witness } from '../../tracing/index.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import type { MailboxesOptions } from '../mailboxes/mailboxes.ts';
+import { checkResourceOptions } from '../options.ts';
 import { entriesOf } from './counts.ts';
 import { latticeOf } from './crdt-type.ts';
 import type { CrdtType } from './crdt-type.ts';
@@ -23,6 +26,14 @@ import { Handover } from './handover.ts';
 import { ReplicaRecords } from './replica-records.ts';
 import { lifeMarks, Replica } from './replica.ts';
 import type { Version } from './replica.ts';
+
+// prettier-ignore
+const optionRules: Rules<CrdtOptions & { store?: DurableStore }> = {
+  self: rule.vital, name: rule.vital, lingerMilliseconds: true, addressOf: true,
+  peers: rule.vital,
+  hub: rule.required('a hub, such as node.hub'),
+  store: { ...rule.durability, aliases: ['storage', 'durable', 'durableStore'] },
+};
 
 export interface CrdtOptions extends Pick<MailboxesOptions, 'hub' | 'addressOf'> {
   /** The id of this replica. */
@@ -87,6 +98,10 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
     this.warnOfFlaw();
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Crdt', this.replica.lattice.model ?? [], this.records ? 'DurableCrdt' : []].flat();
+  }
+
   /** The committed value, as a read would give it. It stays available after `close`. */
   get value(): Value {
     return this.replica.lattice.read(this.replica.current.state);
@@ -101,7 +116,9 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
    * Resolves once the replica has every change that its peers had at the time of the call. It waits for a peer that is
    * down. Rejects if the replica closes first.
    */
-  async caughtUp({ peers, signal }: CatchUpOptions = {}): Promise<void> {
+  async caughtUp(options: CatchUpOptions = {}): Promise<void> {
+    checkResourceOptions('caughtUp', options, { peers: true, signal: rule.signal });
+    const { peers, signal } = options;
     const { settings } = this;
     const ids = peers === undefined ? settings.peers : othersAmong(peers, settings.self, settings.name);
     const stranger = ids.find((id) => !settings.peers.some((peer) => sameValue(peer, id)));
@@ -294,8 +311,10 @@ export function newCrdt<State, View, Command>(
 ): Crdt<View, Command>;
 export function newCrdt(
   type: CrdtType<unknown, unknown, unknown>,
-  { store, ...options }: CrdtOptions & { readonly store?: DurableStore },
+  given: CrdtOptions & { readonly store?: DurableStore },
 ): Crdt<unknown> | Promise<Crdt<unknown>> {
+  checkResourceOptions('a CRDT', given, optionRules);
+  const { store, ...options } = given;
   const settings = settingsOf(options);
   const mark = store === undefined ? lifeMarks.volatile : lifeMarks.durable;
   const life = `${toTlaString(settings.self)}@${randomId(settings.hub.environment)}${mark}`;

@@ -3,13 +3,18 @@ import type { DurableStateOptions } from '../../kernel/durable-state/migration.t
 import type { DurableStore } from '../../kernel/durable-store.ts';
 import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
+import { guarded, rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import type { Value } from '../../tla/index.ts';
 import { requireNumber } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { corrupt, escapedName, keyPrefixes, unescapedName } from './durable-record.ts';
 import type { StorageReader } from './level-reader.ts';
 import { openStructure, PersistentStructure } from './persistent-structure.ts';
 import { SpreadVariables } from './spread-variables.ts';
 import { recoverStructure } from './structure-records.ts';
+
+export const durableStateRules: Rules<DurableStateOptions> = { version: rule.vital, migrate: rule.migration };
 
 const namePrefix = 'archetype ';
 
@@ -70,5 +75,6 @@ export async function withDurableState(
   name: string,
   options: DurableStateOptions = {},
 ): Promise<MPCalContextConfig> {
+  checkResourceOptions('withDurableState', options, durableStateRules, guarded);
   return withStateHome(await openStateHome(store, name, options));
 }

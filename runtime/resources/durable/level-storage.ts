@@ -2,6 +2,8 @@ import { constants } from 'node:fs';
 import { access, mkdir } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import type { Level } from 'level';
+import { rule } from '../../option-faults.ts';
+import { checkResourceOptions } from '../options.ts';
 import { DirectoryGuard } from './directory-guard.ts';
 import type { StoredEntry } from './durable-record.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
@@ -248,6 +250,7 @@ export async function openLevelStorage(
   directory: string,
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
+  checkResourceOptions('openLevelStorage', options, { identity: rule.vital, aliases: rule.vital });
   await prepareDirectory(directory);
   const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();

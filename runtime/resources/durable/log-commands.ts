@@ -1,3 +1,4 @@
+import { guarded } from '../../option-faults.ts';
 import {
   add,
   asTuple,
@@ -12,6 +13,7 @@ import {
 } from '../../tla/index.ts';
 import type { TlaRecord, TlaTuple, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { abbreviated } from '../variables/function-value.ts';
 
 /** The spec's constants for the log commands. */
@@ -40,6 +42,12 @@ export interface LogState {
 
 /** Throws RESOURCE_BAD_OPTION if two commands have the same value. */
 export function checkCommands(commands: LogCommands): void {
+  checkResourceOptions(
+    'a persistent log',
+    commands,
+    { concat: true, pop: true, drop: true, reset: true },
+    guarded,
+  );
   const tags = [commands.concat, commands.pop, commands.drop, commands.reset].filter(
     (tag) => tag !== undefined,
   );

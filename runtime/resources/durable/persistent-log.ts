@@ -43,6 +43,10 @@ export class PersistentLog extends Resource implements DurableParticipant {
     this.releaseKey = releaseKey;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['PersistentLog'];
+  }
+
   /** The committed log, for host programs and tests. */
   get value(): TlaTuple {
     return this.committed.entries;

@@ -1,11 +1,13 @@
 import { reasonOf, StoredStateError } from '../../kernel/errors.ts';
 import type { Supplies, Takes } from '../../kernel/directions.ts';
 import type { Attempt } from '../../kernel/resource.ts';
+import { rule } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { fromValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { openStructure, PersistentStructure } from './persistent-structure.ts';
 
@@ -28,8 +30,10 @@ export class PersistentVariable<T = Plain> extends PersistentStructure {
     name: string,
     domain: DurableDomain,
     initial: T,
-    { schema, migrate }: PersistentVariableOptions<T>,
+    options: PersistentVariableOptions<T>,
   ): Promise<PersistentVariable<T>> {
+    checkResourceOptions('a persistent variable', options, { schema: rule.vital, migrate: rule.migration });
+    const { schema, migrate } = options;
     const first = (schema ?? (anyValue as Schema<T>)).toValue(initial, `the initial value of ${name}`);
     const variable = await openStructure(
       name,

@@ -27,6 +27,10 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     });
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['FileSystem'];
+  }
+
   override onStarting(scope: CommitScope): void {
     this.recovery.start(scope.dependsOnStores);
     scope.follow?.(this.recovery);

@@ -3,9 +3,19 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { MonitorClient, NetworkError, newCounters, transportOf } from '../../net/index.ts';
 import type { NetContext, NetTimer, NetworkCounters, TransportOptions } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { ValueMap, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
+
+// prettier-ignore
+const optionRules: Rules<FailureDetectorOptions> = {
+  pullIntervalMilliseconds: true, timeoutMilliseconds: true, transport: rule.vital,
+  tls: { isVital: true, aliases: ['ssl'] },
+  environment: rule.required('nodeEnvironment(), or that of a node'),
+};
 
 export interface FailureDetectorOptions extends TransportOptions {
   /** The time between polls of a monitor. Default: 200. */
@@ -38,6 +48,7 @@ export class FailureDetector extends Resource {
 
   constructor(monitorAddressOf: (id: Value) => string | undefined, options: FailureDetectorOptions) {
     super();
+    checkResourceOptions('a failure detector', options, optionRules);
     const [{ environment }, transport] = [options, transportOf(options)];
     this.monitorAddressOf = monitorAddressOf;
     this.pullIntervalMilliseconds = options.pullIntervalMilliseconds ?? 200;
@@ -45,6 +56,10 @@ export class FailureDetector extends Resource {
     requireNumber('pullIntervalMilliseconds', this.pullIntervalMilliseconds, 1, false);
     requireNumber('timeoutMilliseconds', this.timeoutMilliseconds, 1, false);
     this.context = { environment, transport, counters: newCounters(), frameLimitBytes };
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['FailureDetector'];
   }
 
   get counters(): NetworkCounters {

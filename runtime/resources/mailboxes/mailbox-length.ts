@@ -28,6 +28,10 @@ export class MailboxLength extends Resource {
     this.mailboxes = mailboxes;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['MailboxLength'];
+  }
+
   override innerResources(): readonly Resource[] {
     return [this.mailboxes];
   }

@@ -3,17 +3,31 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, Carrier } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { ValueMap, makeTuple, requireValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
 import type { OpenWay } from './remote-mailboxes.ts';
 import type { RemoteMailbox } from './remote-mailbox.ts';
+
+// prettier-ignore
+export const mailboxesRules: Rules<MailboxesOptions<unknown>> = {
+  name: true, addressOf: true, replyRoutes: true, dropsUnaddressed: true, blockWhenUnreachable: true,
+  receiveChanSize: true, sendChanSize: true, receiveChanBytes: true, sendChanBytes: true, isUrgent: true,
+  urgentSkipsDisk: true, schema: true, senderOf: rule.vital, isAcceptable: rule.vital, onReceived: true,
+  keepsReceived: true, onSent: true, dialTimeoutMilliseconds: true, writeTimeoutMilliseconds: true,
+  forgetAfterMilliseconds: true,
+  hub: rule.required('a hub, such as node.hub'),
+  local: rule.required('the ids of the mailboxes of this process'),
+};
 
 export interface MailboxesOptions<T = Plain> {
   /** Carries the messages. Any number of mailbox sets can share a hub, and closing a set leaves it open. */
@@ -116,6 +130,13 @@ export interface MailboxesOptions<T = Plain> {
   readonly forgetAfterMilliseconds?: number;
 }
 
+// prettier-ignore
+export const mailboxesOptionNames: readonly (keyof MailboxesOptions)[] = [
+  'hub', 'local', 'name', 'addressOf', 'replyRoutes', 'dropsUnaddressed', 'blockWhenUnreachable', 'receiveChanSize',
+  'sendChanSize', 'receiveChanBytes', 'sendChanBytes', 'isUrgent', 'urgentSkipsDisk', 'schema', 'senderOf', 'isAcceptable',
+  'onReceived', 'keepsReceived', 'onSent', 'dialTimeoutMilliseconds', 'writeTimeoutMilliseconds', 'forgetAfterMilliseconds',
+];
+
 /** Peers can make up any number of ids. */
 const mostUnaddressedWarnings = 10;
 const connectionWaitMilliseconds = 5_000;
@@ -132,6 +153,7 @@ export class Mailboxes<T = Plain> extends Resource {
   declare readonly '~index'?: (id: unknown) => Resource & { readonly '~read'?: Supplies<T> };
   private readonly options: MailboxesOptions<unknown>;
   private readonly isRelaxed: boolean;
+  private readonly capacity: { readonly messages: number; readonly bytes: number };
   private readonly locals = new ValueMap<LocalMailbox>();
   private readonly usual: RemoteMailboxes;
   private readonly urgent: RemoteMailboxes;
@@ -143,6 +165,7 @@ export class Mailboxes<T = Plain> extends Resource {
 
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
     super();
+    checkResourceOptions('mailboxes', options, mailboxesRules);
     const receiveChanSize = options.receiveChanSize ?? 1024;
     const bufferMessages = options.sendChanSize ?? receiveChanSize;
     const receiveChanBytes = options.receiveChanBytes ?? 16 * 1024 * 1024;
@@ -183,22 +206,35 @@ export class Mailboxes<T = Plain> extends Resource {
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
+    this.capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
+    for (const id of localIds) this.openLocal(id);
+  }
+
+  /** Node only: adds a mailbox of this process. `rules` replace the set's options on incoming messages. */
+  openLocal(id: Value, rules: Partial<MailboxesOptions<unknown>> = this.options): void {
+    if (this.closed) throw closedError('mailbox set');
     const receive: Reception = (message, peer) => {
-      const problem = options.schema?.problemWith(message, 'the message');
+      const problem = rules.schema?.problemWith(message, 'the message');
       if (problem !== undefined) throw problem;
-      if (peer !== undefined && options.senderOf !== undefined)
-        requireSender(peer, options.senderOf(message));
-      if (options.isAcceptable !== undefined && !options.isAcceptable(message, peer)) return 'invalid';
-      options.onReceived?.(message, peer);
-      return options.keepsReceived === false ? 'consumed' : 'kept';
+      if (peer !== undefined && rules.senderOf !== undefined) requireSender(peer, rules.senderOf(message));
+      if (rules.isAcceptable !== undefined && !rules.isAcceptable(message, peer)) return 'invalid';
+      rules.onReceived?.(message, peer);
+      return rules.keepsReceived === false ? 'consumed' : 'kept';
     };
-    for (const id of localIds) {
-      const { hub } = options;
-      const capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
-      const addressOf = (): string | undefined => options.addressOf(id);
-      const hubId = this.hubIdOf(id);
-      this.locals.set(id, new LocalMailbox(hub, hubId, addressOf, capacity, isRelaxed, receive));
-    }
+    const addressOf = (): string | undefined => this.options.addressOf(id);
+    this.locals.set(
+      id,
+      new LocalMailbox(this.options.hub, this.hubIdOf(id), addressOf, this.capacity, this.isRelaxed, receive),
+    );
+  }
+
+  /** Urgent messages overtake others, which neither model allows. Forgetting a peer loses messages. */
+  override satisfiedModels(): readonly string[] | undefined {
+    const { isUrgent, forgetAfterMilliseconds = Infinity } = this.options;
+    if (isUrgent !== undefined) return [];
+    return this.isRelaxed || forgetAfterMilliseconds < Infinity
+      ? ['RelaxedMailbox']
+      : ['TcpMailbox', 'RelaxedMailbox'];
   }
 
   /** The mailbox of a local id; undefined for others. */

@@ -1,7 +1,17 @@
 import { MonitorServer } from '../../net/index.ts';
 import type { MonitorServerOptions, NetworkCounters } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { ValueMap, requireValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { checkResourceOptions } from '../options.ts';
+
+// prettier-ignore
+const optionRules: Rules<MonitorServerOptions> = {
+  connectionLimit: true, transport: rule.vital,
+  tls: { isVital: true, aliases: ['ssl'] },
+  environment: rule.required('nodeEnvironment(), or that of a node'),
+};
 
 /**
  * Reports to remote failure detectors which nodes in this process are alive. Each process runs one on a separate
@@ -13,6 +23,7 @@ export class Monitor {
 
   /** Use `newMonitor`. */
   constructor(options: MonitorServerOptions) {
+    checkResourceOptions('a monitor', options, optionRules);
     this.server = new MonitorServer(options, (id) => this.isAlive(id));
   }
 

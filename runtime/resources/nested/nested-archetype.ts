@@ -5,9 +5,12 @@ import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict, Waiter } from '../../kernel/resource.ts';
 import type { Scheduler } from '../../kernel/scheduler.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { Arbiter } from './arbiter.ts';
 import { InnerArchetypes } from './inner-archetypes.ts';
 import type { NestedFactory } from './inner-archetypes.ts';
@@ -15,11 +18,20 @@ import { readRequest, writeRequest } from './protocol.ts';
 import { Section } from './section.ts';
 import type { Access, Remembered } from './transaction.ts';
 
+const optionRules: Rules<NestedArchetypeOptions<unknown, unknown>> = {
+  reads: true,
+  writes: true,
+  satisfiedModels: rule.vital,
+  scheduler: true,
+};
+
 export interface NestedArchetypeOptions<Read, Written> {
   /** The type of the values that the archetypes answer. Any other fails the section that reads it. */
   readonly reads?: Schema<Read>;
   /** The type of the values that sections write. The archetypes never see any other. */
   readonly writes?: Schema<Written>;
+  /** The mapping macros that the archetypes implement. Default: a binding is unchecked. */
+  readonly satisfiedModels?: readonly string[];
   /** Runs the contexts that the factory gives no scheduler, and supplies the clock. Default: that of the process. */
   readonly scheduler?: Scheduler;
 }
@@ -59,6 +71,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
 
   constructor(factory: NestedFactory, options: NestedArchetypeOptions<Read, Written>) {
     super();
+    checkResourceOptions('a nested archetype', options, optionRules);
     this.options = options;
     this.clock = (options.scheduler?.environment ?? nodeEnvironment()).clock;
     this.inner = new InnerArchetypes(factory, options.scheduler, (isCertain) =>
@@ -66,6 +79,10 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     );
     this.arbiter = new Arbiter(this.inner, this.clock, () => this.wake());
     this.dependsOnStores = this.inner.stores;
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return this.options.satisfiedModels;
   }
 
   /** Says where each nested archetype stands, and what it waits for. */

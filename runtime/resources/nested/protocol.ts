@@ -99,6 +99,10 @@ export class RequestChannel extends Resource {
     this.isTaking = true;
     return this.open.message;
   }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Nested', 'InputChannel'];
+  }
 }
 
 /** Takes the answer to the open request. A wrong answer fails the section that writes it. */
@@ -110,6 +114,10 @@ export class AnswerChannel extends Resource {
   constructor(requests: RequestChannel) {
     super();
     this.requests = requests;
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Nested', 'OutputChannel'];
   }
 
   override index(): this {

@@ -4,16 +4,28 @@ import { errorOf } from '../../kernel/errors.ts';
 import { nodeEnvironment, Scheduler } from '../../kernel/index.ts';
 import type { Attempt, Carrier, DurableStore, Timer } from '../../kernel/index.ts';
 import type { Hub } from '../../net/index.ts';
+import { rule } from '../../option-faults.ts';
+import type { Rules } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { elements, encodeValue, fieldOf, makeSet, sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { setLongTimer } from '../../timers.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
 import { openDisk, valueIn } from './disk.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaSettings } from './replica.ts';
+
+// prettier-ignore
+const optionRules: Rules<ReplicatedVariableOptions<unknown>> = {
+  self: true, addressOf: true, initial: true, name: rule.vital, scheduler: true, schema: true,
+  timeoutMilliseconds: true, lingerMilliseconds: true, trustCopy: rule.vital,
+  replicas: rule.required('the ids of the replicas'),
+  hub: rule.required('a hub, such as node.hub'),
+  store: { ...rule.durability, aliases: ['storage', 'durable', 'durableStore'] },
+};
 
 /** The options of `node.replicated`. */
 export interface ReplicationOptions<T = Plain> {
@@ -65,9 +77,11 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   declare readonly '~read'?: Supplies<T>;
   declare readonly '~write'?: Takes<T>;
   override isLingering = false;
+  override readonly wasOnDisk: boolean;
   private readonly settings: ReplicaSettings;
   private readonly lingerMilliseconds: number;
   private readonly replica: Replica;
+  private readonly hasDisk: boolean;
   private learned: Value;
   private request: Request | undefined = undefined;
   /** Takes the outcome of the request that the replica has. */
@@ -88,6 +102,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.settings = settings;
     this.lingerMilliseconds = lingerMilliseconds;
     this.learned = valueIn(disk.value);
+    this.wasOnDisk = disk.wasOnDisk === true;
+    this.hasDisk = disk.durableStorage !== undefined;
     this.replica = new Replica(settings, disk, {
       isBusy: () => this.users.size === 0 || [...this.users].some((user) => user.currentLabel !== undefined),
       notice: (notice) => this.take(notice),
@@ -98,6 +114,15 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       this.answer?.('unknown');
       this.wake();
     });
+  }
+
+  /** Kernel only: validation compares this among the nodes. */
+  get replicaGroup(): readonly string[] {
+    return [this.settings.name, toTlaString(this.settings.replicas)];
+  }
+
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Replicated', ...(this.hasDisk ? ['Persistent'] : []), 'SharedVariable', 'Immutable'];
   }
 
   /** The latest value that this replica has learned. Other replicas may be ahead. It stays readable after `close`. */
@@ -280,6 +305,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
 export async function newReplicatedVariable<T = Plain>(
   options: ReplicatedVariableOptions<T>,
 ): Promise<ReplicatedVariable<T>> {
+  checkResourceOptions('a replicated variable', options, optionRules);
   const { hub, addressOf, store, name = 'variable', schema = anyValue as Schema<T> } = options;
   const { timeoutMilliseconds = 100, lingerMilliseconds = 5_000, trustCopy = false } = options;
   requireNumber('timeoutMilliseconds', timeoutMilliseconds, 1, true);

@@ -13,6 +13,10 @@ export class Dummy extends Resource {
     this.value = toValue(value, 'a dummy resource');
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Dummy', 'Immutable'];
+  }
+
   override read(_attempt: Attempt): Value {
     return this.value;
   }

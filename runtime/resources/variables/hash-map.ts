@@ -34,6 +34,10 @@ export class HashMap<Element extends Resource = Resource> extends ResourceMap<El
     this.first = this.firstIndex === undefined ? undefined : this.map.get(this.firstIndex);
   }
 
+  override followElements(_key: string, visit: (element: Resource) => void): void {
+    for (const element of this.map.values()) visit(element);
+  }
+
   override get mayVeto(): boolean {
     return this.vetoes;
   }

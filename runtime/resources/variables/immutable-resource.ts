@@ -20,6 +20,10 @@ export class ImmutableResource extends Resource {
     this.value = toValue(value, 'an immutable resource');
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Immutable'];
+  }
+
   override read(_attempt: Attempt): Value {
     return this.value;
   }

@@ -1,8 +1,10 @@
 import { createdBy, isCreating } from '../../kernel/resource.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
+import { rule } from '../../option-faults.ts';
 import { ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError } from '../errors.ts';
+import { checkResourceOptions } from '../options.ts';
 import { ResourceMap } from './resource-map.ts';
 
 export interface IncrementalMapOptions {
@@ -15,12 +17,19 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
   private readonly map = new ValueMap<Resource>();
   private readonly make: (index: Value) => Resource;
   private readonly vetoes: boolean;
+  private readonly followers = new Map<string, (element: Resource) => void>();
 
   constructor(make: (index: Value) => Element, options: IncrementalMapOptions = {}) {
     super();
+    checkResourceOptions('an incremental map', options, { mayVeto: rule.vital });
     // The later elements of an instance's map are its own too, so the node must not keep them.
     this.make = isCreating() ? (index) => createdBy(() => make(index)).result : make;
     this.vetoes = options.mayVeto ?? false;
+  }
+
+  override followElements(key: string, visit: (element: Resource) => void): void {
+    for (const element of this.map.values()) visit(element);
+    this.followers.set(key, visit);
   }
 
   override get mayVeto(): boolean {
@@ -33,6 +42,7 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
     if (this.isClosed) throw closedError('incremental map');
     const made = this.make(index);
     this.map.set(index, made);
+    for (const visit of this.followers.values()) visit(made);
     return made;
   }
 

@@ -20,6 +20,10 @@ export class LocalSharedVariable extends Resource {
     this.committed = this.current;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return [...(this.durableStorage ? ['Persistent'] : []), 'SharedVariable', 'Immutable'];
+  }
+
   /** The committed value, for host programs and tests. */
   get value(): Value {
     return this.committed;

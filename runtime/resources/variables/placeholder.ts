@@ -13,6 +13,10 @@ export class Placeholder extends Resource {
     this.parameter = parameter;
   }
 
+  override satisfiedModels(): readonly string[] | undefined {
+    return ['Placeholder'];
+  }
+
   override index(_index: Value, _attempt: Attempt): never {
     return this.refuse('indexed');
   }

@@ -4,11 +4,13 @@ import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodeEnvironment, openNode } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
-import { newARestore } from '../../../generated/raftkvs/raftkvs.ts';
 import { showSize } from '../../shared/size.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
+import { specOf } from '../module/option.ts';
+import type { ModuleOption } from '../module/option.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import { noLease } from '../protocol/operations.ts';
 import { memoryBudget } from '../server/memory.ts';
@@ -32,7 +34,13 @@ export interface Restored {
  * directories. Rejects with RAFTKVS_CANNOT_START, before it writes anything, if the backup is damaged or the server has
  * data. The directory appears only when it is complete.
  */
-export async function restoreBackup(config: RaftkvsConfig, id: number, path: string): Promise<Restored> {
+export async function restoreBackup(
+  config: RaftkvsConfig,
+  id: number,
+  path: string,
+  options: ModuleOption = {},
+): Promise<Restored> {
+  const spec = await specOf(options, { role: 'server', constants: constantsOf(config, []) });
   const directory = dataDirectory(config, id);
   try {
     requireNewCluster(config, id, directory);
@@ -41,7 +49,7 @@ export async function restoreBackup(config: RaftkvsConfig, id: number, path: str
     await mkdir(config.dataDir, { recursive: true });
     const draft = { ...config, dataDir: await mkdtemp(join(config.dataDir, '.restoring-')) };
     try {
-      await write(draft, id, cluster, saved);
+      await write(spec, draft, id, cluster, saved);
       await rename(dataDirectory(draft, id), directory);
       await syncFolder(config.dataDir);
     } finally {
@@ -98,9 +106,15 @@ async function read(
   );
 }
 
-async function write(config: RaftkvsConfig, id: number, name: string, saved: Value): Promise<void> {
+async function write(
+  { newARestore }: CompiledSpec,
+  config: RaftkvsConfig,
+  id: number,
+  name: string,
+  saved: Value,
+): Promise<void> {
   const { node, storage } = await openServerNode(config, id, nodeEnvironment(), (disk) =>
-    openNode({ self: id, storage: disk }),
+    openNode({ self: id, storage: disk, strict: true }),
   );
   storage.revisionsMark.set();
   const { currentTerm, log: plog, snapshot, cluster } = storage;

@@ -4,6 +4,7 @@ import type { BackupOptions, BackupSummary } from '../backup/transfer.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import type { ClientLanes } from './lanes.ts';
+import { checkOptions } from './options.ts';
 import { RequestPool } from './request-pool.ts';
 import type { RequestPoolOptions } from './request-pool.ts';
 
@@ -18,6 +19,7 @@ export async function backUp(
   path: string,
   options: BackupOptions = {},
 ): Promise<BackupSummary> {
+  checkOptions('backup', options, { onProgress: true, signal: true });
   if (typeof path !== 'string' || path === '')
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', 'a backup needs the path of a new file');
   const signal = options.signal === undefined ? closed : AbortSignal.any([closed, options.signal]);

@@ -7,7 +7,12 @@ import type { ClusterAddresses } from '../config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from '../config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import { shippedSpec } from '../module/compiled-spec.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
+import { specOf } from '../module/option.ts';
+import type { ModuleOption } from '../module/option.ts';
 import { textOf } from '../protocol/bytes.ts';
+import { constantsOf, withoutSizes } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { list, listPage, notTextRemedy } from '../protocol/listing.ts';
@@ -27,7 +32,7 @@ import { LongPolls } from './feed-polls.ts';
 import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
-import { warnOfConnectOptions } from './options.ts';
+import { checkConnect } from './options.ts';
 import { Packer } from './packer.ts';
 import { revokeAll } from './parting.ts';
 import { RequestPool } from './request-pool.ts';
@@ -39,7 +44,7 @@ import { UpgradeGate } from './upgrade-gate.ts';
 /** One connection can announce 4,096 mailboxes. */
 const mostGuests = 4_000;
 
-export interface ConnectOptions extends ClientCredentials {
+export interface ConnectOptions extends ClientCredentials, ModuleOption {
   /**
    * The configured clients that this process acts as, with one request in flight each. They must share an address, and
    * only one process may use an id at a time. Defaults to all clients that share client 1's address.
@@ -126,6 +131,8 @@ export interface Connection {
 }
 
 export interface InnerOptions extends ConnectOptions {
+  /** The spec of the server that the client is in. */
+  readonly loadedSpec?: CompiledSpec | undefined;
   /** Replaces the transport, for a client inside a server. */
   readonly reroute?: (transport: TlsTransport | undefined) => Transport | undefined;
 }
@@ -137,12 +144,17 @@ export async function openConnection(
 ): Promise<Connection> {
   const config = configOf(cluster);
   const { requestTimeoutMilliseconds, environment = nodeEnvironment(), interpose } = options;
-  warnOfConnectOptions(cluster, options, environment);
+  checkConnect(cluster, options, environment);
   const { concurrentRequests = 256 } = options;
   if (!Number.isInteger(concurrentRequests) || concurrentRequests < 1 || concurrentRequests > mostGuests) {
     const message = `concurrentRequests expects a whole number from 1 to ${mostGuests}, but got ${showValue(concurrentRequests)}`;
     throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
   }
+  // A list of addresses says nothing about ids.
+  const isConfigured = typeof cluster === 'string' || 'numServers' in cluster;
+  const all = constantsOf(config, [...config.servers.keys()]);
+  const constants = isConfigured ? all : withoutSizes(all);
+  const spec = options.loadedSpec ?? (await specOf(options, { role: 'client', constants }));
   const transport = clientTransport(config, options, environment);
   const named = clientNamedBy(transport, options.token);
   const own = clientsOf(config, options.clientIds, named, environment);
@@ -156,6 +168,8 @@ export async function openConnection(
     ended.abort(error);
   };
   const lanes = await ClientLanes.open(config, own, {
+    spec,
+    constants,
     environment,
     transport: options.reroute?.(transport) ?? transport,
     interpose,
@@ -177,13 +191,12 @@ export async function openConnection(
   const packer = new Packer({
     environment,
     send: (request, sinceMilliseconds) => pool.submit(request, undefined, sinceMilliseconds),
-    hasRevisions: () => lanes.servers.hasRevisions,
+    // In an edited spec, a command and the operation of the same name may differ.
+    hasRevisions: () => spec === shippedSpec && lanes.servers.hasRevisions,
   });
   // A single lane keeps the order of the calls, which packs would not.
   const sender = (own?.identities.length ?? concurrentRequests) > 1 ? packer : pool;
-  // A list of addresses says nothing about ids.
-  const listed =
-    typeof cluster === 'string' || 'numServers' in cluster ? config.servers : new Map<number, never>();
+  const listed = isConfigured ? config.servers : new Map<number, never>();
   const send = (request: Request): Promise<Answer | Failure> => {
     const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
     if (!needsUpgrade || !lanes.servers.mayHaveOld) return sender.submit(request);

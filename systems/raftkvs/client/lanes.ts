@@ -4,17 +4,18 @@ import type {
   Environment,
   Hub,
   Mailboxes,
+  Schema,
   SystemNode,
   Transport,
   Value,
 } from 'mpcal-ts/runtime';
-import { newAClient } from '../../../generated/raftkvs/raftkvs.ts';
-import type { Constants, MessageToClient } from '../../../generated/raftkvs/raftkvs.ts';
+import type { MessageToClient } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { constantsOf } from '../protocol/constants.ts';
+import type { ClientConstants } from '../protocol/constants.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { clientMessageSchema, senderOf } from '../protocol/messages.ts';
 import { lowestGuest } from '../protocol/node-ids.ts';
@@ -36,6 +37,8 @@ export interface OwnClients {
 }
 
 export interface ClientLanesOptions {
+  readonly spec: CompiledSpec;
+  readonly constants: ClientConstants;
   readonly environment: Environment;
   readonly transport: Transport | undefined;
   readonly interpose?: Interpose | undefined;
@@ -49,10 +52,9 @@ export class ClientLanes {
   private readonly config: RaftkvsConfig;
   private readonly options: ClientLanesOptions;
   private readonly node: SystemNode<number>;
-  private readonly constants: Constants;
   private readonly failureDetector: ServerDetectors;
   private readonly backlog = { bytes: 0 };
-  private readonly schema = clientMessageSchema();
+  private readonly schema: Schema<MessageToClient>;
   private readonly lanes: ClientLane[] = [];
   private readonly nets = new Set<Mailboxes<MessageToClient>>();
   /** The leader that the last response named. */
@@ -63,7 +65,7 @@ export class ClientLanes {
     this.config = config;
     this.options = options;
     this.node = node;
-    this.constants = constantsOf(config, [...config.servers.keys()]);
+    this.schema = clientMessageSchema(options.spec);
     const onMoved = (server: number): void => {
       for (const net of this.nets) net.readdress(server);
       this.failureDetector.readdress(server);
@@ -85,7 +87,7 @@ export class ClientLanes {
     const node = await openNode({
       self: listen?.identities[0]?.node ?? newGuest(environment),
       listen: listen?.address,
-      ...{ environment, transport, scheduler: scheduling },
+      ...{ environment, transport, scheduler: scheduling, strict: true },
       // A server may lead soon after its restart. A request that is dropped during a backoff would cost a timeout.
       hub: { environment: hubEnvironment(environment), frameLimitBytes, backoffMilliseconds: 0 },
     }).catch((error: unknown) => {
@@ -105,11 +107,11 @@ export class ClientLanes {
 
   /** Starts configured clients. */
   start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
-    const { node, constants } = this;
+    const { spec, constants } = this.options;
     const net = this.newMailboxes(identities.map(({ node }) => node));
     return identities.map((identity) => {
       const lane = this.newLane(identity, net);
-      this.watch(node.run(newAClient, { self: identity.node, constants, params: lane.params }));
+      this.watch(this.node.run(spec.newAClient, { self: identity.node, constants, params: lane.params }));
       this.lanes.push(lane);
       return lane;
     });
@@ -127,8 +129,8 @@ export class ClientLanes {
     const net = this.newMailboxes([node]);
     const lane = this.newLane({ node, start: guestStart }, net);
     // The node would keep this client's resources until it closes.
-    const bindings = { self: node, constants: this.constants, params: lane.params };
-    const context = newAClient(bindings, withScheduler(this.node.scheduler));
+    const bindings = { self: node, constants: this.options.constants, params: lane.params };
+    const context = this.options.spec.newAClient(bindings, withScheduler(this.node.scheduler));
     this.watch(context.run());
     try {
       await work(lane);

@@ -13,7 +13,7 @@ import type { Comparison, KeyOperation, Operation, Result, ResultOf } from '../p
 import type { Feed } from './feed.ts';
 import { grantLease } from './leases.ts';
 import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
-import { checkFields, checkOption, checkSignal } from './options.ts';
+import { requireFields, checkOption, checkSignal } from './options.ts';
 import { badRequest, prefixRange, requireResult, storedOf } from './pairs.ts';
 import type { Bytes } from './pairs.ts';
 import type { Condition } from './transactions.ts';
@@ -65,7 +65,12 @@ const lastLookMilliseconds = 1_000;
 export const cleanUpMilliseconds = 1_000;
 
 export async function acquireLock(host: LockHost, name: string, options: LockOptions = {}): Promise<Lock> {
-  checkFields('the options of lock', options, ['ttlSeconds', 'value', 'waitMilliseconds', 'signal']);
+  requireFields('the options of lock', options, {
+    ttlSeconds: true,
+    value: true,
+    waitMilliseconds: true,
+    signal: true,
+  });
   const { ttlSeconds = defaultLockTtlSeconds, value = '', waitMilliseconds = Infinity, signal } = options;
   const isTime = typeof waitMilliseconds === 'number' && waitMilliseconds >= 0;
   checkOption('waitMilliseconds', waitMilliseconds, isTime, 'a number from 0 on');

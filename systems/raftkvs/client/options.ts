@@ -1,17 +1,28 @@
 /** Checks the objects that users pass to a client, so that no option is ignored in silence. */
 import type { Environment } from 'mpcal-ts/runtime';
-import { nearestWord, showValue } from '../../shared/text.ts';
+import { closed, isFields, lenient, optionCheck, optionFaults } from '../../../runtime/option-faults.ts';
+import type { OptionCheck, Policy, Rules } from '../../../runtime/option-faults.ts';
+import { showValue } from '../../shared/text.ts';
+import type { ListOptions } from '../protocol/listing.ts';
+import type { WriteOptions } from '../protocol/requests.ts';
+import type { ConnectOptions } from './connect.ts';
 import { badRequest } from './pairs.ts';
+import type { PutOptions } from './store.ts';
 
 /** Throws RAFTKVS_BAD_REQUEST unless `given` is an object with only these fields. */
-export function checkFields(what: string, given: unknown, names: readonly string[]): void {
-  const expected = `expected ${what} as { ${names.join(', ')} }`;
-  const kind = kindOf(given);
-  // A signal or a promise has no fields of its own, and would pass for empty options.
-  if (kind !== 'Object' && !(typeof given === 'object' && names.some((name) => name in Object(given))))
-    throw badRequest(`${expected}, but got ${shown(given)}`);
-  const unknown = Object.keys(given as object).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw badRequest(`${expected}, but found the field \`${unknown}\``);
+export function requireFields<Given extends object>(
+  what: string,
+  given: Given,
+  rules: NoInfer<Rules<Given>>,
+): void {
+  const isObject =
+    kindOf(given) === 'Object' ||
+    (typeof given === 'object' && Object.keys(rules).some((name) => name in Object(given)));
+  const [fault] = optionFaults(given, rules, closed);
+  if (isObject && fault === undefined) return;
+  const found =
+    fault?.isUnknown === true && isObject ? `found the field \`${fault.name}\`` : `got ${shown(given)}`;
+  throw badRequest(`expected ${what} as { ${Object.keys(rules).join(', ')} }, but ${found}`);
 }
 
 /** Throws RAFTKVS_BAD_REQUEST if an option is given, but is not right. */
@@ -45,69 +56,78 @@ function shown(given: unknown): string {
   return isPlain ? showValue(given) : `a value of the type ${kindOf(given)}`;
 }
 
-const listOptions = ['prefix', 'from', 'after', 'limit'];
+export const checkOptions: OptionCheck = optionCheck(badRequest, ({ environment }) => environment);
 
-/** The methods that have always accepted objects with other fields, and their options. */
-const lenientMethods = {
-  get: [],
-  put: ['idempotencyKey', 'lease'],
-  delete: ['idempotencyKey'],
-  compareAndSet: ['idempotencyKey', 'lease'],
-  list: listOptions,
-  listPage: listOptions,
-} satisfies Record<string, string[]>;
+const listRules: Rules<ListOptions> = { prefix: true, from: true, after: true, limit: true };
+const writeRules: Rules<WriteOptions> = { idempotencyKey: true };
+const putRules: Rules<PutOptions> = { ...writeRules, lease: true };
 
-const leaseRemedy = 'put and compareAndSet take { lease }, from lease(ttlSeconds)';
-
-/** Fields that were probably meant as options, with their remedies. */
-const strayOptions: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(['lease', 'leaseId', 'ttl', 'ttlSeconds'].map((name) => [name, leaseRemedy])),
-  revision: 'read takes { revision }, and a transaction can compare one',
+/** The methods that have always accepted objects with other fields. */
+const methodRules = {
+  get: {},
+  put: putRules,
+  delete: writeRules,
+  compareAndSet: putRules,
+  list: listRules,
+  listPage: listRules,
 };
 
-/** Returns a function that warns of each field that looks like an option, but is none. It warns once. */
-export function strayOptionWarner(
+const leaseRemedy = 'put and compareAndSet take { lease }, from lease(ttlSeconds)';
+const methodPolicy: Policy = {
+  ...lenient,
+  strays: {
+    lease: leaseRemedy,
+    leaseId: leaseRemedy,
+    ttl: leaseRemedy,
+    revision: 'read takes { revision }, and a transaction can compare one',
+  },
+};
+const checkMethod = optionCheck(badRequest, undefined, ({ name, meant = '', remedy }, method) => {
+  const isOwn = meant in methodRules[method as keyof typeof methodRules];
+  return `${method} ignores the option \`${name}\`: ${isOwn ? `write \`${meant}\`` : remedy}`;
+});
+
+/** The check of one connection, which warns once of each field. */
+export function methodCheck(
   environment: Environment,
-): (method: keyof typeof lenientMethods, given: unknown) => void {
-  const warned = new Set<string>();
+): (method: keyof typeof methodRules, given: unknown) => void {
+  const warner = { warn: (problem: Error) => environment.warn?.(problem) };
   return (method, given) => {
-    if (typeof given !== 'object' || given === null) return;
-    const own: readonly string[] = lenientMethods[method];
-    for (const name of Object.keys(given)) {
-      if (own.includes(name)) continue;
-      const meant = nearestWord(name, [...own, ...Object.keys(strayOptions)]);
-      if (meant === undefined) continue;
-      const remedy = own.includes(meant) ? `write \`${meant}\`` : strayOptions[meant];
-      const message = `${method} ignores the option \`${name}\`: ${remedy}`;
-      if (!warned.has(message)) environment.warn?.(badRequest(message));
-      warned.add(message);
-    }
+    if (isFields(given)) checkMethod<object>(method, given, methodRules[method], methodPolicy, warner);
   };
 }
 
-const connectOptions = ['clientIds', 'concurrentRequests', 'requestTimeoutMilliseconds', 'tls', 'token'];
+const connectRules: Rules<ConnectOptions> = {
+  clientIds: true,
+  concurrentRequests: true,
+  requestTimeoutMilliseconds: {
+    aliases: ['timeout', 'clientRequestTimeout', 'connectTimeout', 'dialTimeout'],
+    accumulates: true,
+  },
+  tls: { aliases: ['ssl'] },
+  token: true,
+  module: true,
+  environment: true,
+  interpose: true,
+};
+const connectPolicy: Policy = {
+  ...lenient,
+  strays: { ca: 'tls: { ca }', cert: 'tls: { cert }', key: 'tls: { key }' },
+};
 
-/** Warns of each option of `connect` that is misspelt, or is in the first argument. Other fields are allowed. */
-export function warnOfConnectOptions(
-  cluster: object | string,
-  options: object,
-  environment: Environment,
-): void {
-  const given = (fields: object): string[] =>
-    Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [name]));
-  const first = typeof cluster === 'string' ? {} : cluster;
+/** Warns of each option of `connect` that is misspelt, or is in the first argument. */
+export function checkConnect(cluster: object | string, options: object, environment: Environment): void {
+  const warn = (name: string, meant: string): void =>
+    environment.warn?.(
+      badRequest(`connect ignores the option \`${name}\`: write connect(cluster, { ${meant} })`),
+    );
+  const first = Object.entries(isFields(cluster) ? cluster : {}).filter(
+    ([name, value]) => value !== undefined && !(name in options),
+  );
   // A configuration has timeouts and a section `tls` of its own.
-  const isForeign = (name: string): boolean =>
-    !('numServers' in first) || (name !== 'tls' && connectOptions.includes(name));
-  const misplaced = given(first).filter((name) => isForeign(name) && !(name in options));
-  for (const name of [...misplaced, ...given(options).filter((own) => !connectOptions.includes(own))]) {
-    const meant = connectOptionLike(name);
-    const message = `connect ignores the option \`${name}\`: write connect(cluster, { ${meant} })`;
-    if (meant !== undefined) environment.warn?.(badRequest(message));
-  }
-}
-
-function connectOptionLike(name: string): string | undefined {
-  if (['ca', 'cert', 'key'].includes(name)) return `tls: { ${name} }`;
-  return /timeout/iu.test(name) ? 'requestTimeoutMilliseconds' : nearestWord(name, connectOptions);
+  const isConfig = isFields(cluster) && 'numServers' in cluster;
+  for (const [name] of first) if (name in connectRules && !(isConfig && name === 'tls')) warn(name, name);
+  const all = { ...(!isConfig && Object.fromEntries(first)), ...options };
+  for (const { name, meant = '', remedy } of optionFaults(all, connectRules, connectPolicy))
+    warn(name, meant in connectRules ? meant : remedy);
 }

@@ -9,7 +9,7 @@ import { longestQueue } from './request-pool.ts';
 
 /** Several smaller packs are faster than one: the client handles one answer while the leader computes the next. */
 const mostOperations = 64;
-/** A longer request gains nothing from company. */
+/** A longer request gains nothing from packing. */
 const mostCharacters = 64 * 1024;
 
 export interface PackerOptions {
@@ -34,7 +34,7 @@ interface Pack {
 }
 
 /**
- * Packs the requests of one turn of the event loop into batches and queries. No request waits for company beyond that
+ * Packs the requests of one turn of the event loop into batches and queries. No request waits for others beyond that
  * turn, and each gets the answer that it would have got alone.
  */
 export class Packer {

@@ -3,7 +3,7 @@ import { keyBehind, pairsPerAnswer } from '../protocol/listing.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
 import type { KeyRange, Operations } from '../protocol/operations.ts';
-import { checkFields, checkLimit, checkRevision } from './options.ts';
+import { requireFields, checkLimit, checkRevision } from './options.ts';
 import { pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
@@ -33,7 +33,7 @@ export async function read(
   keys: Keys,
   options: ReadOptions = {},
 ): Promise<ReadResult> {
-  checkFields('the options of read', options, ['revision', 'limit', 'from', 'after']);
+  requireFields('the options of read', options, { revision: true, limit: true, from: true, after: true });
   const { limit = Infinity, from, after } = options;
   checkRevision('revision', options.revision);
   checkLimit(limit, 1);

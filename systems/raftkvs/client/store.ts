@@ -7,7 +7,7 @@ import { grantLease, RenewedLease } from './leases.ts';
 import type { Lease } from './leases.ts';
 import { acquireLock } from './locks.ts';
 import type { Lock, LockHost, LockOptions } from './locks.ts';
-import { strayOptionWarner } from './options.ts';
+import { methodCheck } from './options.ts';
 import { badRequest } from './pairs.ts';
 import type { Keys } from './pairs.ts';
 import { read } from './reading.ts';
@@ -61,7 +61,7 @@ export function storeOf(client: RaftkvsClient, host: LockHost): RaftkvsStore {
   const { operations, feed } = host;
   // Each lease listens.
   setMaxListeners(0, host.ended);
-  const warn = strayOptionWarner(host.environment);
+  const warn = methodCheck(host.environment);
   const writeLeased = async (
     write: Exclude<Write, { type: 'delete' }>,
     { lease, idempotencyKey }: PutOptions,

@@ -1,24 +1,9 @@
 /** The standard streams of raftkvs-client. */
 import { isUtf8 } from 'node:buffer';
 import { showSize } from '../../shared/size.ts';
-import { codeOf, messageOf } from '../../shared/text.ts';
 import type { BackupProgress } from '../backup/transfer.ts';
 import { RaftkvsError } from '../errors.ts';
 import { requestLimitBytes } from '../protocol/requests.ts';
-
-/** The code that a shell gives a program that SIGPIPE has ended. */
-const brokenPipeCode = 141;
-
-/** Ends the process when its output cannot be written: quietly if the reader has left, as after `| head`. */
-export function exitOnLostOutput(): void {
-  process.stdout.on('error', (error) => {
-    if (codeOf(error) === 'EPIPE') process.exit(brokenPipeCode);
-    process.stderr.write(`raftkvs-client: cannot write the output: ${messageOf(error)}\n`);
-    process.exit(1);
-  });
-  // A lost message is no reason to stop.
-  process.stderr.on('error', () => undefined);
-}
 
 /** Reads all of standard input, unchanged. Rejects with RAFTKVS_BAD_REQUEST if it cannot be a value. */
 export async function readValue(): Promise<string> {

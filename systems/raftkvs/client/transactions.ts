@@ -1,10 +1,11 @@
 /** The library's transactions, and their translation into the store's operations. */
+import { rule } from '../../../runtime/option-faults.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { noLease, plainPut, wholeRange } from '../protocol/operations.ts';
 import type { Comparison, KeyOperation, Operation, Operations, Result } from '../protocol/operations.ts';
 import { onceOfOperation } from '../protocol/requests.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
-import { checkFields, checkLimit } from './options.ts';
+import { requireFields, checkLimit } from './options.ts';
 import { badRequest, pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
@@ -65,8 +66,8 @@ export async function transact(
   transaction: Transaction,
   options: WriteOptions = {},
 ): Promise<TransactionResult> {
-  checkFields('a transaction', transaction, ['if', 'then', 'else']);
-  checkFields('the options of transaction', options, ['idempotencyKey']);
+  requireFields('a transaction', transaction, { if: true, then: true, else: true });
+  requireFields('the options of transaction', options, { idempotencyKey: true });
   const operation: Operation = {
     op: 'txn',
     compare: listOf<Condition>(transaction, 'if').flatMap(comparisonsOf),
@@ -94,7 +95,7 @@ const testedFields = ['value', 'version', 'created', 'modified', 'lease'] as con
 const relations = { not: '!=', below: '<', above: '>' } as const;
 
 function comparisonsOf(condition: Condition): Comparison[] {
-  checkFields('a condition', condition, ['key', ...testedFields]);
+  requireFields<object>('a condition', condition, rule.named(['key', ...testedFields]));
   const range = rangeOf(condition.key);
   const fields = testedFields.filter((field) => field in condition);
   if (fields.length === 0) throw badRequest(`a condition must test one of ${testedFields.join(', ')}`);
@@ -114,7 +115,7 @@ function comparisonsOf(condition: Condition): Comparison[] {
 function testsOf(field: string, test: unknown): (readonly [Comparison['relation'], operand: unknown])[] {
   if (typeof test !== 'object' || test === null || test instanceof Uint8Array || 'id' in test)
     return [['=', test]];
-  checkFields(`the test of \`${field}\``, test, Object.keys(relations));
+  requireFields(`the test of \`${field}\``, test as object, rule.named(Object.keys(relations)));
   const tests = Object.entries(test).map(([name, operand]) => [relations[name as 'not'], operand] as const);
   if (tests.length === 0) throw badRequest(`the test of \`${field}\` needs one of not, below, above`);
   return tests;
@@ -123,16 +124,16 @@ function testsOf(field: string, test: unknown): (readonly [Comparison['relation'
 function operationOf(step: Step): KeyOperation {
   const isStep = (name: string): boolean => name in Object(step);
   if (isStep('put') && 'put' in step) {
-    checkFields('a put', step, ['put', 'value', 'lease']);
+    requireFields('a put', step, { put: true, value: true, lease: true });
     return plainPut(storedOf('key', step.put), storedOf('value', step.value), leaseIdOf(step.lease));
   }
   if (isStep('delete') && 'delete' in step) {
-    checkFields('a delete', step, ['delete']);
+    requireFields('a delete', step, { delete: true });
     return { op: 'delete', ...rangeOf(step.delete), withPairs: false };
   }
   if (!(isStep('get') && 'get' in step))
     throw badRequest('a step must be { get }, { put, value } or { delete }');
-  checkFields('a get', step, ['get', 'limit']);
+  requireFields('a get', step, { get: true, limit: true });
   const { limit = Infinity } = step;
   checkLimit(limit, 0);
   // The store takes a limit of 0 for none.

@@ -3,7 +3,7 @@ import type { Change } from '../protocol/operations.ts';
 import { checkSize } from '../protocol/requests.ts';
 import { isEmptyRange } from './feed-index.ts';
 import type { Feed, Watcher } from './feed.ts';
-import { checkFields, checkOption, checkRevision, checkSignal } from './options.ts';
+import { requireFields, checkOption, checkRevision, checkSignal } from './options.ts';
 import { badRequest, pairOf, rangeOf } from './pairs.ts';
 import type { Keys, Pair } from './pairs.ts';
 import { unlessAborted } from './waiting.ts';
@@ -41,7 +41,7 @@ export interface Watch extends AsyncIterableIterator<WatchedRevision, undefined>
 /** Resolves once the watch is established. */
 export async function startWatch(feed: Feed, keys: Keys, options: WatchOptions = {}): Promise<Watch> {
   const range = rangeOf(keys);
-  checkFields('the options of watch', options, ['start', 'previous', 'signal']);
+  requireFields('the options of watch', options, { start: true, previous: true, signal: true });
   const { start, previous = false, signal } = options;
   // The bound of a prefix may be a character longer than the prefix.
   for (const bound of [range.key, range.end[0]?.slice(0, -2) ?? '']) checkSize(bound, '');

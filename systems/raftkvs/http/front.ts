@@ -42,6 +42,7 @@ export function capacityOf(server: RunningServer): Capacity {
 export function openGateway(config: RaftkvsConfig, server: RunningServer, options: ApiOptions): Gateway {
   return new Gateway(config, server.id, {
     ...server.security.clientOptions,
+    loadedSpec: server.spec,
     requestTimeoutMilliseconds: options.timeoutMilliseconds,
   });
 }

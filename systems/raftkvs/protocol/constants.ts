@@ -7,7 +7,7 @@ import {
   withoutKey,
 } from 'mpcal-ts/runtime';
 import type { MPCalContextConfig } from 'mpcal-ts/runtime';
-import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
+import type { AClientBindings, Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { keyAt, rank } from './key-order.ts';
 import { fittingEntries, listing, snapshotPart } from './portions.ts';
@@ -73,7 +73,15 @@ export function constantsOf(config: RaftkvsConfig, contacts: readonly number[]):
   };
 }
 
-/** The same constants, for a program that creates its contexts without the factories. */
+/** The constants of a client that has only addresses. A guess at the cluster's size would mislead the validation of its log. */
+export function withoutSizes(constants: Constants): ClientConstants {
+  const { NumServers: _servers, NumClients: _clients, AddedServers: _added, ...known } = constants;
+  return known;
+}
+
+export type ClientConstants = AClientBindings['constants'];
+
+/** The constants of `constantsOf`, for a program that creates its contexts without the factories. */
 export function clusterConstants(config: RaftkvsConfig, contacts: readonly number[]): MPCalContextConfig {
   return defineAll(constantsOf(config, contacts));
 }

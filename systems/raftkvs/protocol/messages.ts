@@ -1,9 +1,10 @@
 /** The checks of incoming messages. Their types come from the spec's module RaftTypes. */
 import { asFunction, asTuple, fieldOf, fromValue } from 'mpcal-ts/runtime';
 import type { Schema, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
-import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import type { MessageToClient, MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import { mostServers } from '../config/schema.ts';
+import { shippedSpec } from '../module/compiled-spec.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { byteLengthOf, isStoredForm } from './bytes.ts';
 import { lowestGuest } from './node-ids.ts';
 import { faultOf, longestTtlSeconds, partBytes, sizeOfOperation } from './operation-checks.ts';
@@ -11,12 +12,15 @@ import { noLease } from './operations.ts';
 import type { Operation } from './operations.ts';
 import { clientFrameLimitBytes, hashCharacters, isStorable, requestLimitBytes } from './requests.ts';
 
-export function serverMessageSchema(numServers: number): Schema<MessageToServer> {
+export function serverMessageSchema(
+  numServers: number,
+  { model }: CompiledSpec = shippedSpec,
+): Schema<MessageToServer> {
   return model({ NumServers: numServers }).schemas.MessageToServer;
 }
 
 /** A client need not know the size of its cluster, so it allows the largest. */
-export function clientMessageSchema(): Schema<MessageToClient> {
+export function clientMessageSchema({ model }: CompiledSpec = shippedSpec): Schema<MessageToClient> {
   return model({ NumServers: mostServers }).schemas.MessageToClient;
 }
 

@@ -1,9 +1,14 @@
 import { newMonitor, nodeEnvironment, openNode } from 'mpcal-ts/runtime';
 import type { Environment, Storage, SystemNode } from 'mpcal-ts/runtime';
+import { rule } from '../../../runtime/option-faults.ts';
 import type { Logger } from '../../shared/log.ts';
+import { checkOptions } from '../client/options.ts';
 import { serversInWords } from '../config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import { specOf } from '../module/option.ts';
+import type { ModuleOption } from '../module/option.ts';
+import { constantsOf } from '../protocol/constants.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
 import { currentFeature, revisionsFeature, versionFeature } from '../protocol/peer-versions.ts';
@@ -19,7 +24,7 @@ import { openServerNode } from './storage.ts';
 
 export type { RunningServer } from './running-server.ts';
 
-export interface ServerOptions {
+export interface ServerOptions extends ModuleOption {
   readonly logger: Logger;
   /** The clock, randomness and event loop. Defaults to Node's. */
   readonly environment?: Environment;
@@ -50,6 +55,23 @@ export async function startServer(
   id: number,
   options: ServerOptions,
 ): Promise<RunningServer> {
+  checkOptions<object>('the configuration', config, {
+    servers: rule.required('the result of loadConfig'),
+    persist: rule.durability,
+    dataDir: rule.vital,
+    tls: rule.vital,
+    access: rule.vital,
+  });
+  checkOptions('startServer', options, {
+    environment: true,
+    configPath: true,
+    interpose: true,
+    noteFiles: true,
+    module: true,
+    trustData: rule.vital,
+    listen: { fields: { mailboxAddr: true, monitorAddr: true } },
+    logger: rule.required('a logger of pino'),
+  });
   const addresses = config.servers.get(id);
   if (addresses === undefined) {
     throw new RaftkvsError(
@@ -58,6 +80,12 @@ export async function startServer(
     );
   }
   const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
+  const constants = constantsOf(config, [...config.servers.keys()]);
+  const spec = await specOf(options, { role: 'server', constants });
+  if (options.module !== undefined) {
+    const [module, { digest }] = [String(options.module), spec.mpcalModule];
+    logger.info({ event: 'module', module, digest }, `running ${module}, with the digest ${digest}`);
+  }
   let opened: SystemNode<number> | undefined = undefined;
   const security = new ServerSecurity(config, id, {
     environment,
@@ -77,6 +105,7 @@ export async function startServer(
   };
   const nodeOptions = {
     self: id,
+    strict: true,
     advertise: options.listen?.mailboxAddr && addresses.mailboxAddr,
     environment,
     transport: security.mailboxTransport,
@@ -105,6 +134,7 @@ export async function startServer(
     );
     const budget = memoryBudget();
     return new Server(config, {
+      spec,
       node,
       interpose,
       logger,

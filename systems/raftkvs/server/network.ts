@@ -2,6 +2,7 @@ import { asFunction, fieldOf } from 'mpcal-ts/runtime';
 import type { Mailboxes, SystemNode, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { senderOf, serverMessageSchema, suitsServer } from '../protocol/messages.ts';
@@ -15,6 +16,7 @@ import type { ServerSecurity } from './security.ts';
 import type { ServerStorage } from './storage.ts';
 
 interface NetworkParts {
+  readonly spec: CompiledSpec;
   readonly node: SystemNode<number>;
   readonly security: ServerSecurity;
   readonly storage: ServerStorage;
@@ -35,7 +37,7 @@ export class ServerNetwork {
 
   constructor(
     config: RaftkvsConfig,
-    { node, security, storage, budget, onMessage, onSent, describe }: NetworkParts,
+    { spec, node, security, storage, budget, onMessage, onSent, describe }: NetworkParts,
   ) {
     const { self: id, hub, environment } = node;
     const cluster = (): string => storage.cluster.value as string;
@@ -52,7 +54,7 @@ export class ServerNetwork {
       describe,
       roleOf: (peer) => security.roleOf(peer),
     });
-    this.net = node.relaxedMailboxes(serverMessageSchema(config.numServers), {
+    this.net = node.relaxedMailboxes(serverMessageSchema(config.numServers, spec), {
       ...mailboxesOptions(config),
       receiveChanBytes: budget.mailboxBytes,
       addressOf,

@@ -16,8 +16,9 @@ import type {
   Resource,
   SystemNode,
 } from 'mpcal-ts/runtime';
-import * as spec from '../../../generated/raftkvs/raftkvs.ts';
+import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { interposed } from '../protocol/interpose.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
@@ -29,7 +30,8 @@ import type { ServerNetwork } from './network.ts';
 import type { ServerStorage } from './storage.ts';
 
 interface Parts extends Record<'bulkTimeout' | 'compaction' | 'isFull' | 'isHandingOver', Resource> {
-  readonly constants: spec.Constants;
+  readonly spec: CompiledSpec;
+  readonly constants: Constants;
   readonly quotaBytes: number;
   readonly variables: ServerVariables;
   readonly network: ServerNetwork;
@@ -50,7 +52,7 @@ export async function runArchetypes(
   config: RaftkvsConfig,
   parts: Parts,
 ): Promise<void> {
-  const { constants, variables, network, storage, circumstances, interpose } = parts;
+  const { spec, constants, variables, network, storage, circumstances, interpose } = parts;
   const { self: srvId, environment } = node;
   const { timeout, timeoutOffset } = config.leaderElection;
   const heartbeat = config.appendEntriesSendInterval;
@@ -98,7 +100,7 @@ export async function runArchetypes(
     self: number,
     { name, requiredRefParams }: MPCalArchetype,
     factory: (
-      bindings: { self: number; constants: spec.Constants; params: Params },
+      bindings: { self: number; constants: Constants; params: Params },
       ...configs: MPCalContextConfig[]
     ) => MPCalContext,
     offered: NoInfer<Params>,

@@ -7,6 +7,7 @@ import { BackupSource } from '../backup/source.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import type { Interpose } from '../protocol/interpose.ts';
@@ -45,7 +46,8 @@ import { WaitReport } from './wait-report.ts';
 /** A server that runs in this process. */
 export interface RunningServer extends Observable {
   readonly id: number;
-  /** For the HTTP API. It may change in any release. */
+  /** For the HTTP API, like the next. They may change in any release. */
+  readonly spec?: CompiledSpec;
   readonly security: ServerSecurity;
   /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
   readonly failed: Promise<never>;
@@ -78,6 +80,7 @@ const dropReportInterval = 10_000;
 const usageReportInterval = 30_000;
 
 interface ServerParts {
+  readonly spec: CompiledSpec;
   readonly node: SystemNode<number>;
   readonly interpose: Interpose | undefined;
   readonly logger: Logger;
@@ -90,6 +93,7 @@ interface ServerParts {
 
 export class Server implements RunningServer {
   readonly id: number;
+  readonly spec: CompiledSpec;
   readonly security: ServerSecurity;
   readonly failed: Promise<never>;
   private readonly config: RaftkvsConfig;
@@ -112,6 +116,7 @@ export class Server implements RunningServer {
     const { node, interpose, logger, storage, monitor, isVouchedFor, budget } = parts;
     const { self: id, environment, hub } = node;
     this.id = id;
+    this.spec = parts.spec;
     this.config = config;
     this.parts = parts;
     this.security = parts.security;
@@ -159,6 +164,7 @@ export class Server implements RunningServer {
     this.reportStart(circumstances);
     this.learn(this.variables.members.value);
     const running = runArchetypes(node, config, {
+      spec: this.spec,
       constants: constantsOf(config, this.contacts.ids),
       variables: this.variables,
       network: this.network,

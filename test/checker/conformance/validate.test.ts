@@ -160,7 +160,7 @@ EXTENDS Naturals
     expect(validateRun({ ...mailSpec(), config: undefined }, logs).notes[0]).toBe(
       'Constants from the logs: Senders={"a"}.',
     );
-    expect(validateRun(mailSpec(), logs).notes[0]).toBe(
+    expect(validateRun(mailSpec(), logs).notes).toContain(
       `The program ran with Senders = {"a"}, but the configuration has {"a", "b"}. If the program is right, pass --const 'Senders={"a"}'.`,
     );
   });

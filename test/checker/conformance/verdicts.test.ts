@@ -128,6 +128,7 @@ describe('a run that follows the spec', () => {
   it('is reported with the messages that were never received', () => {
     const waiting = customers.map((customer) => ({ ...customer, lines: customer.lines.slice(0, 1) }));
     expect(validated([desk, ...waiting]).notes).toEqual([
+      expect.stringMatching(/^Unchecked: the mappings of .* the log does not name the resource/),
       'Sent, but never received: 3 messages (1 to net[1], 1 to net[2], 1 to net[3]).',
       'The run satisfies NotOversold.',
     ]);
@@ -139,6 +140,7 @@ describe('a run that follows the spec', () => {
       result: 'conforms',
       notes: [
         'Ids from the logs: Desk = "host:0", Customers = {"host:1", "host:2"}.',
+        expect.stringMatching(/^Unchecked: the mappings of .* the log does not name the resource/),
         'The run satisfies NotOversold.',
       ],
     });

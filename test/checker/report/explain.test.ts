@@ -3,6 +3,7 @@ import { checkModel } from '../../../checker/check.ts';
 import { prepareModel } from '../../../checker/prepare.ts';
 import { explained as explainedReport } from '../../../checker/report/explain.ts';
 import type { ExplainedPart, Explanation } from '../../../checker/report/explain.ts';
+import { explainedVerdict } from '../../../checker/report/explanation-text.ts';
 import { Source } from '../../../compiler/index.ts';
 import { checked } from '../checked.ts';
 
@@ -189,4 +190,24 @@ it('every invariant that the last state violates is named, and one without a val
   const { explanation } = await checked(spec, '', { invariants });
   expect(explanation?.alsoViolated).toEqual(['x = 1']);
   expect(explanation?.falsePart?.place.file).toBe('--inv');
+});
+
+it.each([
+  [
+    'print c + c',
+    'Channel',
+    /another value from c +Spec.tla:6:52\n +wire = .*<<7>>.*\n +The step reads it twice/,
+  ],
+  ['print c; b: print c', 'Channel', /a value from c +Spec.tla:6:60\n +wire = .*<<>>.*$/],
+  ['c := 1; c := 2', 'Channel', /room for c := 2 .*\n +wire = .*<<7>>.*\n +The step writes it twice/],
+  ['print c + c', 'Own', /another value from c .*\n +wire = .*<<7>>/],
+  ['x := 1; await x = 0', 'Channel', /x = 1\n +These values include the step's own assignments to x/],
+])('a deadlock at `%s` via %s is told in terms of the spec and its state', async (body, macro, expected) => {
+  const explanation = await explained(`, Resources
+(* --mpcal A {
+mapping macro Own { read { await $variable.values # <<>>; $variable.values := <<>>; yield 7 } write { yield $value } }
+archetype R(ref c) variables x = 0; { a: ${body} }
+variables wire = [NewChannel(2) EXCEPT !.values = <<7>>];
+process (P = 1) == instance R(ref wire) mapping wire via ${macro} } *)`);
+  expect(explainedVerdict('', explanation)).toMatch(expected);
 });

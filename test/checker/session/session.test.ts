@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { memorySurroundings } from '../../../checker/index.ts';
 import type { SessionRequest } from '../../../checker/session/index.ts';
+import { Source } from '../../../compiler/index.ts';
 import { Client, followAll, textsOf } from './client.ts';
 
 const dial = `VARIABLE x
@@ -43,6 +44,29 @@ describe('the steps of a session', () => {
       { names: ['Add(2)'], waitsFor: [{ text: 'x + n <= 4' }] },
       { names: ['Reset'], waitsFor: [{ text: 'x = 4', place: { file: 'Toy.tla', line: 6 } }] },
     ]);
+  });
+
+  it('show the messages of a mailbox, and not the records of its model', async () => {
+    const texts = textsOf('', 'SPECIFICATION Spec');
+    const source = new Source(
+      'Toy.tla',
+      `---- MODULE Toy ----
+      EXTENDS Resources
+      (* --mpcal Toy {
+        archetype AVoter(ref net[_]) { cast: net[2] := [type |-> "vote", term |-> 7] }
+        archetype ATeller(ref net[_]) variables m; { count: m := net[self] }
+        variables boxes = NewMailboxes({1, 2});
+        process (Voter = 1) == instance AVoter(ref boxes[_]) mapping boxes[_] via TcpMailbox;
+        process (Teller = 2) == instance ATeller(ref boxes[_]) mapping boxes[_] via TcpMailbox;
+      } *)
+      ====`,
+    );
+    const voting = new Client({ ...texts, source });
+    const changes = async (path: number[]): Promise<unknown> =>
+      (await voting.steps(path)).enabled[0]?.moves[0]?.changes;
+    expect(await changes([0])).toContainEqual(['sends', ':', 'vote (term = 7) to boxes[2]']);
+    expect(await changes([0, 0])).toContainEqual(['gets', ':', 'vote (term = 7) from 1']);
+    expect(String(await changes([0]))).not.toContain('messages');
   });
 
   it('include a failing process and a waiting one beside an enabled one', async () => {

@@ -1,5 +1,6 @@
 import { nodeEnvironment, Resource } from '../../../runtime/index.ts';
 import type { Environment, Storage, SystemNode } from '../../../runtime/index.ts';
+import { linkedArchetypes } from '../../../runtime/kernel/typed-bindings.ts';
 import { SystemNode as NodeClass } from '../../../runtime/node/node.ts';
 import type { World } from '../../../simulation/index.ts';
 
@@ -69,39 +70,36 @@ function flawed(flaw: Flaw | undefined, name: string, given: unknown, node: Syst
 }
 
 /**
- * Applies the flaws to each `node.run` while `work` runs, so that the real hosts need no hook.
+ * Applies the flaws to each `node.run` and `node.start` while `work` runs, so that the real hosts need no hook.
  * @param build A compiled module, whose factories replace those of the flawed machines.
  */
 export async function withFlawedNodes<Result>(build: unknown, work: () => Promise<Result>): Promise<Result> {
-  type Run = (
-    this: SystemNode,
-    factory: Method,
-    bindings: { readonly params: object },
-    ...configs: unknown[]
-  ) => Promise<void>;
-  const prototype = NodeClass.prototype as unknown as { run: Run };
-  const { run } = prototype;
-  prototype.run = function (factory, bindings, ...configs) {
-    const flaw = flaws.get(this.environment);
-    const params = Object.entries(bindings.params).map(([name, given]) => [
-      name,
-      flawed(flaw, name, given, this),
-    ]);
-    const stale = flaw && (build as Record<string, Method> | undefined)?.[factory.name];
-    return run.call(
-      this,
-      stale ?? factory,
-      {
-        ...bindings,
-        ...(flaw?.durable === false && { durable: false }),
-        params: Object.fromEntries(params) as object,
-      },
-      ...configs,
-    );
-  };
+  type Bindings = { readonly params?: object };
+  type Factory = (bindings: Bindings, ...configs: unknown[]) => unknown;
+  type Launch = (this: SystemNode, factory: Factory, bindings: Bindings, ...configs: unknown[]) => unknown;
+  const prototype = NodeClass.prototype as unknown as { run: Launch; start: Launch };
+  const { run, start } = prototype;
+  const withFlaw = (launch: Launch): Launch =>
+    function (factory, bindings, ...configs) {
+      const flaw = flaws.get(this.environment);
+      const compiled = (flaw && (build as Record<string, Factory> | undefined)?.[factory.name]) ?? factory;
+      // Only the factory sees the resources that the node creates itself.
+      const flawedFactory: Factory = (complete, ...all) => {
+        const params = Object.entries(complete.params ?? {}).map(([name, given]) => [
+          name,
+          flawed(flaw, name, given, this),
+        ]);
+        return compiled({ ...complete, params: Object.fromEntries(params) as object }, ...all);
+      };
+      const archetype = linkedArchetypes.get(compiled);
+      if (archetype !== undefined) linkedArchetypes.set(flawedFactory, archetype);
+      const durability = flaw?.durable === false && { durable: false };
+      return launch.call(this, flawedFactory, { ...bindings, ...durability }, ...configs);
+    };
+  Object.assign(prototype, { run: withFlaw(run), start: withFlaw(start) });
   try {
     return await work();
   } finally {
-    prototype.run = run;
+    Object.assign(prototype, { run, start });
   }
 }

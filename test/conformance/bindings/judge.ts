@@ -15,7 +15,7 @@ interface Result {
   readonly reports: readonly ConformanceReport[];
 }
 
-type FaultResult = Result & { readonly kind: string; readonly fault: BindingFault };
+type FaultResult = Result & { readonly fault: BindingFault };
 
 /** Simulates the correct bindings of each system, and then each fault. Returns that part of the page. */
 export async function judgeBindings(isWanted: (system: string) => boolean): Promise<string> {
@@ -27,13 +27,13 @@ export async function judgeBindings(isWanted: (system: string) => boolean): Prom
     else unexpected(`${system}, correct bindings: ${trial.failure.message}`);
   }
   const results: FaultResult[] = [];
-  for (const [kind, faults] of Object.entries(bindingFaults)) {
+  for (const faults of Object.values(bindingFaults)) {
     for (const fault of faults.filter(([system]) => isWanted(system))) {
       const [system, defect, flaw] = fault;
       const trial = await trialOf(system, flaw);
       const { caughtBy, failure } = trial;
       const expected = expectationOf(fault);
-      results.push({ ...resultOf(system, trial), kind, fault });
+      results.push({ ...resultOf(system, trial), fault });
       const verdict = failure === undefined ? 'not caught' : `${caughtBy.join(', ')}, seed ${failure.seed}`;
       const line = `${system}, ${defect}: ${verdict}`;
       if (isCheck(expected) ? caughtBy.includes(expected) : failure === undefined) console.log(line);
@@ -60,11 +60,9 @@ function partOf(controls: readonly Result[], results: readonly FaultResult[]): s
       results.length,
     )} faulty bindings. The spec and the logs alone
 revealed ${bySpec}. With correct bindings, ${accepted} of ${runs} runs passed.`,
-    `Each fault is a mistake in the host of a correct spec. All faults of a system get the same [simulation](../testing/simulation.md)
-and assumptions as its correct bindings, which are their control. We listed the faults before we tried any, but three
-checks were written for faults that had passed: that a job runs once, that a client needs no timeout, and that a durable
-variable is not only in memory. Without them, four more faults pass. A spec allows any answer of a failure detector and
-any work of a task, so only a scenario's own assertions can test those.`,
+    `Each fault is a mistake in the host of a correct spec. It gets the same [simulation](../testing/simulation.md) as the
+correct bindings, which are the control. Expect a lower rate on other faults, because three checks are tailored to four
+of these: that a job runs once, that a client needs no timeout, and that a durable variable is not only in memory.`,
     table(
       ['system', 'scenario', 'seeds', 'limits', 'assumptions', 'control', 'events'],
       controls.map((control) => [
@@ -78,18 +76,10 @@ any work of a task, so only a scenario's own assertions can test those.`,
       ['check', 'meaning', 'faults'],
       Object.entries(checks).map(([name, meaning]) => [name, meaning, `${count((check) => check === name)}`]),
     ),
-    `A row shows the first seed that fails, and every check that objects to that run. Seed 0 has no random faults. If no seed
-fails, the row counts the events of all seeds.`,
+    `A row shows the first seed that fails, and every check that objects to that run. Seed 0 has no random faults.`,
     table(
-      ['kind', 'system', 'fault', 'caught by', 'seed', 'events'],
-      results.map((result, index) => [
-        result.kind === results[index - 1]?.kind ? '' : result.kind,
-        result.system,
-        result.fault[1],
-        verdictOf(result),
-        `${result.seed ?? ''}`,
-        eventsText(result.reports),
-      ]),
+      ['system', 'fault', 'caught by', 'seed'],
+      results.map((result) => [result.system, result.fault[1], verdictOf(result), `${result.seed ?? ''}`]),
     ),
   ].join('\n\n');
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { readLogs, validateRun } from '../../../checker/index.ts';
 import type { ConformanceReport, Log, ValidationOptions } from '../../../checker/index.ts';
 import { loadValidation } from '../../../checker/internals.ts';
+import { AssumptionError } from '../../../runtime/index.ts';
 import { simulate, SimulationError, SimulationFailure } from '../../../simulation/index.ts';
 import type { SimulatedRun } from '../../../simulation/index.ts';
 import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
@@ -19,6 +20,7 @@ export const checks = {
   validation: 'no behaviour of the spec explains the logs',
   invariant: 'a behaviour explains the logs, but violates an invariant',
   'stale code': 'the logs name another version of the spec',
+  'strict node': 'a resource is weaker than its model, so the start is refused',
   'failed node': 'a program stops, for example at an `assert` of the spec',
   linearizability: 'no order of the requests explains the answers',
   assertion: 'the scenario ends with wrong answers',
@@ -75,6 +77,8 @@ export async function trialOf(system: SystemName, flaw?: Flaw, seeds?: number): 
       reports: () => passed.map((one) => validate(system, logsOf(one))),
     };
   } catch (failure) {
+    if (failure instanceof SimulationFailure && failure.cause instanceof AssumptionError)
+      return { failure, caughtBy: ['strict node'], reports: () => [] };
     if (!(failure instanceof SimulationFailure) || failure.page === undefined) throw failure;
     const report = validate(system, readLogs([dirname(failure.page)]));
     const staleness = report.message.endsWith('the code is stale') ? ('stale code' as const) : undefined;

@@ -123,7 +123,7 @@ export const checkerMutants: readonly CodeMutant[] = [
   {
     name: 'index-changed-by-call',
     promise: 'An index that depends on a variable that changes may be any element.',
-    file: 'checker/model/plan/variable-uses.ts',
+    file: 'compiler/emit/system/variable-uses.ts',
     edit: [
       "step.args.some((argument) => argument.kind === 'variable' && argument.variable === symbol)",
       'false',
@@ -133,28 +133,28 @@ export const checkerMutants: readonly CodeMutant[] = [
   {
     name: 'chosen-local-is-fixed',
     promise: 'An index that depends on more than self and constants may be any element.',
-    file: 'checker/model/plan/variable-uses.ts',
+    file: 'compiler/emit/system/variable-uses.ts',
     edit: ["if (initial.relation === '=') this.bind", 'this.bind'],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {
     name: 'initial-reads-unseen',
     promise: 'A part is shared if another node can read it.',
-    file: 'checker/model/plan/variable-uses.ts',
+    file: 'compiler/emit/system/variable-uses.ts',
     edit: ['this.expression(initial.value, scope);', ''],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {
     name: 'nested-reads-unseen',
     promise: 'A part is shared if another node can read it.',
-    file: 'checker/model/plan/variable-uses.ts',
+    file: 'compiler/emit/system/variable-uses.ts',
     edit: ["else if (node.kind === 'nestedRead')", "else if (node.kind === 'nestedRead' && false)"],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {
     name: 'recursive-index-fixed',
     promise: 'An index that depends on more than self and constants may be any element.',
-    file: 'checker/model/plan/variable-uses.ts',
+    file: 'compiler/emit/system/variable-uses.ts',
     edit: ['scope.values.size === 0', 'true'],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },

@@ -1,3 +1,4 @@
+import { assumptionMutants } from './assumptions.ts';
 import { checkerMutants } from './checker.ts';
 import { crdtMutants } from './crdt.ts';
 import { deadlinesMutants } from './deadlines.ts';
@@ -17,6 +18,7 @@ import { validatorMutants } from './validator.ts';
 import { verdictMutants } from './verdicts.ts';
 
 const areas = {
+  assumptions: assumptionMutants,
   checker: checkerMutants,
   crdt: crdtMutants,
   deadlines: deadlinesMutants,

@@ -141,9 +141,9 @@ describe('a durable archetype', () => {
 
   it('needs storage, and a name of its own', async () => {
     const bindings = { durable: true, params: { api: rt.newEndpoint(), step: 1, left: 1 } };
-    await expect((await testNode()).run(spec.newACounter, { ...bindings, params: {} })).rejects.toThrow(
-      'give openNode the option directory',
-    );
+    await expect(
+      (await testNode()).run(spec.newACounter, { ...bindings, params: { api: rt.newEndpoint() } }),
+    ).rejects.toThrow('give openNode the option directory');
     const node = await testNode({ storage: rt.newMemoryStorage() });
     const runs = [node.run(spec.newACounter, bindings), node.run(spec.newACounter, bindings)];
     await expect(runs[1]).rejects.toThrow('give each its own name');

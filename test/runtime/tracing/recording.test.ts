@@ -83,6 +83,7 @@ function validated(logs: string): Promise<ConformanceReport> {
 }
 
 const notesOnFormulas = [
+  expect.stringMatching(/^Unchecked: the mappings of .*AServer.net via FIFOLinks/),
   'The run satisfies MutualExclusion, HolderIsFirst, NobodyWaitsTwice, FirstComeFirstServed.',
   'Not judged: EveryoneServed. Validation tests only properties of the forms P, []P and [][A]_v.',
 ];

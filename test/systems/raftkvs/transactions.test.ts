@@ -1,6 +1,8 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
-import { afterAll, beforeAll, expect, expectTypeOf, it } from 'vitest';
+import { afterAll, beforeAll, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import type { Condition, RaftkvsClient, RaftkvsStore, Transaction } from '../../../systems/raftkvs/index.ts';
+import { startServer } from '../../../systems/raftkvs/index.ts';
+import { folderWith } from '../../cli/check-spec.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster } from './cluster.ts';
 
@@ -318,4 +320,25 @@ it('a program that implements RaftkvsClient needs none of the methods with revis
     'get' | 'put' | 'delete' | 'compareAndSet' | 'list' | 'listPage' | 'addServer' | 'removeServer';
   expectTypeOf<keyof RaftkvsClient>().toEqualTypeOf<Released | 'status' | 'backup' | 'close'>();
   expectTypeOf(store).toExtend<RaftkvsClient>();
+});
+
+it.each<readonly [string, (options: never) => unknown]>([
+  ['limits', (options) => store.read('k', options)],
+  ['idempotencyKeys', (options) => store.transaction({}, options)],
+  ['Previous', (options) => store.watch('k', options)],
+  ['ttl', (options) => store.lock('k', options)],
+  ['TrustData', (options) => startServer(cluster.config, 1, options)],
+  [
+    'persistent',
+    (options: object) => startServer({ ...cluster.config, persist: false, ...options }, 1, {} as never),
+  ],
+])('the near miss %s is refused by name', async (name, call) => {
+  await expect(Promise.resolve({ [name]: true } as never).then(call)).rejects.toThrow(name);
+});
+
+it('backup warns of a near miss', async () => {
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+  await store.backup(`${folderWith({})}/backup`, { OnProgress: true } as never);
+  expect(String(spy.mock.calls)).toContain('Did you mean onProgress?');
 });

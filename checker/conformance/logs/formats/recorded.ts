@@ -65,7 +65,29 @@ export class RecordedLines {
       stay: header['instance'] === true ? stayIn(header, place) : undefined,
       found: [],
       unchanged: [],
+      waived: namesIn(header['waived'] ?? [], 'waived', place),
+      assumptions: listIn(header['assumptions'] ?? [], 'assumptions', place).map((one) =>
+        namesIn(one, 'assumptions', place),
+      ),
     };
+    if ('resources' in header) this.bind(header, place);
+  }
+
+  /** Reads the resources of the header, or a later element of a map. */
+  bind({ resources }: Fields, place: LogPlace): void {
+    if (!isFields(resources)) throw badField('resources', 'an object', place);
+    const known = (this.start.resources ??= new Map());
+    for (const [parameter, list] of Object.entries(resources)) {
+      const added = listIn(list, 'resources', place).map((resource) => {
+        const { kind, models, replicas } = Object(resource) as Fields;
+        return {
+          kind: textIn(kind, 'kind', place),
+          replicas: replicas === undefined ? replicas : namesIn(replicas, 'replicas', place),
+          models: models === undefined ? models : namesIn(models, 'models', place),
+        };
+      });
+      known.set(parameter, [...(known.get(parameter) ?? []), ...added]);
+    }
   }
 
   event(fields: Fields, place: LogPlace): LoggedEvent {

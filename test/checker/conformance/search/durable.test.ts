@@ -202,7 +202,7 @@ EXTENDS Naturals, Resources
   });
 
   it('has a note on a value parameter that differs from the spec', () => {
-    expect(run([1], '2').notes[0]).toContain('ran with ASender.step = 2, but the spec passes 1');
+    expect(run([1], '2').notes.join()).toContain('ran with ASender.step = 2, but the spec passes 1');
   });
 });
 

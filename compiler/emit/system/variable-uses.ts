@@ -1,14 +1,8 @@
 /** Finds the variables, and the elements of them, that the processes of a declaration can touch. */
-import type {
-  Core,
-  CoreArgument,
-  LoweredArchetype,
-  ModelDeclaration,
-  ModelLayout,
-  ModelVariable,
-  Step,
-} from '../../../compiler/internals.ts';
-import { anyCore, coreNodes, mapCore, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
+import { anyCore, coreNodes, mapCore } from '../../lower/index.ts';
+import type { Core, CoreArgument, LoweredArchetype, Step } from '../../lower/index.ts';
+import { stepExpressions, stepsWithin } from '../definitions.ts';
+import type { ModelDeclaration, ModelLayout, ModelVariable } from '../model/layout.ts';
 
 /** An access to a global variable, or to a `ref` argument that an instance creates from an expression. */
 export interface VariableUse {
@@ -17,9 +11,13 @@ export interface VariableUse {
   readonly keys: Core | undefined;
   readonly isWrite: boolean;
   readonly macro: string | undefined;
+  /** The archetype's parameter that leads to the variable. */
+  readonly parameter?: { readonly name: string };
 }
 
-type Target = Pick<VariableUse, 'variable' | 'macro'>;
+const mostNodes = 500;
+
+type Target = Pick<VariableUse, 'variable' | 'macro' | 'parameter'>;
 
 /** The known facts about the names in one body. */
 interface Scope {
@@ -45,7 +43,7 @@ export function variableUses(
       return finder.bind(body, parameter, finder.fixed(argument.value, scope), scope);
     const variable = layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter);
     if (variable !== undefined)
-      scope.targets.set(parameter, { variable, macro: instance?.mappings[position] });
+      scope.targets.set(parameter, { variable, macro: instance?.mappings[position], parameter });
   });
   finder.visit(body, scope, []);
   return finder.uses;
@@ -86,10 +84,16 @@ class UseFinder {
     });
     const varies = (node: CoreArgument): boolean => {
       if (node.kind === 'name') return node.symbol.kind !== 'self' && node.symbol.kind !== 'constant';
-      if (node.kind === 'apply') return !this.isConstant({ ...node, args: [] });
+      if (node.kind === 'apply')
+        return (
+          ('level' in node.operator && node.operator.level === 'let') ||
+          !this.isConstant({ ...node, args: [] })
+        );
       return ['temporary', 'nestedRead', 'operatorReference', 'let'].includes(node.kind);
     };
-    return anyCore(result, varies) ? undefined : result;
+    // Each of a chain of definitions may double the size.
+    let size = 0;
+    return anyCore(result, (node) => (size += 1) > mostNodes || varies(node)) ? undefined : result;
   }
 
   visit(body: LoweredArchetype, scope: Scope, callers: readonly LoweredArchetype[]): void {
@@ -153,7 +157,7 @@ class UseFinder {
       const targets = procedure.params.map((parameter) => scope.targets.get(parameter));
       const key = JSON.stringify([
         procedure.name,
-        targets.map((each) => [each?.variable.index, each?.macro]),
+        targets.map((each) => [each?.variable.index, each?.parameter?.name]),
       ]);
       if (this.followed.has(key)) return;
       this.followed.add(key);
@@ -179,7 +183,7 @@ class UseFinder {
 }
 
 function stepsOf({ sections }: LoweredArchetype): readonly Step[] {
-  return sections.flatMap(({ body }) => stepsWithin(body));
+  return ([] as Step[]).concat(...sections.map(({ body }) => stepsWithin(body)));
 }
 
 function nameOf(node: CoreArgument): object | undefined {

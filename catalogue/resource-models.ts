@@ -1,0 +1,99 @@
+/** The mapping macros of the module Resources, as the compiler and the node both see them. */
+
+export interface ModelTraits {
+  /**
+   * How the node serves a parameter with indices. The resource takes `one` index itself, or `any` number. Or there is a
+   * resource for `each` index, or only for `self`, or for `none`.
+   */
+  readonly indices: 'one' | 'any' | 'each' | 'self' | 'none';
+  /** The node needs the initial value of the variable. */
+  readonly hasState?: true;
+  /** The state is in one node, so several nodes would each have a copy. */
+  readonly isLocal?: true;
+  /** The macro whose resource this one works on. Default: its own. */
+  readonly base?: string;
+  /** The annotations that give the resource its schemas: the field that holds the host's data, or '' for all of it. */
+  readonly reads?: string;
+  readonly writes?: string;
+}
+
+const bindable = {
+  TcpMailbox: { indices: 'one', reads: '' },
+  RelaxedMailbox: { indices: 'one', reads: '' },
+  MailboxLength: { indices: 'one' },
+  FailureDetector: { indices: 'one' },
+  Endpoint: { indices: 'self', reads: 'request', writes: 'reply' },
+  Task: { indices: 'each', isLocal: true, reads: 'value', writes: '' },
+  Clock: { indices: 'each' },
+  Timer: { indices: 'each', isLocal: true },
+  ElectionTimer: { indices: 'each', isLocal: true },
+  Channel: { indices: 'each', hasState: true, isLocal: true },
+  IntervalChannel: { indices: 'each', hasState: true, isLocal: true, base: 'Channel' },
+  InputChannel: { indices: 'self', reads: '' },
+  OutputChannel: { indices: 'each', writes: '' },
+  SingleOutputChannel: { indices: 'each', writes: '' },
+  SharedVariable: { indices: 'any', hasState: true, isLocal: true },
+  Immutable: { indices: 'any', hasState: true, isLocal: true, base: 'SharedVariable' },
+  Dummy: { indices: 'each', hasState: true },
+  Placeholder: { indices: 'any' },
+  Persistent: { indices: 'any', hasState: true, isLocal: true },
+  PersistentLog: { indices: 'self', hasState: true, isLocal: true },
+  FileSystem: { indices: 'one', isLocal: true },
+  Replicated: { indices: 'any', hasState: true, reads: '' },
+  Crdt: { indices: 'none', hasState: true, writes: 'elem' },
+} as const satisfies Record<string, ModelTraits>;
+
+/** A macro whose resource a node can create. */
+export type BindableModel = keyof typeof bindable;
+
+export const modelTraits: Readonly<Record<BindableModel, ModelTraits>> = bindable;
+
+/** One `ref` argument of an `instance`. Compiled modules contain these, so never change the meaning of a field. */
+export interface Mapping {
+  /** The line of the `mapping`, or else of the argument: `pay.tla:20`. */
+  readonly place: string;
+  readonly macro?: string;
+  /** The macro is not from Resources, whatever its name. */
+  readonly isOwnMacro?: boolean;
+  /** The global variable. Without one, each process has its own. */
+  readonly variable?: string;
+  /** The number of indices. Default: 0. */
+  readonly arity?: number;
+  /** `r` if the archetype reads it, then `w` if it writes it. */
+  readonly uses: string;
+  /** Every process that has the variable uses only its element at `self`. */
+  readonly isOwnElement?: boolean;
+  /** A process may notice what another does to a resource that `isLocal`. */
+  readonly isShared?: boolean;
+  /** Why the node cannot create the resource, although the macro is bindable. */
+  readonly obstacle?: string;
+  /** The constants that the node reads to create it. */
+  readonly constants?: readonly string[];
+}
+
+/** A variable without a macro is a shared variable. */
+export function bindableModelOf({
+  macro = 'SharedVariable',
+  isOwnMacro,
+}: Pick<Mapping, 'macro' | 'isOwnMacro'>): BindableModel | undefined {
+  return isOwnMacro !== true && Object.hasOwn(bindable, macro) ? (macro as BindableModel) : undefined;
+}
+
+export function isMailbox(model: string | undefined): boolean {
+  return model === 'TcpMailbox' || model === 'RelaxedMailbox';
+}
+
+/** One conjunct of an ASSUME. */
+export interface Assumption {
+  readonly place: string;
+  readonly name?: string;
+  readonly text: string;
+  /** The constants that it reads. */
+  readonly constants: readonly string[];
+  /** It is `x \in S` or `x \subseteq S` for a set of one kind, such as `Nat`, so a value of another kind breaks it. */
+  readonly isMembership?: boolean;
+  /** It is more than arithmetic and comparisons, so it may take long. */
+  readonly hasLoop?: boolean;
+  /** Why no program evaluates it. */
+  readonly obstacle?: string;
+}

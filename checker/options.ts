@@ -1,0 +1,191 @@
+/** The options of the checker's public functions. A verdict depends on them, so every near miss is refused. */
+import { guarded, isFields, isNames, rule } from '../runtime/option-faults.ts';
+import type { Rule, Rules } from '../runtime/option-faults.ts';
+import type { CheckFilesOptions } from './check-files.ts';
+import type { CheckOptions } from './check.ts';
+import { assumptionRules } from './config/assumptions.ts';
+import type { ValidationOptions } from './conformance/index.ts';
+import { CheckerError, checkOptions } from './errors.ts';
+import type { PreparedModel, SpecTexts } from './prepare.ts';
+import type { SimulateOptions } from './simulate-model.ts';
+import type { TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
+
+const { amount, callback, flag, required, text, texts } = rule;
+const configAliases = ['cfg', 'configuration', 'configFile', 'configPath', 'cfgFile', 'cfgPath'];
+
+export const specFileRules: Rules<Pick<ValidateTraceOptions, 'spec' | 'config' | 'constants'>> = {
+  spec: required(text('the path of a .tla file')),
+  config: text('the path of a .cfg file', ...configAliases),
+  constants: texts('N = 3', 'const'),
+};
+
+export const traceSpecRules: Rules<TraceSpec> = {
+  source: required(rule.source),
+  findModule: callback,
+  config: { ...rule.source, aliases: configAliases },
+  constants: specFileRules.constants,
+};
+
+const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
+  invariants: texts('TypeOK', 'inv'),
+  properties: texts('Termination', 'prop', 'liveness', 'temporalProperties'),
+  deadlock: { ...flag, aliases: ['noDeadlock', 'checkDeadlock'] },
+  restarts: {
+    ...amount,
+    expected: 'a number (their rules belong in assumptions)',
+    aliases: ['maxRestarts', 'crashes'],
+  },
+  durable: texts('log'),
+  assumptions: { ...rule.object('an object, as from parseAssumptions'), fields: assumptionRules },
+  bigIntegers: flag,
+  optimize: { ...flag, aliases: ['noOptimize'] },
+  profile: flag,
+  translation: flag,
+  seed: { ...amount, resembles: (value) => typeof value === 'number' },
+  surroundings: true,
+};
+
+const runRules: Rules<Pick<CheckOptions, keyof CheckOptions & keyof SimulateOptions>> = {
+  workers: { ...amount, resembles: (value) => typeof value === 'number' },
+  traceExpressions: texts('Len(queue)', 'traceExpr'),
+  minimize: flag,
+  onPrint: callback,
+  onProgress: callback,
+  signal: rule.signal,
+  guard: true,
+};
+
+/** Only the command line passes these, so no user has meant them. */
+const internal: Rule = { resembles: () => false };
+
+const searchRules: Rules<CheckOptions> = {
+  ...runRules,
+  order: {
+    expected: "'breadth-first' or 'depth-first'",
+    accepts: (value) => value === 'breadth-first' || value === 'depth-first',
+    aliases: ['depthFirst'],
+    resembles: (value) => value === true || /first/u.test(String(value)),
+  },
+  maximumDepth: { ...amount, aliases: ['depth'] },
+  reduce: flag,
+  keepGraph: flag,
+  checkpoint: {
+    ...rule.object('an object with save and resumed', 'resume'),
+    fields: { save: callback, resumed: true, intervalSeconds: amount } satisfies Rules<
+      NonNullable<CheckOptions['checkpoint']>
+    >,
+  },
+  ...{ spill: true, workerSpill: true, pool: internal, crew: internal, guard: internal },
+};
+
+/** An option of `simulate`, which often gets the same object. */
+const ofSimulate = { seeds: internal };
+
+export const specTextRules: Rules<SpecTexts> = { ...traceSpecRules, ...modelRules, ...ofSimulate };
+
+const checkRules: Rules<CheckFilesOptions> = {
+  ...specFileRules,
+  ...modelRules,
+  ...searchRules,
+  ...ofSimulate,
+  config: {
+    expected: 'the path of a .cfg file, or false',
+    accepts: (value) => value === false || typeof value === 'string',
+    aliases: configAliases,
+  },
+  assumptions: {
+    expected: 'the path of a JSON file, or an object',
+    accepts: (value) => typeof value === 'string' || isFields(value),
+    fields: assumptionRules,
+  },
+};
+
+const walkRules: Rules<SimulateOptions> = {
+  ...runRules,
+  ...ofSimulate,
+  walks: { ...amount, aliases: ['num'] },
+  depth: { ...amount, aliases: ['maximumDepth'] },
+  seed: amount,
+};
+
+export const validationRules: Rules<ValidationOptions> = {
+  ...assumptionRules,
+  strict: { ...flag, aliases: ['isStrict', 'strictMode', 'strictly'] },
+  partial: flag,
+  ids: { ...texts('ClientSet'), resembles: isNames },
+  maxAttempts: amount,
+  maxUnlogged: amount,
+  unlogged: texts('retry'),
+};
+
+export const readerRules: Rules<Pick<ValidateTraceOptions, 'toSteps' | 'ignoredKeys' | 'stepKey'>> = {
+  toSteps: callback,
+  ignoredKeys: texts('level', 'ignoreKey'),
+  stepKey: text('the name of a key'),
+};
+
+export const traceRules: Rules<ValidateTraceOptions> = {
+  ...specFileRules,
+  ...validationRules,
+  logs: required({
+    expected: 'a path or an array of paths',
+    accepts: (value) => isNames([value].flat()),
+  }),
+  assumptions: text('the path of a JSON file (pass inputs, restarts and the like as options)'),
+  maxMegabytes: amount,
+  ...readerRules,
+};
+
+const searchPolicy = {
+  ...guarded,
+  strays: {
+    timeLimit: 'Pass signal: AbortSignal.timeout(milliseconds).',
+    ...Object.fromEntries(
+      ['constraint', 'constraints', 'symmetry', 'specification'].map((name) => [
+        name,
+        'Put it into the configuration.',
+      ]),
+    ),
+  },
+};
+
+/** Beside `walks`, `depth` is meant for `simulateModel`. */
+function ofSearch<Options>(options: Options): Options {
+  return isFields(options) && 'walks' in options ? { ...options, depth: undefined } : options;
+}
+
+export function checkFileOptions(options: CheckFilesOptions): void {
+  checkOptions('check', ofSearch(options), checkRules, searchPolicy);
+}
+
+/** Also refuses claims that come too late: the model has been built without them. */
+export function checkRunOptions(
+  owner: 'checkModel' | 'simulateModel',
+  prepared: PreparedModel,
+  options: CheckOptions | SimulateOptions,
+): void {
+  const refuse = (problem: string): never => {
+    throw new CheckerError('OPTION_INVALID', `${owner}: ${problem}`);
+  };
+  if (!('model' in Object(prepared)))
+    refuse(
+      'expected a prepared model. Pass prepareModel(texts).value, and see its diagnostics if that is undefined.',
+    );
+  if (!isFields(options)) refuse('expected an object of options after the model.');
+  const claims = {
+    invariants: modelRules.invariants,
+    properties: modelRules.properties,
+    constants: true,
+    restarts: true,
+  } as const;
+  if (owner === 'checkModel')
+    checkOptions<object>(owner, ofSearch(options), { ...searchRules, ...claims }, searchPolicy);
+  else checkOptions<object>(owner, options, { ...walkRules, ...claims }, guarded);
+  const given = options as Partial<SpecTexts>;
+  const { overrides } = prepared.recipe.spec;
+  for (const name of ['invariants', 'properties', 'constants'] as const)
+    if (isNames(given[name]) && given[name].some((one) => overrides[name]?.includes(one) !== true))
+      refuse(`the model was prepared without these ${name}. Pass them to prepareModel.`);
+  if (typeof given.restarts === 'number' && given.restarts !== (overrides.restarts?.most ?? 0))
+    refuse('the model was prepared without these restarts. Pass them to prepareModel.');
+}

@@ -1,0 +1,52 @@
+/** Loads a compiled spec that is in no file, in the supervisor and in each node. */
+import { createRequire, register } from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import * as generated from '../../runtime/generated.ts';
+import type { Constants } from '../../runtime/launch/planning/constants.ts';
+import { archetypesIn, planDeployment } from '../../runtime/launch/planning/deployment.ts';
+import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import type { Settings } from '../../runtime/launch/planning/settings.ts';
+import { loadSettings } from '../../runtime/launch/planning/sources.ts';
+import type { Sources } from '../../runtime/launch/planning/sources.ts';
+import { decodeValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+
+/** Values by name, in the binary format. */
+export type Encoded = Readonly<Record<string, Uint8Array>>;
+
+/** What the supervisor sends to each node. */
+export interface Inputs extends Sources {
+  readonly spec: string;
+  readonly commonJs: string;
+  readonly constants: Encoded;
+  readonly removed: readonly string[];
+}
+
+export function entryPath(name: 'node' | 'hooks'): string {
+  const { url } = import.meta;
+  return url.endsWith('.ts')
+    ? fileURLToPath(new URL(`${name}.ts`, url))
+    : createRequire(url).resolve(`#launching/${name}`);
+}
+
+export function exportsOf(commonJs: string): object {
+  const exports = {};
+  new Function('exports', 'require', commonJs)(exports, () => generated);
+  return exports;
+}
+
+export function decoded(values: Encoded): Record<string, Value> {
+  return Object.fromEntries(Object.entries(values).map(([name, bytes]) => [name, decodeValue(bytes)]));
+}
+
+export function settingsFrom(sources: Sources): Promise<Settings> {
+  return loadSettings(sources, {}, () => register(pathToFileURL(entryPath('hooks'))));
+}
+
+export function deploymentOf({ spec, commonJs, constants, removed }: Inputs, settings: Settings): Deployment {
+  const operators = settings
+    .entries('constants')
+    .flatMap(([name, { value }]) => (typeof value === 'function' ? [[name, value]] : []));
+  const all = { ...(Object.fromEntries(operators) as Constants), ...decoded(constants) };
+  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, removed);
+}

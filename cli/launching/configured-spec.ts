@@ -1,0 +1,158 @@
+/** Compiles a spec for a run, with the constants and overrides that `check` would use. */
+import { parseConfig, parseConstant } from '../../checker/config/index.ts';
+import { compileConfigured } from '../../compiler/compile.ts';
+import { bindConstants } from '../../compiler/constants.ts';
+import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/constants.ts';
+import { hasErrors } from '../../compiler/diagnostics/index.ts';
+import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
+import type { LoweredSpec } from '../../compiler/lower/index.ts';
+import { Source } from '../../compiler/source/index.ts';
+import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { readSpec } from '../checking/spec-files.ts';
+import type { SpecArguments } from '../checking/spec-files.ts';
+import { ExpressionSession } from '../evaluating/session.ts';
+import { causeOf, InputProblem } from '../failures.ts';
+import { printDiagnostics, wantedOf } from '../inputs.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Encoded } from './compiled-module.ts';
+
+export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'config' | 'const' | 'modulePath'> {
+  readonly warnings: boolean;
+}
+
+export interface ConfiguredSpec {
+  readonly typescript: string;
+  /** The name of the configuration. */
+  readonly config: string | undefined;
+  /** The definitions and constant operators that the configuration replaces. The code has their replacements. */
+  readonly overridden: readonly string[];
+  /** The ordinary processes that the code was compiled without. */
+  readonly removed: readonly string[];
+  /** The values of the configuration and of `--const`. */
+  readonly values: Encoded;
+  /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`. */
+  constantsWith(own: Encoded): Encoded;
+}
+
+type Statement = GivenValue<Value> | GivenReplacement;
+
+const ofFlag = '--const';
+
+/** Prints the diagnostics. Throws InputProblem. */
+export function configureSpec(
+  args: ConfiguredArguments,
+  leaveOut: readonly string[],
+  terminal: Terminal,
+): ConfiguredSpec {
+  const {
+    source,
+    findModule = () => undefined,
+    config,
+  } = readSpec({ ...args, inv: [], prop: [], deadlock: true }, terminal);
+  const accepted = <Result>({ value, diagnostics }: PhaseResult<Result | undefined>): Result => {
+    printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
+    if (value === undefined || hasErrors(diagnostics)) throw new InputProblem(`${source.name} cannot run.`);
+    return value;
+  };
+  const statements = [
+    ...(config ? [parseConfig(config)] : []),
+    ...args.const.map((text) => parseConstant(new Source(ofFlag, text))),
+  ]
+    .map((parsed) => accepted<GivenConstants<Value>>(parsed))
+    .reduce<readonly Statement[]>(
+      (earlier, { values, replacements }) => overlaid(earlier, [...values, ...replacements]),
+      [],
+    );
+  let [derived, overridden, removed]: [readonly Statement[], string[], string[]] = [[], [], []];
+  const values: Record<string, Uint8Array> = {};
+  const configure = (spec: LoweredSpec): LoweredSpec => {
+    const isConstant = ({ name, module }: Statement): boolean =>
+      module === undefined && spec.constants.some((one) => one.name === name.text && one.arity === 0);
+    // These stay constants, so that their ASSUMEs are compared and the settings can replace them.
+    derived = statements.filter((one) => 'by' in one && isConstant(one));
+    overridden = statements
+      .filter((one) => !isConstant(one) && ('by' in one || spec.outline.visible.has(one.name.text)))
+      .map(({ name }) => name.text);
+    const given = givenOf(statements.filter((one) => !derived.includes(one)));
+    const bound = accepted(
+      bindConstants(spec, [], given, { defaultInitValue, isStrict: (span) => span.source.name === ofFlag }),
+    );
+    for (const [symbol, value] of bound.values) {
+      // Each value of `F(1) = 2` has become a constant with the name F, but a program sets constants by name.
+      if (bound.constants.find(({ name }) => name === symbol.name) !== symbol)
+        throw new InputProblem(
+          `${config?.name ?? ofFlag}: a run cannot take this form of ${symbol.name}. Define an operator, and write ${symbol.name} <- Operator.`,
+        );
+      values[symbol.name] = encodeValue(value);
+    }
+    const { algorithm } = bound.spec;
+    removed = algorithm?.processes.map(({ name }) => name).filter((name) => leaveOut.includes(name)) ?? [];
+    return {
+      ...bound.spec,
+      constants: bound.constants,
+      algorithm: algorithm && {
+        ...algorithm,
+        processes: algorithm.processes.filter(({ name }) => !removed.includes(name)),
+      },
+    };
+  };
+  const { typescript } = accepted(
+    compileConfigured(source, { findModule, checksSyntax: false, fileName: 'spec.ts' }, configure),
+  );
+  const constantsWith = (own: Encoded): Encoded => {
+    const span = { source, start: 0, end: 0 };
+    const set = Object.entries(own).filter(
+      ([text]) => !statements.some((one) => one.name.text === text && one.span.source.name === ofFlag),
+    );
+    const all = overlaid(
+      statements,
+      set.map(([text, bytes]) => ({
+        name: { text, span },
+        value: decodeValue(bytes),
+        module: undefined,
+        span,
+      })),
+    );
+    const computed = derived
+      .filter((one) => all.includes(one))
+      .map((one) => [one.name.text, evaluate(one, all, args, terminal)] as const);
+    return { ...values, ...Object.fromEntries([...set, ...computed]) };
+  };
+  return { typescript, config: config?.name, overridden, removed, values, constantsWith };
+}
+
+function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {
+  return [...earlier.filter(({ name }) => !later.some((one) => one.name.text === name.text)), ...later];
+}
+
+function givenOf(statements: readonly Statement[]): GivenConstants<Value> {
+  return {
+    values: statements.filter((one) => 'value' in one),
+    replacements: statements.filter((one) => 'by' in one),
+  };
+}
+
+function evaluate(
+  { name, span }: Statement,
+  all: readonly Statement[],
+  args: ConfiguredArguments,
+  terminal: Terminal,
+): Uint8Array {
+  const session = new ExpressionSession(
+    { ...args, extends: [], constants: givenOf(all) },
+    { ...terminal, out: terminal.error },
+  );
+  const outcome = session.evaluate(session.source('constant', name.text));
+  if (outcome.kind === 'problems') printDiagnostics(outcome.diagnostics, terminal);
+  try {
+    if (outcome.kind === 'value') return encodeValue(outcome.value);
+    throw new Error(outcome.kind === 'failed' ? outcome.failure.message : 'its replacement has errors');
+  } catch (cause) {
+    const place = `${span.source.name}:${span.source.positionAt(span.start).line}`;
+    throw new InputProblem(
+      `${place}: cannot compute ${name.text}: ${causeOf(cause)}. Give it a value with --const.`,
+      { cause },
+    );
+  }
+}

@@ -1,0 +1,11 @@
+import { createRequire } from 'node:module';
+import type * as Host from './host.ts';
+
+/** No other verb loads the launcher. */
+export async function loadHost(): Promise<typeof Host> {
+  return (
+    import.meta.url.endsWith('.ts')
+      ? await import(new URL('host.ts', import.meta.url).href)
+      : createRequire(import.meta.url)('#launching/host')
+  ) as typeof Host;
+}

@@ -1,0 +1,293 @@
+/** Decides for each `ref` argument whether a node can create its resource, and from what. */
+import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import type { BindableModel } from '../../../catalogue/resource-models.ts';
+import {
+  anyCore,
+  boundSymbols,
+  coreChildren,
+  coreNodes,
+  definitionChildren,
+  definitionUsedBy,
+  mapCore,
+  substituted,
+} from '../../lower/index.ts';
+import type { Core, CoreArgument, LoweredAlgorithm, LoweredSpec } from '../../lower/index.ts';
+import { resourceStates } from '../../resolve/index.ts';
+import type { ConstantSymbol } from '../../resolve/index.ts';
+import { spanText } from '../../source/index.ts';
+import { modelLayout } from '../model/layout.ts';
+import type { ModelDeclaration, ModelLayout } from '../model/layout.ts';
+import { constantNamesIn } from '../program/needed-constants.ts';
+import type { SpecTypes } from '../types/derive.ts';
+import { alternativesOf, expressionsOf, unionOf } from '../types/spec-type.ts';
+import type { SpecType } from '../types/spec-type.ts';
+import { isSelf } from './computable.ts';
+import type { Computable } from './computable.ts';
+import { mappedParameters } from './processes.ts';
+import type { MappedParameter } from './processes.ts';
+import { variableUses } from './variable-uses.ts';
+import type { VariableUse } from './variable-uses.ts';
+
+export interface BoundParameter extends MappedParameter {
+  /** Undefined if the host must create the resource. */
+  readonly model?: BindableModel;
+  /** The variable's initial value. With `isOwnElement`, that of the element. */
+  readonly initial?: Core | undefined;
+  /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. */
+  readonly elements?: readonly Core[] | undefined;
+  readonly reads?: SpecType | undefined;
+  readonly writes?: SpecType | undefined;
+}
+
+/** These macros neither change the variable nor decide its resource. */
+const bystanders: readonly unknown[] = ['MailboxLength', 'FailureDetector', 'Placeholder'];
+/** A read of these leaves the variable as it is. */
+const passive: readonly unknown[] = [
+  'SharedVariable',
+  'Immutable',
+  'Persistent',
+  'PersistentLog',
+  'FileSystem',
+];
+
+/** A new resource of these has no `contents`. */
+const startingEmpty = [
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'Channel',
+  'IntervalChannel',
+  'PersistentLog',
+  'Timer',
+  'ElectionTimer',
+  'Task',
+  'Crdt',
+];
+const contents = ['unread', 'values', 'entries', 'expired', 'status', 'changes'];
+
+export class Bindings {
+  readonly parameters: readonly BoundParameter[];
+  /** The ordinary processes, with the global variables that they change. */
+  readonly environment: readonly { readonly declaration: ModelDeclaration; readonly changes: string[] }[];
+  private readonly spec: LoweredSpec;
+  private readonly types: SpecTypes;
+  private readonly computable: Computable;
+  private readonly layout: ModelLayout;
+  private readonly uses = new Map<unknown, readonly VariableUse[]>();
+  private readonly users = new Map<unknown, MappedParameter[]>();
+
+  constructor(spec: LoweredSpec, algorithm: LoweredAlgorithm, types: SpecTypes, computable: Computable) {
+    [this.spec, this.types, this.computable] = [spec, types, computable];
+    this.layout = modelLayout(algorithm);
+    const mapped = mappedParameters(algorithm);
+    for (const one of mapped) {
+      const key = one.mapping.variable ?? one;
+      this.users.set(key, [...(this.users.get(key) ?? []), one]);
+    }
+    this.environment = this.layout.declarations.flatMap((declaration) => {
+      const uses = this.usesIn(declaration);
+      this.uses.set(declaration.instance, uses);
+      const changes = new Set(uses.flatMap(({ isWrite, variable }) => (isWrite ? variable.name : [])));
+      return declaration.instance === undefined ? [{ declaration, changes: [...changes] }] : [];
+    });
+    this.parameters = mapped.map((one) => this.bound(one));
+  }
+
+  /** All arguments that are the same variable, this one included. */
+  usersOf(one: MappedParameter): readonly MappedParameter[] {
+    return this.users.get(one.mapping.variable) ?? [one];
+  }
+
+  /** A host may pass other values than the model does, so the keys keep the value parameters as names. */
+  private usesIn(declaration: ModelDeclaration): readonly VariableUse[] {
+    const { instance, body } = declaration;
+    const standIns = new Map<object, Core>();
+    const args = (instance?.args ?? []).map((argument, position) => {
+      const [parameter, { span }] = [body.params[position], argument];
+      if (parameter === undefined || parameter.ref) return argument;
+      const symbol = { kind: 'constant', name: parameter.name, arity: 0, span } as ConstantSymbol;
+      standIns.set(symbol, { kind: 'name', symbol: parameter, span });
+      return { kind: 'value', value: { kind: 'name', symbol, span }, span } as const;
+    });
+    const isConstant = (core: Core): boolean => this.computable.obstacleIn(core) === undefined;
+    const restored = (keys: Core): Core =>
+      mapCore(keys, (node) => (node.kind === 'name' ? standIns.get(node.symbol) : undefined));
+    return variableUses(
+      { ...declaration, instance: instance && { ...instance, args } },
+      this.layout,
+      isConstant,
+    ).map((use) => ({ ...use, keys: use.keys && restored(use.keys) }));
+  }
+
+  private usesOf({ instance, parameter }: MappedParameter): readonly VariableUse[] {
+    return this.uses.get(instance)?.filter((use) => use.parameter === parameter) ?? [];
+  }
+
+  private readsOf(one: MappedParameter): readonly (string | undefined)[] {
+    return this.usesOf(one).flatMap(({ isWrite, keys }) => (isWrite ? [] : [keys && keyOf(keys)]));
+  }
+
+  /** `if (self = 1) { m := net[1] }` is in the code of all processes, but only one of them may open that mailbox. */
+  private hasOtherReader(one: MappedParameter, keys: Core): boolean {
+    if (anyCore(keys, (node) => node.kind === 'name' && node.symbol.kind !== 'constant')) return false;
+    const others = this.usersOf(one).filter(
+      (user) => user.instance !== one.instance && isMailbox(user.mapping.macro),
+    );
+    return (
+      one.instance.relation === '\\in' || others.some((user) => this.readsOf(user).includes(keyOf(keys)))
+    );
+  }
+
+  /** True if the spec builds or changes the state of a model by hand, as in `[NewChannel(1) EXCEPT !.values = <<7>>]`. */
+  private isFilled(initial: Core | undefined): boolean {
+    const nodes = new Set<CoreArgument>(initial && [initial]);
+    // Iterating over a Set also visits the elements added on the way.
+    for (const node of nodes) {
+      if (
+        node.kind === 'except' ||
+        (node.kind === 'record' && node.fields.some(({ name }) => contents.includes(name)))
+      )
+        return true;
+      const used = definitionUsedBy(node);
+      if (used !== undefined && this.spec.outline.libraries.has(used)) continue;
+      const { definition } = (used && this.spec.operators.find(({ symbol }) => symbol === used)) ?? {};
+      for (const next of [...coreChildren(node), ...(definition ? definitionChildren(definition) : [])])
+        nodes.add(next);
+    }
+    return false;
+  }
+
+  private bound(one: MappedParameter): BoundParameter {
+    const { instance, parameter, mapping } = one;
+    const model = bindableModelOf(mapping);
+    if (model === undefined) return one;
+    const traits = modelTraits[model];
+    const users = this.usersOf(one).filter(
+      (user) => user === one || !bystanders.includes(bindableModelOf(user.mapping)),
+    );
+    const isOwnElement =
+      parameter.arity > 0 &&
+      !['one', 'none'].includes(traits.indices) &&
+      model !== 'Replicated' &&
+      users.every(
+        (user) => user.parameter.arity > 0 && this.usesOf(user).every(({ keys }) => isOnlySelf(keys)),
+      );
+    const isShared =
+      traits.isLocal === true &&
+      mapping.variable !== undefined &&
+      !isOwnElement &&
+      users.some((user) => user.instance !== instance || instance.relation === '\\in') &&
+      (!passive.includes(model) || users.some((user) => user.mapping.uses.includes('w')));
+    const hasState = traits.hasState === true && (model !== 'Dummy' || mapping.uses.includes('r'));
+    const whole = hasState ? this.computable.initially(one.argument) : undefined;
+    const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
+    const facts = { ...mapping, ...(isOwnElement && { isOwnElement }), ...(isShared && { isShared }) };
+    const obstacle =
+      this.obstacleOf({ ...one, mapping: facts }, model, users) ??
+      (hasState && initial === undefined
+        ? 'its variable has no single initial value that a program can compute'
+        : undefined);
+    // A binding of a CRDT is judged by its initial value.
+    if (obstacle !== undefined)
+      return { ...one, mapping: { ...facts, obstacle }, initial: model === 'Crdt' ? initial : undefined };
+    const isReader = isMailbox(model) || model === 'MailboxLength';
+    const keys = this.usesOf(one).flatMap((use) => (isReader && use.isWrite ? [] : [use.keys]));
+    const isKnown = (set: Core | undefined): set is Core =>
+      set !== undefined && !(isReader && this.hasOtherReader(one, set));
+    const elements = (isReader || isShared) && keys.every(isKnown) ? keys : undefined;
+    const [reads, writes] = (['reads', 'writes'] as const).map((role) =>
+      model === 'Replicated' && parameter.arity > 0
+        ? undefined
+        : partOf(this.types.of(`${instance.archetype}.${parameter.name}`, role), traits[role]),
+    );
+    const schemas = expressionsOf([reads ?? [], writes ?? []].flat());
+    const constants = constantNamesIn(
+      [initial ?? [], isReader ? (elements ?? []) : [], schemas].flat(),
+      this.spec,
+    );
+    return {
+      ...one,
+      mapping: { ...facts, ...(constants.length > 0 && { constants }) },
+      model,
+      initial,
+      elements,
+      reads,
+      writes,
+    };
+  }
+
+  private obstacleOf(
+    one: MappedParameter,
+    model: BindableModel,
+    users: readonly MappedParameter[],
+  ): string | undefined {
+    const { variable, arity = 0, isOwnElement } = one.mapping;
+    const { indices, isLocal, hasState } = modelTraits[model];
+    if (indices === 'one' && arity !== 1) return `${model} needs exactly one index`;
+    if (indices === 'none' && arity > 0) return `each index would need a ${model} of its own`;
+    if (indices === 'self' && arity > (isOwnElement === true ? 1 : 0))
+      return 'it has another index than self';
+    if (isMailbox(model) && variable === undefined) return 'its mailboxes are no global variable';
+    if (model === 'MailboxLength' && !users.some(({ mapping }) => isMailbox(bindableModelOf(mapping))))
+      return 'no parameter maps its variable via TcpMailbox or RelaxedMailbox';
+    if (model === 'MailboxLength') {
+      const own = users
+        .filter((user) => user !== one && user.instance === one.instance)
+        .flatMap((user) => this.readsOf(user));
+      if (this.usesOf(one).some(({ keys }) => !isOnlySelf(keys) && !own.includes(keys && keyOf(keys))))
+        return 'it counts a mailbox that the process does not read';
+    }
+    if (bystanders.includes(model)) return undefined;
+    if (model === 'Endpoint' && users.length > 1 && users.some(({ mapping }) => mapping.uses === 'w'))
+      return `one parameter reads the calls of ${variable}, and another answers them`;
+    if (startingEmpty.includes(model) && this.isFilled(this.computable.initially(one.argument)))
+      return `its initial state is not that of ${resourceStates[model]?.[1].split(/\W/)[0]}`;
+    const rivals = users.filter((user) => isOwnElement !== true || user.instance === one.instance);
+    const other = rivals.find((user) => baseOf(user) !== baseOf(one))?.mapping;
+    if (other !== undefined) return `${other.place} maps ${variable} via ${other.macro ?? 'no macro'}`;
+    const writer = this.environment.find(({ changes }) => changes.includes(variable ?? ''));
+    if (writer !== undefined && (isLocal ?? hasState) === true)
+      return `the process ${writer.declaration.name}, which is not compiled, changes ${variable}`;
+    return undefined;
+  }
+}
+
+function baseOf({ mapping }: MappedParameter): string | undefined {
+  const model = bindableModelOf(mapping);
+  return model && (modelTraits[model].base ?? model);
+}
+
+function isOnlySelf(keys: Core | undefined): boolean {
+  return keys?.kind === 'set' && keys.elements.every(isSelf);
+}
+
+/** `[i \in Ids |-> e][self]` needs no `Ids`, which often only the model knows. */
+function elementAtSelf(whole: Core): Core {
+  const { span } = whole;
+  const self: Core = { kind: 'name', symbol: { kind: 'self', name: 'self', span: undefined }, span };
+  if (whole.kind === 'function') {
+    const names = boundSymbols(whole.bounds);
+    if (names.length === 1 && whole.bounds[0]?.patterns[0] === names[0])
+      return substituted(whole.body, names, [self]);
+  }
+  return { kind: 'functionApplication', function: whole, args: [self], span };
+}
+
+/** The type of a field, in the records that have it. */
+function partOf(type: SpecType | undefined, field: string | undefined): SpecType | undefined {
+  if (type === undefined || field === undefined) return undefined;
+  if (field === '') return type;
+  const shapes = alternativesOf(type);
+  if (!shapes.every((shape) => shape.kind === 'record')) return undefined;
+  const parts = shapes.flatMap(({ fields }) =>
+    fields.flatMap(([name, part]) => (name === field ? [part] : [])),
+  );
+  return parts.length === 0 ? undefined : unionOf(parts);
+}
+
+/** Equal for equal sets. Names were replaced by their values, so equal text at the top would not be enough. */
+export function keyOf(set: Core): string {
+  return coreNodes(set.kind === 'set' ? set.elements : [set])
+    .map((node) => (node.kind === 'name' ? node.symbol.name : spanText(node.span)))
+    .concat(set.kind)
+    .join('\0');
+}

@@ -1,0 +1,41 @@
+import type { Mapping } from '../../../catalogue/resource-models.ts';
+import type { Core, LoweredAlgorithm, LoweredArchetype, LoweredInstance } from '../../lower/index.ts';
+import { isOfLibrary } from '../../resolve/index.ts';
+import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
+import { placeOf } from '../program/section-helpers.ts';
+import { directionsIn } from '../types/directions.ts';
+
+export interface MappedParameter {
+  readonly instance: LoweredInstance;
+  readonly parameter: ArchetypeParameterSymbol;
+  /** The global variable, or the expression from which each process gets its own. */
+  readonly argument: Core;
+  readonly mapping: Mapping;
+}
+
+export function archetypeOf(instance: LoweredInstance, { archetypes }: LoweredAlgorithm): LoweredArchetype {
+  return archetypes.find(({ name }) => name === instance.archetype) as LoweredArchetype;
+}
+
+/** The `ref` parameters of all `instance` lines. */
+export function mappedParameters(algorithm: LoweredAlgorithm): readonly MappedParameter[] {
+  const { reads, writes } = directionsIn([...algorithm.archetypes, ...algorithm.procedures]);
+  return algorithm.instances.flatMap((instance) =>
+    archetypeOf(instance, algorithm).params.flatMap((parameter, position) => {
+      const given = instance.args[position];
+      if (!parameter.ref || given === undefined) return [];
+      const macro = algorithm.mappingMacros.find(({ name }) => name === instance.mappings[position]);
+      const mapping: Mapping = {
+        place: placeOf(instance.mappingSpans[position] ?? given.span),
+        ...(macro && { macro: macro.name }),
+        ...(macro && !isOfLibrary(macro.span.source) && { isOwnMacro: true }),
+        ...(given.kind === 'variable' && { variable: given.variable.name }),
+        ...(parameter.arity > 0 && { arity: parameter.arity }),
+        uses: `${reads.has(parameter) ? 'r' : ''}${writes.has(parameter) ? 'w' : ''}`,
+      };
+      const argument: Core =
+        given.kind === 'value' ? given.value : { kind: 'name', symbol: given.variable, span: given.span };
+      return [{ instance, parameter, argument, mapping }];
+    }),
+  );
+}

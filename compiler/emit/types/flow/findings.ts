@@ -1,0 +1,317 @@
+/**
+ * An operator, a macro or a procedure may serve several types, so a field or a tag in it is wrong only if it fits none of
+ * them. In doubt, only an evident misspelling counts: a word that is close to a right one and occurs nowhere else.
+ */
+import { editDistance } from '../../../../catalogue/edit-distance.ts';
+import { closest, relatedAt, warningAt } from '../../../diagnostics/index.ts';
+import type { Diagnostic, RelatedSpan } from '../../../diagnostics/index.ts';
+import { mapSpec } from '../../../lower/index.ts';
+import type { Core, LoweredSpec } from '../../../lower/index.ts';
+import { isOfLibrary } from '../../../resolve/index.ts';
+import { spanText, startsIn } from '../../../source/index.ts';
+import type { Span } from '../../../source/index.ts';
+import { shortText } from '../../program/site-table.ts';
+import { typesIn } from '../spec-type.ts';
+import type { SpecType } from '../spec-type.ts';
+import { any } from '../value-types.ts';
+import type { Shape } from '../value-types.ts';
+import { fieldsIn, misfitsOf, tagsIn } from './misfits.ts';
+import type { Misfit } from './misfits.ts';
+import { nothing, placeholder } from './type-pool.ts';
+import type { TypePool } from './type-pool.ts';
+
+/** A type that a value must have. `subject` completes "does not fit", and `span` is that of the annotation. */
+export interface Expectation {
+  readonly type: SpecType;
+  readonly subject: string;
+  readonly span?: Span;
+}
+
+/** One visit of a field, or of a comparison with `other`. */
+interface Visit {
+  readonly span: Span;
+  readonly type: SpecType;
+  readonly other: SpecType | string;
+}
+
+interface Occurrence {
+  readonly word: string;
+  readonly span: Span;
+  readonly role: 'string' | 'built' | 'selected';
+}
+
+const isSame = (a: Span, b: Span): boolean => a.start === b.start && a.end === b.end && a.source === b.source;
+
+export class Findings {
+  /** The initial values of unannotated locals. One such as "none" need not fit where the local goes later. */
+  readonly initials = new Set<SpecType>();
+  private readonly spec: LoweredSpec;
+  private readonly pool: TypePool;
+  /** By the start of their span. */
+  private visits = new Map<number, Visit[]>();
+  /** Each is judged at the end, when all visits are known. */
+  private suspicions: (() => Diagnostic | undefined)[] = [];
+  /** For each field of each annotated union, its tags in all variants. */
+  private tagGroups: readonly (readonly Shape[])[] | undefined;
+  private tags: readonly string[] | undefined;
+  private occurrences: Occurrence[] | undefined;
+
+  constructor(spec: LoweredSpec, pool: TypePool) {
+    this.spec = spec;
+    this.pool = pool;
+  }
+
+  /** Returns the warnings, one for each place, and forgets all. */
+  take(): readonly Diagnostic[] {
+    const found = this.suspicions
+      .flatMap((judge) => judge() ?? [])
+      .filter(({ span }) => !isOfLibrary(span.source));
+    [this.visits, this.suspicions] = [new Map(), []];
+    return found.filter((one, at) => found.findIndex(({ span }) => isSame(span, one.span)) === at);
+  }
+
+  /** Notes that the text at `span` selects a field from a value of this type. */
+  field(type: SpecType, name: string, span: Span): void {
+    const { pool } = this;
+    const visits = this.note({ span, type, other: name });
+    if (type.kind === 'any' || type === nothing || this.mayHave(type, name)) return;
+    this.suspicions.push(() => {
+      const types = visits
+        .filter((visit) => visit.other === name && isSame(visit.span, span))
+        .map((visit) => visit.type);
+      if (types.some((one) => one !== any && this.mayHave(one, name))) return undefined;
+      const shapes = types.flatMap(pool.shapesOf);
+      const others = this.occurrencesOf(name).filter(
+        (one) => one.role !== 'selected' && !isSame(one.span, span),
+      );
+      // The spec may test for the field, as in `"name" \in DOMAIN r`.
+      if (others.some(({ role }) => role === 'string') && !this.isTag(name)) return undefined;
+      const fields = fieldsIn(shapes);
+      const near = nearest(name, fields);
+      const isCertain =
+        shapes.some((shape) => pool.declared.has(shape)) && shapes.every(({ kind }) => kind !== 'any');
+      if (!isCertain && (near === undefined || others.length > 0)) return undefined;
+      const otherwise = fields.length > 0 ? listed(fields) : 'a record';
+      const message = `This value has no field ${name}. Here it is ${this.described(shapes)}.`;
+      return warning(wordIn(span, name) ?? span, message, name, near, otherwise, []);
+    });
+  }
+
+  /** Notes that `subject`, of this type, is compared with the value at `span`. */
+  comparison(subject: Core, type: SpecType, other: SpecType, span: Span): void {
+    const { pool } = this;
+    if (other.kind === 'any') return;
+    const visits = this.note({ span, type, other });
+    if (type.kind === 'any' || !pool.shapesOf(type).some((shape) => pool.declared.has(shape))) return;
+    for (const misfit of misfitsOf(other, type, pool)) {
+      if (misfit.kind === 'value' || !pool.origins.has(misfit.actual)) continue;
+      this.suspicions.push(() => {
+        if (!misfit.isCertain && this.isTag(misfit.word)) return undefined;
+        const candidates = misfit.kind === 'tag' ? this.withExcludedTags(misfit) : misfit.candidates;
+        if (candidates.includes(misfit.word)) return undefined;
+        const isAlike = (one: Visit['other']): boolean =>
+          typeof one !== 'string' && !misfitsOf(one, other, pool).some(({ isCertain }) => isCertain);
+        const isShared = visits.some(
+          (visit) =>
+            isSame(visit.span, span) &&
+            isAlike(visit.other) &&
+            !misfitsOf(other, visit.type, pool).some(({ isCertain }) => isCertain),
+        );
+        const expectation = { type, subject: `the type of ${shortText(subject.span)}` };
+        return this.judged({ ...misfit, candidates }, expectation, span, isShared);
+      });
+    }
+  }
+
+  /** Notes a value that an annotation describes. Returns false if it cannot fit. */
+  value(type: SpecType, expectation: Expectation, span: Span, isInDoubt: boolean): boolean {
+    const misfits = misfitsOf(type, expectation.type, this.pool);
+    for (const misfit of misfits)
+      this.suspicions.push(() => this.judged(misfit, expectation, span, isInDoubt));
+    return !misfits.some(({ isCertain }) => isCertain);
+  }
+
+  /** Returns the growing list of the visits that start where this one does. */
+  private note(visit: Visit): readonly Visit[] {
+    let visits = this.visits.get(visit.span.start);
+    if (visits === undefined) this.visits.set(visit.span.start, (visits = []));
+    visits.push(visit);
+    return visits;
+  }
+
+  private mayHave(type: SpecType, name: string): boolean {
+    const { pool } = this;
+    return pool.shapesOf(type).some((shape) => {
+      if (shape.kind === 'record')
+        return shape.fields.some((field) => field[0] === name) || pool.open.has(shape);
+      return shape.kind === 'function' || shape === any;
+    });
+  }
+
+  private isTag(word: string): boolean {
+    this.tags ??= tagsIn([...this.pool.declared].filter((type) => type.kind === 'oneOf'));
+    return this.tags.includes(word);
+  }
+
+  /** To test for a variant that an earlier condition has excluded is redundant, but not wrong. */
+  private withExcludedTags({ expected, candidates }: Misfit): readonly string[] {
+    const { pool } = this;
+    this.tagGroups ??= [...pool.declared]
+      .filter(({ kind }) => kind === 'union')
+      .flatMap((union) => {
+        const groups = new Map<string, Shape[]>();
+        for (const variant of pool.shapesOf(union))
+          if (variant.kind === 'record')
+            variant.fields.forEach((field) => {
+              const tags = pool.shapesOf(field[1]);
+              if (tags[0]?.kind === 'oneOf') groups.set(field[0], tags.concat(groups.get(field[0]) ?? []));
+            });
+        return [...groups.values()];
+      });
+    const siblings = this.tagGroups.filter((shapes) => shapes.some((shape) => expected.includes(shape)));
+    return [...new Set([...candidates, ...tagsIn(siblings.flat())])];
+  }
+
+  private judged(
+    misfit: Misfit,
+    { subject, span: annotation }: Expectation,
+    use: Span,
+    isInDoubt: boolean,
+  ): Diagnostic | undefined {
+    const { kind, word, candidates, actual, expected, field } = misfit;
+    const core = this.pool.origins.get(actual);
+    const origin = core === undefined || isOfLibrary(core.span.source) ? undefined : spanOf(word, core);
+    const near = nearest(word, candidates);
+    if (isInDoubt || !misfit.isCertain) {
+      if (near === undefined || origin === undefined || spanText(origin) !== word) return undefined;
+      const places = this.occurrencesOf(word).map(({ span }) => span);
+      if (places.some((span) => !isSame(span, places[0] as Span))) return undefined;
+      if (kind === 'tag' && typesIn([...this.initials]).includes(actual)) return undefined;
+    }
+    const isInside = origin !== undefined && startsIn(origin, use);
+    const span = isInside || near !== undefined || isOfLibrary(use.source) ? (origin ?? use) : use;
+    const related = [
+      ...(isInside || isOfLibrary(use.source)
+        ? []
+        : span === use
+          ? relatedAt(origin, 'the value comes from here')
+          : relatedAt(use, 'used here')),
+      ...relatedAt(annotation, 'the annotation'),
+    ];
+    const wanted = this.described(expected);
+    const texts: Record<Misfit['kind'], readonly [what: string, choices: string]> = {
+      tag: [`The tag "${word}"`, listed(candidates.map((tag) => `"${tag}"`))],
+      extraField: [`The field ${word}`, wanted],
+      missingField: [`A record without the field ${word}`, wanted],
+      value: [
+        `The ${field === undefined ? 'value' : `field ${field}`} is ${this.described([actual])}, which`,
+        wanted,
+      ],
+    };
+    const [what, choices] = texts[kind];
+    return warning(
+      span,
+      `${what} does not fit ${subject}.`,
+      word,
+      near,
+      choices,
+      related,
+      kind === 'tag' ? '"' : '',
+    );
+  }
+
+  private described(shapes: readonly Shape[]): string {
+    const names = {
+      any: 'unknown',
+      boolean: 'a Boolean',
+      string: 'a string',
+      integer: 'an integer',
+      natural: 'a natural number',
+      subset: 'a set',
+      sequence: 'a sequence',
+      function: 'a function',
+    };
+    const texts = shapes
+      .filter((shape) => shape !== placeholder && shape !== any)
+      .flatMap((shape) => {
+        if (shape.kind === 'oneOf')
+          return shape.values.map((value) =>
+            typeof value === 'string' ? `"${value}"` : String(value).toUpperCase(),
+          );
+        if (shape.kind === 'range') return `a number in ${shape.low}..${shape.high}`;
+        if (shape.kind === 'record') return `a record [${fieldsIn([shape]).join(', ')}]`;
+        return 'parts' in shape ? `a tuple of length ${shape.parts.length}` : names[shape.kind];
+      });
+    return listed([...new Set(texts)], 3);
+  }
+
+  private occurrencesOf(wanted: string): readonly Occurrence[] {
+    if (this.occurrences === undefined) {
+      const found: Occurrence[] = (this.occurrences = []);
+      mapSpec(this.spec, (core) => {
+        const { span } = core;
+        if (core.kind === 'field') found.push({ word: core.name, span, role: 'selected' });
+        else if (core.kind === 'string')
+          found.push({
+            word: core.value,
+            span,
+            role: spanText(span).startsWith('"') ? 'string' : 'selected',
+          });
+        else if ('fields' in core)
+          for (const { name } of core.fields) found.push({ word: name, span, role: 'built' });
+        return undefined;
+      });
+    }
+    return this.occurrences.filter(({ word, span }) => word === wanted && !isOfLibrary(span.source));
+  }
+}
+
+function warning(
+  span: Span,
+  message: string,
+  word: string,
+  near: string | undefined,
+  choices: string,
+  related: readonly RelatedSpan[],
+  quote = '',
+): Diagnostic {
+  const hint =
+    near === undefined
+      ? `Use ${choices}, or change the annotation.`
+      : `Did you mean ${quote}${near}${quote}?`;
+  return warningAt('MP919', span, message, {
+    hint,
+    related,
+    fix: spanText(span) === word ? near : undefined,
+  });
+}
+
+/** Fields are often as short as `id`, and there are few to choose from. */
+function nearest(word: string, candidates: readonly string[]): string | undefined {
+  return (
+    closest(word, candidates) ?? candidates.find((one) => one.length > 1 && editDistance(word, one) === 1)
+  );
+}
+
+function listed(items: readonly string[], most = 8): string {
+  const shown = items.length > most ? [...items.slice(0, most), `one of ${items.length - most} more`] : items;
+  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} or ${shown.at(-1)}`;
+}
+
+/** The last occurrence of a word. */
+function wordIn(span: Span, word: string): Span | undefined {
+  const start = span.start + spanText(span).lastIndexOf(word);
+  return start < span.start || word === '' ? undefined : { ...span, start, end: start + word.length };
+}
+
+/** The word in a string or among the fields of a record, or else the whole expression. */
+function spanOf(word: string, core: Core): Span {
+  const { span } = core;
+  if (core.kind === 'string') return wordIn(span, word) ?? span;
+  const value = 'fields' in core ? core.fields.find(({ name }) => name === word)?.value.span : undefined;
+  if (value === undefined) return span;
+  // The value stands elsewhere if it is the argument of a macro.
+  const text = spanText(startsIn(value, span) ? { ...span, end: value.start } : span);
+  const at = [...text.matchAll(/(\w+)\s*(?:\|->|↦|:)/g)].findLast((match) => match[1] === word)?.index;
+  return at === undefined ? span : { ...span, start: span.start + at, end: span.start + at + word.length };
+}

@@ -1,0 +1,132 @@
+import { primitiveOf } from '../spec-type.ts';
+import type { Literal, SpecType } from '../spec-type.ts';
+import { any, onlyValueOf, valuesIn } from '../value-types.ts';
+import type { Shape } from '../value-types.ts';
+import { placeholder } from './type-pool.ts';
+import type { RecordShape, TypePool } from './type-pool.ts';
+
+/** A part of a value that is outside the expected type. */
+export interface Misfit {
+  readonly kind: 'tag' | 'extraField' | 'missingField' | 'value';
+  readonly actual: Shape;
+  readonly expected: readonly Shape[];
+  /** The tag or the field, and those that could stand in its place. */
+  readonly word: string;
+  readonly candidates: readonly string[];
+  /** The innermost field around the part. */
+  readonly field?: string;
+  /** False if another alternative of the value may fit. */
+  readonly isCertain: boolean;
+}
+
+const anyCertain = (misfits: readonly Misfit[]): boolean => misfits.some(({ isCertain }) => isCertain);
+
+/** One of the results is certain only if the types share no value, apart from empty collections. */
+export function misfitsOf(actual: SpecType, expected: SpecType, pool: TypePool): readonly Misfit[] {
+  if (actual === expected || actual.kind === 'any') return [];
+  const all = pool.shapesOf(expected);
+  const known = all.filter((shape) => shape !== placeholder);
+  if (known.length === 0 || known.some((shape) => shape === any)) return [];
+  const each = pool.shapesOf(actual).map((shape) => ofShape(shape, known, pool));
+  return known.length === all.length && each.every(anyCertain)
+    ? each.flat()
+    : each
+        .flat()
+        .flatMap((misfit) => (pool.origins.has(misfit.actual) ? { ...misfit, isCertain: false } : []));
+}
+
+export function tagsIn(shapes: readonly Shape[]): readonly string[] {
+  const values = shapes.flatMap((shape) => (shape.kind === 'oneOf' ? shape.values : []));
+  return [...new Set(values.filter((value) => typeof value === 'string'))];
+}
+
+export function fieldsIn(shapes: readonly Shape[]): readonly string[] {
+  return [
+    ...new Set(
+      shapes.flatMap((shape) => (shape.kind === 'record' ? shape.fields.map(([name]) => name) : [])),
+    ),
+  ];
+}
+
+export function admits(shape: Shape, value: Literal): boolean {
+  if (shape.kind === 'oneOf') return shape.values.includes(value);
+  if (shape.kind === 'range') return typeof value === 'number' && shape.low <= value && value <= shape.high;
+  if (shape.kind === 'natural') return typeof value === 'number' && value >= 0;
+  return shape.kind === 'any' || primitiveOf(shape) === typeof value;
+}
+
+function ofShape(actual: Shape, expected: readonly Shape[], pool: TypePool): readonly Misfit[] {
+  if (actual.kind === 'any' || expected.includes(actual) || pool.open.has(actual)) return [];
+  const whole: Misfit = { kind: 'value', actual, expected, word: '', candidates: [], isCertain: true };
+  if (actual.kind === 'oneOf') {
+    const { values } = actual;
+    if (values.length === 0 || values.some((value) => expected.some((shape) => admits(shape, value))))
+      return [];
+    const [word, candidates] = [onlyValueOf(actual), tagsIn(expected)];
+    return [
+      typeof word === 'string' && candidates.length > 0 ? { ...whole, kind: 'tag', word, candidates } : whole,
+    ];
+  }
+  const attempts = expected.flatMap((shape) => {
+    const misfits = against(actual, shape, pool);
+    return misfits === undefined ? [] : [{ shape, misfits }];
+  });
+  const fitting = attempts.filter(({ misfits }) => !anyCertain(misfits));
+  const fewest = (some: typeof attempts): readonly Misfit[] =>
+    some.map(({ misfits }) => misfits).sort((a, b) => a.length - b.length)[0] ?? [whole];
+  if (actual.kind !== 'record' || attempts.length < 2) return fewest(fitting.length > 0 ? fitting : attempts);
+  // A tag is judged by all variants together, and then selects the one that was meant.
+  const variants = pool.join(expected);
+  const tags = actual.fields.flatMap(([field, type]) =>
+    tagsIn(pool.shapesOf(type)).length === 0
+      ? []
+      : misfitsOf(type, pool.valuesOf(variants, field), pool).map((misfit) => ({ field, ...misfit })),
+  );
+  if (fitting.length > 0) return tags.length > 0 ? tags : fewest(fitting);
+  if (anyCertain(tags)) return tags;
+  const meant = attempts.filter(({ misfits }) =>
+    misfits.every(
+      (misfit) => !actual.fields.some(([, type]) => type === misfit.actual && misfit.kind === 'tag'),
+    ),
+  );
+  return fewest(meant.length > 0 ? meant : attempts);
+}
+
+/** Undefined if the shapes are of different kinds. */
+function against(actual: Shape, expected: Shape, pool: TypePool): readonly Misfit[] | undefined {
+  if (expected.kind === 'oneOf')
+    return expected.values.some((value) => admits(actual, value)) ? [] : undefined;
+  if ((primitiveOf(actual) ?? primitiveOf(expected)) !== undefined)
+    return primitiveOf(actual) === primitiveOf(expected) ? [] : undefined;
+  if (actual.kind === 'subset' || expected.kind === 'subset')
+    return actual.kind === expected.kind
+      ? misfitsOf(pool.elementsOf(actual), pool.elementsOf(expected), pool)
+      : undefined;
+  if (actual.kind === 'record' && expected.kind === 'record') return ofRecord(actual, expected, pool);
+  // Records, tuples and sequences are functions too.
+  const kinds = [actual.kind, expected.kind];
+  if (kinds.includes('record') && !kinds.includes('function')) return undefined;
+  if (actual.kind === 'tuple' && expected.kind === 'tuple')
+    return actual.parts.length === expected.parts.length
+      ? actual.parts.flatMap((part, at) => misfitsOf(part, expected.parts[at] as SpecType, pool))
+      : undefined;
+  return valuesIn(actual).flatMap((part) => misfitsOf(part, pool.valuesOf(expected), pool));
+}
+
+function ofRecord(actual: RecordShape, expected: RecordShape, pool: TypePool): readonly Misfit[] {
+  const inside = actual.fields.flatMap(([field, type]) =>
+    misfitsOf(type, pool.valuesOf(expected, field), pool).map((misfit) => ({ field, ...misfit })),
+  );
+  if (pool.open.has(expected)) return inside;
+  const [given, wanted] = [fieldsIn([actual]), fieldsIn([expected])];
+  const extra = given.filter((name) => !wanted.includes(name));
+  const missing = wanted.filter((name) => !given.includes(name));
+  const common = { actual, expected: [expected], isCertain: true };
+  return [
+    ...extra.map((word): Misfit => ({ ...common, kind: 'extraField', word, candidates: missing })),
+    ...missing
+      .slice(extra.length)
+      .map((word): Misfit => ({ ...common, kind: 'missingField', word, candidates: [] })),
+    ...inside,
+  ];
+}

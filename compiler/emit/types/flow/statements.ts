@@ -1,0 +1,433 @@
+import type { Diagnostic } from '../../../diagnostics/index.ts';
+import { anyCore, endsPath } from '../../../lower/index.ts';
+import type {
+  CallStep,
+  Core,
+  IfStep,
+  LoweredArchetype,
+  LoweredSpec,
+  LoweredVariable,
+  Step,
+  WriteStep,
+} from '../../../lower/index.ts';
+import { isOfLibrary } from '../../../resolve/index.ts';
+import type { AnnotationRole, Symbol } from '../../../resolve/index.ts';
+import { startsIn } from '../../../source/index.ts';
+import { stepExpressions } from '../../definitions.ts';
+import { specialNames } from '../../expressions/block.ts';
+import { mappedParameters } from '../../system/processes.ts';
+import type { MappedParameter } from '../../system/processes.ts';
+import { SpecTypes } from '../derive.ts';
+import type { TypedAnnotation } from '../derive.ts';
+import type { SpecType } from '../spec-type.ts';
+import { any, onlyValueOf } from '../value-types.ts';
+import { ExpressionFlow } from './expressions.ts';
+import type { Scope, Surroundings } from './expressions.ts';
+import { Findings } from './findings.ts';
+import { modelVariables, nameOf, receiversOf } from './model-state.ts';
+import type { ModelVariable } from './model-state.ts';
+import { TypePool, nothing, placeholder } from './type-pool.ts';
+
+/** Warns of the fields, tags and written values that cannot fit the annotated types. */
+export function typeWarnings(spec: LoweredSpec): readonly Diagnostic[] {
+  if (spec.annotations.length === 0) return [];
+  const types = new SpecTypes(spec);
+  return types.diagnostics.length > 0 ? [] : new StatementFlow(spec, types).warnings();
+}
+
+/** A part of the spec, which is visited again when the type of a local that it reads has grown. */
+interface Task {
+  readonly frame: Frame;
+  readonly visit: () => void;
+}
+
+/** All that a local is ever assigned. */
+interface Cell {
+  type: SpecType;
+  growths: number;
+  readonly readers: Set<Task>;
+}
+
+/** A local or a parameter. A `ref` parameter of a procedure has the cell and the annotations of its target too. */
+interface Slot {
+  readonly cell: Cell;
+  /** The variable or the archetype's parameter at the end of the references. */
+  readonly target: object;
+  readonly annotations: readonly TypedAnnotation[];
+}
+
+/** An archetype, or a procedure as one statement calls it. */
+interface Frame {
+  readonly body?: LoweredArchetype;
+  readonly caller?: Frame | undefined;
+  readonly slots: Map<object, Slot>;
+  readonly callees: Map<CallStep, Frame>;
+}
+
+/** Beyond these limits, a local or the arguments of a procedure are unknown. */
+const mostGrowths = 64;
+const mostTasks = 5000;
+
+class StatementFlow implements Surroundings {
+  private readonly spec: LoweredSpec;
+  private readonly types: SpecTypes;
+  private readonly pool: TypePool;
+  private readonly findings: Findings;
+  private readonly variables: ReadonlyMap<object, ModelVariable>;
+  private readonly mapped: readonly MappedParameter[];
+  private readonly tasks: Task[] = [];
+  private readonly pending = new Set<Task>();
+  /** The bodies that have been entered with unknown arguments. */
+  private readonly entered = new Set<LoweredArchetype>();
+  private expressions: ExpressionFlow;
+  private task: Task = { frame: { slots: new Map(), callees: new Map() }, visit: () => this.model() };
+  /** The `if` statements around the current step, and the locals that the current task has assigned. */
+  private readonly guards: IfStep[] = [];
+  private assigned: object[] = [];
+  private isSecondPass = false;
+
+  constructor(spec: LoweredSpec, types: SpecTypes) {
+    this.spec = spec;
+    this.types = types;
+    this.pool = new TypePool(types.annotations.map(({ type }) => type));
+    this.findings = new Findings(spec, this.pool);
+    this.mapped = spec.algorithm === undefined ? [] : mappedParameters(spec.algorithm);
+    this.variables =
+      spec.algorithm === undefined
+        ? new Map()
+        : modelVariables(spec.algorithm, this.mapped, types, this.pool);
+    this.expressions = new ExpressionFlow(spec, types, this.pool, this.findings, this);
+  }
+
+  warnings(): readonly Diagnostic[] {
+    const { archetypes = [], procedures = [] } = this.spec.algorithm ?? {};
+    this.add(this.task);
+    for (const body of archetypes) if (this.meetsTypes(body)) this.enter(body);
+    this.settle();
+    for (const body of procedures) if (!this.tasks.some(({ frame }) => frame.body === body)) this.enter(body);
+    this.settle();
+    if (this.findings.take().length === 0) return [];
+    // The early visits saw incomplete types, and may have left out other uses of an operator.
+    this.isSecondPass = true;
+    this.expressions = new ExpressionFlow(this.spec, this.types, this.pool, this.findings, this);
+    for (const body of archetypes) this.enter(body);
+    for (const task of this.tasks) this.pending.add(task);
+    this.settle();
+    return this.findings.take();
+  }
+
+  typeOf(symbol: object): SpecType {
+    const { pool, task } = this;
+    const slot = task.frame.slots.get(symbol);
+    if (slot !== undefined) {
+      const annotated = slot.annotations.find(({ roles }) => roles.includes('reads'));
+      if (annotated === undefined) slot.cell.readers.add(task);
+      return annotated?.type ?? slot.cell.type;
+    }
+    const { kind, name } = symbol as Symbol;
+    if (name === 'defaultInitValue') return nothing;
+    if (kind === 'constant') return this.types.of(name) ?? placeholder;
+    if (kind === 'self') return this.types.of(`${task.frame.body?.name}.self`) ?? any;
+    const variable = this.variables.get(symbol);
+    if (variable === undefined) return any;
+    const { type, initial, isPlain, isPerProcess } = variable;
+    const own =
+      isPlain === true && initial !== undefined
+        ? pool.join([type, this.expressions.of(initial, undefined)])
+        : type;
+    return isPerProcess ? pool.function(any, own) : own;
+  }
+
+  read(parameter: object, indices: readonly Core[], scope: Scope): SpecType {
+    this.index(parameter, indices, scope);
+    // An annotation of a ref parameter describes one element, but that of a local describes the whole.
+    const own = this.annotationsOf(parameter, 'reads')[0];
+    return own === undefined
+      ? indices.reduce((type) => this.pool.valuesOf(type), this.typeOf(parameter))
+      : this.elementOf(own, indices.length);
+  }
+
+  /** False if every annotation is that of another archetype, to which this one sends nothing. */
+  private meetsTypes(body: LoweredArchetype): boolean {
+    const others = this.spec.algorithm?.archetypes.filter((one) => one !== body) ?? [];
+    return (
+      this.types.annotations.some(
+        ({ target }) => !others.some(({ name }) => target.name.startsWith(`${name}.`)),
+      ) || body.params.some((parameter) => receiversOf(parameter, this.mapped).length > 0)
+    );
+  }
+
+  private add(task: Task): void {
+    this.tasks.push(task);
+    this.pending.add(task);
+  }
+
+  private settle(): void {
+    // Iterating over a Set also visits the elements added on the way.
+    for (const task of this.pending) {
+      this.pending.delete(task);
+      this.task = task;
+      this.assigned = [];
+      task.visit();
+    }
+  }
+
+  /** Visits all that is outside archetypes and procedures. */
+  private model(): void {
+    const { expressions, spec, types } = this;
+    const { instances = [], processes = [], mappingMacros = [], archetypes = [] } = spec.algorithm ?? {};
+    const paramsOf = (archetype: string): LoweredArchetype['params'] =>
+      archetypes.find(({ name }) => name === archetype)?.params ?? [];
+    const expect = (
+      core: Core,
+      type: SpecType | undefined,
+      name: string | undefined,
+      isInDoubt: boolean,
+    ): void => {
+      if (type === undefined) return;
+      expressions.of(core, undefined);
+      expressions.expect(core, { type, subject: `the type of ${name}` }, isInDoubt);
+    };
+    for (const { initial, type, parameter } of this.variables.values())
+      if (initial !== undefined && initial.kind !== 'string') expect(initial, type, parameter, true);
+    for (const { archetype, args } of instances)
+      paramsOf(archetype).forEach(({ name, ref }, at) => {
+        const argument = args[at];
+        if (!ref && argument?.kind === 'value')
+          expect(argument.value, types.of(`${archetype}.${name}`), `${archetype}.${name}`, false);
+      });
+    // Only an annotated constant or variable can bring a type into a definition that no code uses.
+    if (
+      this.variables.size > 0 ||
+      types.annotations.some(({ target }) => target.kind === 'constant') ||
+      this.isSecondPass
+    )
+      for (const { symbol, params } of spec.operators) if (params.length === 0) expressions.call(symbol, []);
+    for (const assumption of spec.assumptions) expressions.of(assumption, undefined);
+    for (const { sections } of processes) for (const { body } of sections) this.steps(body, undefined);
+    for (const { name, span, read, write } of mappingMacros) {
+      if (isOfLibrary(span.source)) continue;
+      const written = instances.flatMap(({ archetype, mappings }) =>
+        paramsOf(archetype)
+          .filter((_, at) => mappings[at] === name)
+          .map((one) => types.of(`${archetype}.${one.name}`, 'writes') ?? any),
+      );
+      this.steps(read, undefined);
+      this.steps(write, { name: specialNames.value, type: this.pool.join(written), outer: undefined });
+    }
+  }
+
+  /** Without a caller, the arguments are unknown. `targets` has the slot behind each `ref` argument. */
+  private enter(body: LoweredArchetype, caller?: Frame, targets: readonly (Slot | undefined)[] = []): Frame {
+    const frame: Frame = { body, caller, slots: new Map(), callees: new Map() };
+    const declare = (symbol: object, type: SpecType, outer?: Slot): void => {
+      const own = this.types.annotations.filter(
+        ({ target }) => target.kind !== 'self' && target.symbol === symbol,
+      );
+      const cell = outer?.cell ?? { type, growths: 0, readers: new Set() };
+      frame.slots.set(symbol, {
+        cell,
+        target: outer?.target ?? symbol,
+        annotations: own.concat(outer?.annotations ?? []),
+      });
+    };
+    const instances = this.spec.algorithm?.instances.filter(({ archetype }) => archetype === body.name) ?? [];
+    // A host may pass other values than the model does.
+    const passed = (at: number): SpecType =>
+      this.pool.join([
+        any,
+        ...instances.map(({ args: { [at]: one } }) =>
+          one?.kind === 'value' ? this.expressions.of(one.value, undefined) : any,
+        ),
+      ]);
+    body.params.forEach((one, at) =>
+      declare(one, one.ref ? any : caller === undefined ? passed(at) : nothing, targets[at]),
+    );
+    for (const { symbol } of body.variables) declare(symbol, nothing);
+    if (caller === undefined && this.entered.has(body)) return frame;
+    if (caller === undefined) this.entered.add(body);
+    this.add({ frame, visit: () => body.variables.forEach((variable) => this.initialise(variable)) });
+    for (const section of body.sections)
+      this.add({ frame, visit: () => this.steps(section.body, undefined) });
+    return frame;
+  }
+
+  private initialise({ symbol, initial }: LoweredVariable): void {
+    if (initial === undefined) return;
+    const { pool, expressions } = this;
+    const value = expressions.of(initial.value, undefined);
+    const isSet = initial.relation === '\\in';
+    const annotations = this.annotationsOf(symbol, 'writes');
+    for (const one of annotations)
+      this.expect(initial.value, one, isSet ? pool.collection('subset', one.type) : one.type);
+    if (annotations.length === 0) this.findings.initials.add(value);
+    this.grow(this.task.frame.slots.get(symbol), isSet ? pool.elementsOf(value) : value);
+  }
+
+  private steps(steps: readonly Step[], scope: Scope): Scope {
+    return steps.reduce((inner, step) => this.step(step, inner), scope);
+  }
+
+  /** Returns the scope after the step. */
+  private step(step: Step, outer: Scope): Scope {
+    const { expressions } = this;
+    switch (step.kind) {
+      case 'read':
+        return { name: step.temporary, type: this.read(step.parameter, step.indices, outer), outer };
+      case 'evaluate':
+        return { name: step.temporary, type: expressions.of(step.value, outer), outer };
+      case 'set': {
+        const slot = this.task.frame.slots.get(step.target);
+        const type = this.assign(slot, step.value, outer);
+        this.assigned.push(step.target);
+        return { name: step.target, type: slot?.annotations[0]?.type ?? type, outer };
+      }
+      case 'write':
+        this.index(step.parameter, step.indices, outer);
+        this.assign(this.task.frame.slots.get(step.parameter), step.value, outer, step.indices.length);
+        this.send(step);
+        return outer;
+      case 'bind':
+        return this.steps(step.body, { name: step.symbol, type: expressions.of(step.value, outer), outer });
+      case 'choose':
+        return this.steps(step.body, {
+          name: step.symbol,
+          type: this.pool.elementsOf(expressions.of(step.set, outer)),
+          outer,
+        });
+      case 'await':
+      case 'assert':
+        expressions.of(step.condition, outer);
+        return expressions.assuming(step.condition, true, outer);
+      case 'if': {
+        expressions.of(step.condition, outer);
+        const scopes = [true, false].map((holds) => expressions.assuming(step.condition, holds, outer));
+        this.guards.push(step);
+        const after = this.branches([step.then, step.else], scopes, outer);
+        this.guards.pop();
+        return after;
+      }
+      case 'either':
+        return this.branches(step.branches, [], outer);
+      case 'call':
+        this.call(step, outer);
+        return outer;
+      default:
+        for (const core of stepExpressions(step)) expressions.of(core, outer);
+        return outer;
+    }
+  }
+
+  private branches(branches: readonly (readonly Step[])[], scopes: readonly Scope[], before: Scope): Scope {
+    const first = this.assigned.length;
+    const ends = branches
+      .map((steps, at) => this.steps(steps, scopes[at] ?? before))
+      .filter((_, at) => !endsPath(branches[at] ?? []));
+    if (ends.length < 2) return ends[0];
+    return [...new Set(this.assigned.slice(first))].reduce<Scope>(
+      (outer, name) => ({ name, type: this.typeOf(name), outer }),
+      before,
+    );
+  }
+
+  private call(step: CallStep, scope: Scope): void {
+    const { frame } = this.task;
+    const body = this.spec.algorithm?.procedures.find(
+      ({ name }) => name === step.procedure,
+    ) as LoweredArchetype;
+    let callee = frame.callees.get(step);
+    if (callee === undefined) {
+      const targets = step.args.map((one) =>
+        one.kind === 'value'
+          ? undefined
+          : frame.slots.get(one.kind === 'variable' ? one.variable : one.parameter),
+      );
+      let active: Frame | undefined = frame;
+      while (active !== undefined && active.body !== body) active = active.caller;
+      if (active === undefined && this.tasks.length < mostTasks) callee = this.enter(body, frame, targets);
+      else if (
+        active !== undefined &&
+        body.params.every((one, at) => !one.ref || targets[at]?.cell === active.slots.get(one)?.cell)
+      )
+        callee = active;
+      else {
+        for (const target of targets) this.grow(target, any);
+        callee = this.enter(body);
+      }
+      frame.callees.set(step, callee);
+    }
+    step.args.forEach((one, at) => {
+      if (one.kind === 'value') this.assign(callee.slots.get(body.params[at] as object), one.value, scope);
+    });
+  }
+
+  private assign(slot: Slot | undefined, value: Core, scope: Scope, indexCount = 0): SpecType {
+    const type = this.expressions.of(value, scope);
+    for (const one of slot?.annotations ?? [])
+      if (one.roles.includes('writes')) this.expect(value, one, this.elementOf(one, indexCount));
+    this.grow(slot, indexCount > 0 ? any : type);
+    return type;
+  }
+
+  /** A message without an annotation of its own should fit that of its receiver. */
+  private send({ parameter, indices: [index], value }: WriteStep): void {
+    const { expressions, types } = this;
+    if (this.annotationsOf(parameter, 'writes').length > 0) return;
+    const all = receiversOf(this.task.frame.slots.get(parameter)?.target ?? parameter, this.mapped);
+    if (all.length === 0) return;
+    const id = index && onlyValueOf(types.ofValue(index));
+    const addressed = all.filter(
+      ({ instance }) => id !== undefined && onlyValueOf(types.ofValue(instance.id)) === id,
+    );
+    const names = [...new Set((addressed.length > 0 ? addressed : all).map(nameOf))];
+    const type = this.pool.join(names.map((name) => types.of(name) ?? any));
+    expressions.expect(value, { type, subject: `the type of ${names.join(' or ')}` }, true);
+  }
+
+  private grow(slot: Slot | undefined, type: SpecType): void {
+    if (slot === undefined || slot.cell.type === any) return;
+    const { cell } = slot;
+    const joined = this.pool.join([cell.type, type]);
+    if (joined === cell.type) return;
+    cell.growths += 1;
+    cell.type = cell.growths > mostGrowths ? any : joined;
+    for (const task of cell.readers) this.pending.add(task);
+  }
+
+  private index(parameter: object, indices: readonly Core[], scope: Scope): void {
+    indices.forEach((index, at) => {
+      this.expressions.of(index, scope);
+      for (const one of this.annotationsOf(parameter, 'indices'))
+        this.expect(index, one, indices.length === 1 ? one.type : this.pool.valuesOf(one.type, at + 1));
+    });
+  }
+
+  private annotationsOf(symbol: object, role: AnnotationRole): readonly TypedAnnotation[] {
+    return this.task.frame.slots.get(symbol)?.annotations.filter(({ roles }) => roles.includes(role)) ?? [];
+  }
+
+  private elementOf({ target, type }: TypedAnnotation, indexCount: number): SpecType {
+    let element = type;
+    for (let depth = target.kind === 'parameter' ? target.symbol.arity : 0; depth < indexCount; depth += 1)
+      element = this.pool.valuesOf(element);
+    return element;
+  }
+
+  private expect(core: Core, { target, roles, span }: TypedAnnotation, type: SpecType): void {
+    const subject = `the ${roles.includes('indices') ? 'indices' : 'type'} of ${target.name}`;
+    // One argument of a macro or a procedure may decide where another goes.
+    const conditions = [
+      ...this.guards.map((guard) => ({ condition: guard.condition, span: guard.span })),
+      ...(core.kind === 'if' ? [core] : []),
+    ];
+    const isInDoubt = conditions.some(({ condition, span: around }) =>
+      anyCore(
+        condition,
+        (node) =>
+          !startsIn(node.span, around) ||
+          (node.kind === 'name' && 'owner' in node.symbol && node.symbol.owner === 'procedure'),
+      ),
+    );
+    this.expressions.expect(core, { type, subject, span }, isInDoubt);
+  }
+}

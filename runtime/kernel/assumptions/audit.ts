@@ -1,0 +1,206 @@
+/** Compares a new context with what the check assumed, and warns or refuses. */
+import { isNames, nearestWord } from '../../option-faults.ts';
+import { sameValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type {
+  ArchetypeInterface,
+  CompiledAssumption,
+  MPCalArchetype,
+  MPCalSystem,
+  ProcessDeclaration,
+} from '../archetype.ts';
+import { boundValue } from '../binding.ts';
+import type { ContextSettings } from '../config.ts';
+import { AssumptionError, ContextConfigError } from '../errors.ts';
+import type { Resource } from '../resource.ts';
+import type { Scheduler } from '../scheduler.ts';
+import {
+  assumptionFinding,
+  bindingFinding,
+  findingText,
+  judgeAssumption,
+  judgeBinding,
+  waives,
+} from './findings.ts';
+import type { Finding, ResourceDescription } from './findings.ts';
+import { declarationsOf } from './declarations.ts';
+
+/** The schedulers of the nodes with the option `strict`. So it reaches their instances and nested archetypes too. */
+export const strictSchedulers = new WeakSet<Scheduler>();
+
+/** The warnings that each node has given. A value parameter may differ in every instance, so values do not count. */
+const warned = new WeakMap<Scheduler, Set<string>>();
+
+/** Instances start again and again with the same constants, and an assumption may be costly. */
+const lastJudged = new WeakMap<
+  object,
+  { readonly given: readonly unknown[]; readonly finding: Finding | undefined }
+>();
+
+/** An assumption about all quorums takes a moment in a model, and may take hours in a large cluster. */
+const mostMilliseconds = 1000;
+
+export class Audit {
+  /** The different resources of each `ref` parameter so far. */
+  readonly resources = new Map<string, ResourceDescription[]>();
+  /** The ASSUMEs that are broken or unchecked. */
+  readonly assumptions: Finding[] = [];
+  readonly waived: readonly string[];
+  /** Hears of a new kind of element in a map. */
+  onResource: ((parameter: string, resource: ResourceDescription) => void) | undefined = undefined;
+  private readonly archetype: MPCalArchetype;
+  private readonly iface: ArchetypeInterface;
+  private readonly settings: ContextSettings;
+  private readonly scheduler: Scheduler;
+  private readonly declarations: readonly ProcessDeclaration[];
+
+  /** Throws an AssumptionError if the context is strict, and a ContextConfigError for a wrong waiver. */
+  constructor(
+    archetype: MPCalArchetype,
+    iface: ArchetypeInterface,
+    settings: ContextSettings,
+    scheduler: Scheduler,
+  ) {
+    const system = archetype.module.system?.();
+    [this.archetype, this.iface, this.settings, this.scheduler] = [archetype, iface, settings, scheduler];
+    this.waived = settings.waived ?? [];
+    this.declarations = declarationsOf(system, archetype.name, iface);
+    if (system !== undefined) requireKnownWaivers(archetype, system, this.waived);
+    for (const assumption of system?.assumptions ?? []) this.assume(assumption);
+    for (const [name, resource] of settings.refParams) this.bind(name, resource);
+  }
+
+  private assume(assumption: CompiledAssumption): void {
+    if (this.waived.some((key) => waives(key, assumption)))
+      return this.report(assumptionFinding(assumption, 'waived'));
+    const passed = this.passedConstants(assumption);
+    const own = this.judge(assumption, new Map());
+    // Two arguments may stand for one constant, so each gets its turn.
+    const findings = passed.map((last) => this.judge(assumption, new Map([...passed, last])));
+    const finding =
+      [own, ...findings].find((one) => one?.status === 'broken') ?? (passed.length === 0 ? own : findings[0]);
+    if (finding === undefined) return;
+    this.assumptions.push(finding);
+    this.report(finding, true);
+  }
+
+  /** After `instance ADesk(Seats)`, what the spec assumes of `Seats` applies to the host's argument. */
+  private passedConstants({ constants }: CompiledAssumption): readonly [string, Value][] {
+    const passed: [string, Value][] = [];
+    for (const [name, given] of this.settings.valueParams) {
+      const [constant, ...others] = new Set(this.declarations.map(({ values }) => values[name]?.constant));
+      if (constant !== undefined && others.length === 0 && constants.includes(constant))
+        passed.push([constant, boundValue(this.archetype, `the parameter ${name}`, given)]);
+    }
+    return passed;
+  }
+
+  private judge(assumption: CompiledAssumption, passed: ReadonlyMap<string, Value>): Finding | undefined {
+    const { constantNames, defaultOperators } = this.archetype.module;
+    const valueOf = (name: string): Value | undefined =>
+      passed.get(name) ?? this.iface.constants[constantNames.indexOf(name)];
+    const given = assumption.constants.map(
+      (name) => valueOf(name) ?? this.settings.constantOperators.get(name) ?? defaultOperators?.[name],
+    );
+    const missing = assumption.constants.filter((_, position) => given[position] === undefined);
+    // Nothing in this context depends on it.
+    if (missing.length === given.length) return undefined;
+    if (missing.length > 0)
+      return assumptionFinding(assumption, 'unchecked', `the program's constants lack ${missing.join(', ')}`);
+    const last = lastJudged.get(assumption);
+    const isSame = (one: unknown, position: number): boolean =>
+      one === given[position] ||
+      (typeof one !== 'function' && sameValue(one as Value, given[position] as Value));
+    if (last?.given.every(isSame) === true) return last.finding;
+    const scope = {
+      constants: constantNames.map(valueOf),
+      constantOperators: this.iface.constantOperators,
+      memo: [],
+    };
+    const { withinTime } = this.scheduler.environment;
+    const evaluate = (): Value | undefined => assumption.value?.(scope as never);
+    const isLimited = withinTime !== undefined && assumption.hasLoop === true;
+    const finding = judgeAssumption(
+      assumption,
+      isLimited ? () => withinTime(mostMilliseconds, evaluate) : evaluate,
+      valueOf,
+    );
+    lastJudged.set(assumption, { given, finding });
+    return finding;
+  }
+
+  private bind(name: string, resource: Resource): void {
+    const parameter = `${this.archetype.name}.${name}`;
+    const known = this.resources.get(name) ?? [];
+    this.resources.set(name, known);
+    const models = resource.satisfiedModels?.();
+    if (models === undefined && resource.followElements !== undefined)
+      return resource.followElements(parameter, (element) => this.bind(name, element));
+    if (models !== undefined && !isNames(models))
+      throw new ContextConfigError(
+        `${parameter}: satisfiedModels must give a list of names, such as ['Persistent']`,
+      );
+    const { replicaGroup: replicas } = resource as {
+      readonly replicaGroup?: ResourceDescription['replicas'];
+    };
+    const described = { kind: resource.constructor.name.replace(/^_/, ''), models, replicas };
+    if (known.some((one) => one.kind === described.kind && one.models?.join() === models?.join())) return;
+    this.onResource?.(name, described);
+    const findings = this.declarations.map(({ mappings: { [name]: mapping } }) => {
+      if (mapping === undefined) return undefined;
+      if (this.waived.includes(name)) return bindingFinding(parameter, mapping, 'waived');
+      return judgeBinding(parameter, mapping, described, () => mapping.initial?.(this.iface));
+    });
+    const finding =
+      findings.find((one) => one?.status === 'broken') ?? findings.find((one) => one !== undefined);
+    if (finding?.status === 'broken' && findings.some((one) => one?.status !== 'broken'))
+      this.report(
+        {
+          ...finding,
+          status: 'unchecked',
+          reason: 'the id and the constants do not tell which process of the spec this is',
+        },
+        true,
+      );
+    else if (finding !== undefined) this.report(finding);
+    known.push(described);
+  }
+
+  /** Only the verdicts of validation and the simulation list what is not `isLoud`. */
+  private report(finding: Finding, isLoud = finding.status === 'broken'): void {
+    const { scheduler } = this;
+    scheduler.environment.simulation?.doubt(finding);
+    if (!isLoud) return;
+    const isBroken = finding.status === 'broken';
+    const problem = (): Error =>
+      new AssumptionError(isBroken ? 'ASSUMPTION_BROKEN' : 'ASSUMPTION_UNCHECKED', findingText(finding));
+    if (isBroken && (this.settings.isStrict ?? strictSchedulers.has(scheduler))) throw problem();
+    const [given, key] = [
+      warned.get(scheduler) ?? new Set<string>(),
+      `${finding.status} ${finding.place} ${finding.subject}`,
+    ];
+    if (given.has(key)) return;
+    warned.set(scheduler, given.add(key));
+    scheduler.environment.warn?.(problem());
+  }
+}
+
+function requireKnownWaivers(
+  { name, requiredRefParams }: MPCalArchetype,
+  { assumptions }: MPCalSystem,
+  waived: readonly string[],
+): void {
+  const unknown = waived.find(
+    (key) => !requiredRefParams.includes(`${name}.${key}`) && !assumptions.some((one) => waives(key, one)),
+  );
+  if (unknown === undefined) return;
+  const keys = [
+    ...requiredRefParams.map((one) => one.slice(name.length + 1)),
+    ...assumptions.flatMap((one) => [one.name ?? [], one.text].flat()),
+  ];
+  const near = nearestWord(unknown, keys);
+  const remedy = near === undefined ? 'Remove it.' : `Did you mean ${JSON.stringify(near)}?`;
+  throw new ContextConfigError(
+    `${name}: waive has ${JSON.stringify(unknown)}, which is no ref parameter and no assumption. ${remedy}`,
+  );
+}

@@ -1,0 +1,59 @@
+/** `mpcal-ts/launch`: runs the processes of a compiled spec, as `mpcal-ts run` does. */
+import { parseArgs } from 'node:util';
+import { reasonOf } from '../kernel/errors.ts';
+import { launchFlags } from './flags.ts';
+import type { Flags } from './flags.ts';
+import { constantsOf } from './planning/constants.ts';
+import { archetypesIn, planDeployment } from './planning/deployment.ts';
+import type { Deployment } from './planning/deployment.ts';
+import { Settings } from './planning/settings.ts';
+import { loadSettings, readSources } from './planning/sources.ts';
+import type { Sources } from './planning/sources.ts';
+import { Refusal, reportRefusal } from './refusal.ts';
+import { isForkedNode, serveSupervisor } from './running/child.ts';
+import { supervise } from './running/supervisor.ts';
+import type { Factory, LaunchSettings } from './types.ts';
+
+export type { LaunchSettings, ResourceMaker } from './types.ts';
+
+/**
+ * Takes over the process: its arguments, standard streams, signals and exit code. It starts the program again for each
+ * node, so the code before the call runs in all of them.
+ * @param factories The generated factory of each archetype, by its name: `{ AShop: newAShop }`.
+ */
+export function launch<Factories extends Record<string, Factory>>(
+  factories: Factories,
+  settings: NoInfer<LaunchSettings<Factories>> = {},
+): void {
+  const plan = async (sources: Sources): Promise<Deployment> => {
+    const archetypes = archetypesIn({ ...factories }, 'launch');
+    const all = await loadSettings(sources, settings);
+    const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
+    return planDeployment(archetypes, all, constantsOf(archetypes[0], all, own));
+  };
+  if (isForkedNode()) return serveSupervisor(plan);
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  const run = async (): Promise<number> => {
+    const sources = readSources(flagsOfProcess());
+    return (await supervise(await plan(sources), sources.flags, process.argv[1] as string, sources)).exitCode;
+  };
+  void run()
+    .catch(reportRefusal)
+    .then((code) => process.exit(code));
+}
+
+function flagsOfProcess(): Flags {
+  const help = Object.entries(launchFlags)
+    .map(([name, text]) => `  --${name.padEnd(12)}${text}`)
+    .join('\n');
+  if (process.argv.includes('--help')) throw new Refusal(help, 0);
+  try {
+    return parseArgs({
+      options: Object.fromEntries(
+        Object.keys(launchFlags).map((name) => [name, { type: 'string' } as const]),
+      ),
+    }).values;
+  } catch (error) {
+    throw new Refusal(`${reasonOf(error)}\n${help}`, 2);
+  }
+}

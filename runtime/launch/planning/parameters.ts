@@ -1,0 +1,169 @@
+/** Works out what `node.start` gets for one process, and words its refusals for the settings. */
+import { resolve } from 'node:path';
+import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
+import { millisecondsIn } from '../../amounts.ts';
+import type { ArchetypeInterface, CompiledMapping } from '../../kernel/archetype.ts';
+import { startOf } from '../../node/binding/binder.ts';
+import { makers } from '../../node/binding/makers.ts';
+import { elementsOf, isResource, planOf } from '../../node/binding/plan.ts';
+import type { Plan, Refusal as Lack } from '../../node/binding/plan.ts';
+import { newPlaceholder } from '../../resources/index.ts';
+import { isPlainObject } from '../../tla/host/plain.ts';
+import { isSet, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import type { JsonReader } from '../json.ts';
+import { at, Refusal } from '../refusal.ts';
+import type { ResourceMaker } from '../types.ts';
+import type { Constants } from './constants.ts';
+import { constantRemedy } from './placement.ts';
+import type { Placed } from './placement.ts';
+import type { Setting, Settings } from './settings.ts';
+
+export interface Reference {
+  readonly name: string;
+  readonly mapping: CompiledMapping;
+  /** Undefined if the user supplies the resource. */
+  readonly plan: Plan | undefined;
+  readonly given: unknown;
+  /** The mailboxes that the process reads, or the elements that it uses. Undefined if it may use any. */
+  readonly elements: readonly Value[] | undefined;
+  /** Its kind of line, if it is connected to the standard streams. */
+  readonly stream: 'call' | 'input' | 'output' | undefined;
+}
+
+export interface BoundProcess extends Placed {
+  readonly iface: ArchetypeInterface;
+  readonly values: Readonly<Record<string, Value>>;
+  readonly references: readonly Reference[];
+}
+
+export interface Planning {
+  readonly settings: Settings;
+  readonly constants: Constants;
+  readonly reader: JsonReader;
+  /** Gets the refusals after which planning can go on. */
+  readonly problems: Set<string>;
+}
+
+export const defaultMilliseconds = 500;
+
+/** Stands for a function that only the running node has. */
+export const fromLauncher = (): undefined => undefined;
+
+export function isMaker(given: unknown): given is ResourceMaker {
+  return isPlainObject(given) && typeof given['create'] === 'function';
+}
+
+export function hasDuration(mapping: CompiledMapping): boolean {
+  const model = bindableModelOf(mapping);
+  return model !== undefined && makers[model].main?.[0] === 'milliseconds';
+}
+
+export function bindProcess(
+  placed: Placed,
+  mailboxes: readonly Value[] | undefined,
+  planning: Planning,
+): BoundProcess {
+  const { self, archetype, declaration, node } = placed;
+  const { settings, constants, reader, problems } = planning;
+  const settingOf = (name: string): Setting | undefined =>
+    settings.get('nodes', node, 'params', name) ?? settings.get('archetypes', archetype.name, 'params', name);
+  const bare = at(
+    declaration.place,
+    () => startOf(archetype, 'start', { self, constants }, true),
+    constantRemedy,
+  );
+  const { iface } = bare;
+  const values: Record<string, Value> = {};
+  for (const [name, { value: argument }] of Object.entries(declaration.values)) {
+    const [given, what] = [settingOf(name), `${archetype.name}.${name}`];
+    const schema = archetype.schemas?.(iface)[what];
+    const compute = (): Value => {
+      if (given?.folder !== undefined) {
+        const isListedSet =
+          schema === undefined && Array.isArray(given.value) && isSet(argument?.(iface) ?? false);
+        return reader.value(isListedSet ? new Set(given.value as unknown[]) : given.value, what, schema);
+      }
+      const value = given?.value ?? argument?.(iface);
+      if (value === undefined) throw new TypeError(`a program cannot compute the argument for ${what}`);
+      return schema?.toValue(value, what) ?? toValue(value as Plain, what);
+    };
+    values[name] = at(given?.place ?? declaration.place, compute, given ? '' : `Set ${keyOf(placed, name)}.`);
+  }
+  const mappings = Object.entries(declaration.mappings);
+  const params = Object.fromEntries(
+    mappings.map(([name, mapping]) => [name, optionsOf(mapping, settingOf(name), mailboxes)]),
+  );
+  const start = { ...bare, params: { ...values, ...params } };
+  const { plans, refusals } = planOf(start);
+  for (const lack of refusals) problems.add(lackText(placed, lack, settingOf(lack.parameter)));
+  const references = mappings.flatMap(([name, mapping]): Reference[] => {
+    if (refusals.some(({ parameter }) => parameter === name)) return [];
+    const plan = plans.find(({ parameter }) => parameter === name);
+    const elements = isMailbox(plan?.model)
+      ? plan?.ids
+      : at(mapping.place, () => elementsOf(start, mapping), constantRemedy);
+    return [{ name, mapping, plan, given: settingOf(name)?.value, elements, stream: plan && streamOf(plan) }];
+  });
+  return { ...placed, iface, values, references };
+}
+
+function streamOf({ model, options }: Plan): Reference['stream'] {
+  if (model === 'Endpoint') return 'call';
+  if (model === 'InputChannel' && options['inputs'] === undefined) return 'input';
+  return options['consumer'] === fromLauncher ? 'output' : undefined;
+}
+
+/** sharing.ts proves the `onOneNode` that this claims. */
+function optionsOf(
+  mapping: CompiledMapping,
+  setting: Setting | undefined,
+  mailboxes: readonly Value[] | undefined,
+): unknown {
+  const [model, given] = [bindableModelOf(mapping), setting?.value ?? {}];
+  if (isMaker(given)) return newPlaceholder('planned');
+  if (model === undefined || isResource(given)) return given;
+  const [main] = makers[model].main ?? [];
+  if (!isPlainObject(given) && main === undefined) return given;
+  const options: Record<string, unknown> = isPlainObject(given) ? { ...given } : { [main as string]: given };
+  for (const [name, value] of Object.entries(options)) {
+    if (typeof value !== 'string') continue;
+    if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
+    if (name === 'directory' && value !== '') options[name] = resolve(setting?.folder ?? '', value);
+  }
+  if (main === 'milliseconds') options[main] ??= defaultMilliseconds;
+  if (main === 'consumer' || main === 'monitors') options[main] ??= fromLauncher;
+  // Equal election timers would split the vote again and again.
+  if (model === 'ElectionTimer') options['offsetMilliseconds'] ??= options['milliseconds'];
+  if (isMailbox(model) && mapping.elements === undefined) options['local'] ??= mailboxes;
+  return { ...options, ...(mapping.isShared === true && { onOneNode: true }) };
+}
+
+export function durationOf(text: string, place: string, exitCode?: number): number {
+  const milliseconds = millisecondsIn(text.replaceAll(' ', '').replace('min', 'm'));
+  if (!Number.isNaN(milliseconds)) return milliseconds;
+  throw new Refusal(`${place}: "${text}" is no duration. Write one such as 200ms, 5s or 10min.`, exitCode);
+}
+
+function keyOf({ archetype }: Placed, parameter: string): string {
+  return `archetypes.${archetype.name}.params.${parameter} in the file of --settings`;
+}
+
+function lackText(
+  placed: Placed,
+  { parameter, mapping, lack, cause, remedy }: Lack,
+  given: Setting | undefined,
+): string {
+  const { name } = placed.archetype;
+  const text = (advice: string, place = mapping?.place): string =>
+    `${place}: cannot bind ${name}.${parameter}: ${cause}.\n  ${advice}`;
+  const exported = (code: string): string =>
+    text(`Give it in the file of --module: export const ${name} = { ${parameter}: ${code} }`);
+  if (lack === 'resource') return exported('{ create: ({ node, self }) => yourResource }');
+  if (lack === 'constant') return text(constantRemedy);
+  if (given !== undefined) return text(remedy, given.place);
+  if (mapping?.macro === 'Task') return exported('async (input) => result');
+  if (isMailbox(mapping?.macro))
+    return text(`List them as nodes.${placed.node}.mailboxes in the file of --settings.`);
+  return text(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
+}

@@ -1,0 +1,209 @@
+/** One node, as the supervisor directs it. */
+import { isMailbox } from '../../../catalogue/resource-models.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { nodeEnvironment } from '../../kernel/index.ts';
+import type { MPCalContext } from '../../kernel/index.ts';
+import { linkFactory, newBoundContext } from '../../kernel/typed-bindings.ts';
+import { formatAddress, NetworkError, parseAddress } from '../../net/index.ts';
+import { openNode } from '../../node/index.ts';
+import type { SystemNode } from '../../node/index.ts';
+import { newMonitor } from '../../resources/index.ts';
+import type { Endpoint, InputChannel, Monitor } from '../../resources/index.ts';
+import { fromValue, sameValue, TlaAssertionError, TlaEvaluationError } from '../../tla/index.ts';
+import type { Plain } from '../../tla/index.ts';
+import { jsonLine } from '../json.ts';
+import { waiversOf } from '../planning/assumptions.ts';
+import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import { isMaker } from '../planning/parameters.ts';
+import type { BoundProcess, Reference } from '../planning/parameters.ts';
+import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
+import { say } from '../refusal.ts';
+import type { Factory } from '../types.ts';
+import { activityOn } from './idleness.ts';
+import type { Activity, Running } from './idleness.ts';
+import { link } from './link.ts';
+import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
+import { Wiring } from './wiring.ts';
+
+const anyPort = '127.0.0.1:0';
+const mostUnprinted = 256;
+
+export class LaunchedNode implements NodeCalls {
+  readonly supervisor: SupervisorCalls = link(process, this);
+  private readonly plan: (inputs: never) => Promise<Deployment>;
+  private readonly processes: Running[] = [];
+  private readonly starts: (() => void)[] = [];
+  private readonly runs: Promise<void>[] = [];
+  private deployment!: Deployment;
+  private planned!: PlannedNode;
+  private wiring!: Wiring;
+  private node!: SystemNode;
+  private monitor: Monitor | undefined;
+  private isWhole = true;
+  private unprinted = 0;
+  /** The outputs that wait for the reader. Undefined once the run ends, when they must not. */
+  private held: (() => void)[] | undefined = [];
+
+  constructor(plan: (inputs: never) => Promise<Deployment>) {
+    this.plan = plan;
+  }
+
+  async listen(name: string, isWhole: boolean, inputs: unknown): Promise<Addresses> {
+    this.deployment = await this.plan(inputs as never);
+    this.planned = this.deployment.nodes.find((one) => one.name === name) as PlannedNode;
+    this.isWhole = isWhole;
+    const wiring = (this.wiring = new Wiring(this.deployment));
+    const { self, address, listen, monitor, directory, tls } = this.planned;
+    this.node = await openNode<Plain>({
+      ...{ self, directory, strict: true, listen: listen ?? address ?? anyPort, advertise: address },
+      peers: (id) => wiring.addressesOf(id)?.address,
+      tls: tls && { ...tls, mayActAs: (peer, id) => wiring.mayActAs(peer.name, id) },
+      environment: { ...nodeEnvironment(), warn: ({ message }) => say(`${name}: warning: ${message}`) },
+    });
+    if (this.deployment.hasMonitors) {
+      const own =
+        monitor && formatAddress({ ...parseAddress(listen ?? monitor), port: parseAddress(monitor).port });
+      this.monitor = await newMonitor(own ?? anyPort, this.node);
+    }
+    return { address: address ?? this.node.address, monitor: monitor ?? this.monitor?.address };
+  }
+
+  async bind(addresses: ReadonlyMap<string, Addresses>): Promise<void> {
+    this.wiring.addresses = addresses;
+    // A process with only a MailboxLength would create the mailboxes without their addresses.
+    const rank = ({ references }: BoundProcess): number =>
+      references.filter(({ plan }) => isMailbox(plan?.model)).length;
+    for (const one of this.planned.processes.toSorted((a, b) => rank(b) - rank(a))) await this.prepare(one);
+  }
+
+  async run(): Promise<void> {
+    for (const start of this.starts) start();
+    await Promise.all(this.runs);
+  }
+
+  async deliver({ title, param, id, data }: Delivery): Promise<void> {
+    const { self, iface, references, resources } = this.processes.find(
+      (one) => one.title === title,
+    ) as Running;
+    const { mapping, stream } = references.find(({ name }) => name === param) as Reference;
+    const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface));
+    if (stream === 'input') return (resources[param] as InputChannel).send(value);
+    await this.print({ from: self, param, id, reply: await (resources[param] as Endpoint).call(value) });
+  }
+
+  async activity(): Promise<Activity> {
+    return activityOn(this.node, this.processes, this.unprinted > 0);
+  }
+
+  async halt(): Promise<void> {
+    for (const resume of this.held ?? []) resume();
+    this.held = undefined;
+    await Promise.allSettled(this.processes.map(({ context }) => context.stop()));
+  }
+
+  async close(): Promise<void> {
+    await this.node.close().catch((error: unknown) => {
+      // All receivers have stopped, so nobody misses a message.
+      if (!(this.isWhole && error instanceof NetworkError)) throw error;
+    });
+    await Promise.all([...this.runs, this.monitor?.close()]);
+  }
+
+  /** Starts a process, but holds its first section until every node has opened its mailboxes. */
+  private async prepare(bound: BoundProcess): Promise<void> {
+    const { title, self, archetype, values, references } = bound;
+    const { constants, settings } = this.deployment;
+    const params: Record<string, unknown> = { ...values };
+    for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
+    for (const reference of references) this.refuseCopy(title, reference, params[reference.name]);
+    let context!: MPCalContext;
+    const factory: Factory = (bindings, ...configs) => {
+      context = newBoundContext(archetype, bindings, configs);
+      const run = context.run.bind(context);
+      context.run = () => new Promise<void>((start) => this.starts.push(start)).then(run);
+      return context;
+    };
+    linkFactory(factory, archetype);
+    const given = settings.get<boolean | object>('archetypes', archetype.name, 'durable')?.value ?? false;
+    const durable = given !== false && { ...(given !== true && given), name: title };
+    const bindings = { self, constants, params, durable, waive: waiversOf(archetype, settings) };
+    const { resources, running } = await this.node
+      .start(factory, bindings as never)
+      .catch((error: unknown) => {
+        throw new Error(
+          reasonOf(error).replace(
+            /pass waive: \["(\w+)"\]/,
+            `add waive: [${archetype.name}.$1] to the file of --settings`,
+          ),
+        );
+      });
+    this.processes.push({ ...bound, context, resources });
+    // A failure detector may know a process by its mailbox.
+    const mailboxes = references.flatMap(({ plan }) => (isMailbox(plan?.model) ? (plan?.ids ?? []) : []));
+    const ids = [
+      self,
+      ...mailboxes.filter((id) => !this.planned.processes.some((one) => sameValue(one.self, id))),
+    ];
+    for (const id of ids) this.monitor?.register(id);
+    const finish = (): void => {
+      if (this.held !== undefined) for (const id of ids) this.monitor?.markFinished(id);
+    };
+    this.runs.push(
+      running.then(finish, (error: unknown) => this.supervisor.fail(reasonOf(error), exitCodeOf(error))),
+    );
+  }
+
+  /** The plan could not know what `create` would give. */
+  private refuseCopy(title: string, { name, mapping: { variable } }: Reference, given: unknown): void {
+    if (variable === undefined || !staysOnNode(given)) return;
+    const uses = (this.deployment.uses.get(variable) ?? []).map((use) =>
+      use.process.title === title && use.name === name ? { ...use, given } : use,
+    );
+    const problem = sharingProblem(variable, uses);
+    if (problem !== undefined) throw new Error(problem);
+  }
+
+  private async parameterOf(
+    { self, title }: BoundProcess,
+    { name: param, plan, given, stream }: Reference,
+  ): Promise<unknown> {
+    if (plan !== undefined) {
+      const consumer = (output: Plain, ...index: Plain[]): unknown =>
+        this.print({ from: self, param, ...(index.length > 0 && { index }), output });
+      return { ...this.wiring.optionsOf(plan, this.planned), ...(stream === 'output' && { consumer }) };
+    }
+    if (!isMaker(given)) return given;
+    const constants = Object.entries(this.deployment.constants).map(
+      ([name, one]) => [name, typeof one === 'function' ? one : fromValue(one)] as const,
+    );
+    try {
+      const made = await given.create({
+        node: this.node,
+        self: fromValue(self),
+        constants: Object.fromEntries(constants),
+      });
+      if (made === undefined) throw new TypeError('it gave nothing. Return the resource.');
+      return made;
+    } catch (cause) {
+      throw new Error(`create failed for ${param} of ${title}: ${reasonOf(cause)}`, { cause });
+    }
+  }
+
+  private print(fields: object): Promise<void> | undefined {
+    this.unprinted += 1;
+    void this.supervisor.print(jsonLine(fields)).then(() => {
+      this.unprinted -= 1;
+      this.held?.shift()?.();
+    });
+    const { held } = this;
+    return held === undefined || this.unprinted < mostUnprinted
+      ? undefined
+      : new Promise((resume) => held.push(resume));
+  }
+}
+
+/** The codes that `check` has for the same failures. */
+function exitCodeOf(error: unknown): number {
+  const { cause } = Object(error) as Error;
+  return cause instanceof TlaAssertionError ? 14 : cause instanceof TlaEvaluationError ? 75 : 1;
+}

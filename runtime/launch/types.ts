@@ -1,0 +1,56 @@
+import type { PlainOperator } from '../kernel/config.ts';
+import type { MPCalContext, MPCalContextConfig } from '../kernel/index.ts';
+import type { HostParams } from '../node/binding/types.ts';
+import type { DurableOptions, SystemNode } from '../node/index.ts';
+import type { Plain } from '../tla/index.ts';
+
+export type Factory = (bindings: never, ...configs: MPCalContextConfig[]) => MPCalContext;
+
+/** Creates the resource of one parameter, once for each process, on its node. */
+export interface ResourceMaker<Made = unknown> {
+  create(process: {
+    readonly node: SystemNode;
+    readonly self: Plain;
+    readonly constants: Readonly<Record<string, unknown>>;
+  }): Made | Promise<Made>;
+}
+
+/** Paths, in which `{node}` stands for the name of the node. */
+export type TlsFiles = Readonly<Partial<Record<'ca' | 'cert' | 'key', string>>>;
+
+export interface NodeSettings {
+  /** The ids of its processes, or the names of their declarations. Default: the process whose id is its name. */
+  readonly processes?: readonly (string | number)[];
+  /** The `host:port` at which peers reach it. Default: a free port on loopback. */
+  readonly address?: string;
+  /** Default: `address`. */
+  readonly listen?: string;
+  /** The `host:port` at which it answers failure detectors. */
+  readonly monitor?: string;
+  /** The ids of the mailboxes that it reads, where the spec does not tell. */
+  readonly mailboxes?: readonly Plain[];
+  readonly tls?: TlsFiles;
+  /** These replace the `params` of its archetypes. */
+  readonly params?: Readonly<Record<string, unknown>>;
+}
+
+type Given<Params> = { readonly [Name in keyof Params]?: Params[Name] | ResourceMaker };
+
+/** What the spec cannot know. A file of `--settings` has the same keys, and overrides these. */
+export interface LaunchSettings<Factories extends Record<string, Factory> = Record<string, Factory>> {
+  readonly constants?: Readonly<Record<string, Plain | PlainOperator>>;
+  readonly archetypes?: {
+    readonly [Name in keyof Factories]?: {
+      readonly durable?: boolean | Omit<DurableOptions, 'name'>;
+      readonly params?: Given<HostParams<Parameters<Factories[Name]>[0], 'start'>>;
+    };
+  };
+  readonly nodes?: Readonly<Record<string, NodeSettings>>;
+  readonly tls?: TlsFiles;
+  /** The folder that has a data directory for each node. */
+  readonly data?: string;
+  /** Assumptions, and parameters such as `AShop.net`, that are not compared with the check. */
+  readonly waive?: readonly string[];
+  /** The names of process declarations that do not run. */
+  readonly leaveOut?: readonly string[];
+}

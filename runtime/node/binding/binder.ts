@@ -1,0 +1,196 @@
+import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import type { CompiledMapping, MPCalArchetype, MPCalModule } from '../../kernel/archetype.ts';
+import { boundValue } from '../../kernel/binding.ts';
+import { settingsOf } from '../../kernel/config.ts';
+import { ContextConfigError } from '../../kernel/index.ts';
+import type { MPCalContextConfig, Resource } from '../../kernel/index.ts';
+import { withConstants } from '../../kernel/typed-bindings.ts';
+import { newHashMap, newIncrementalMap } from '../../resources/index.ts';
+import type { Mailboxes } from '../../resources/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import { makers } from './makers.ts';
+import type { Maker, Order, Workshop } from './makers.ts';
+import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
+import type { Plan, Start } from './plan.ts';
+import { Pool } from './pool.ts';
+import { claimName, defaultName } from './stored-names.ts';
+import type { Method, NodeMailboxesOptions } from './types.ts';
+
+/** What a host has passed for one start. */
+export interface Given {
+  readonly self: unknown;
+  readonly constants?: object | undefined;
+  readonly params?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The resources that a node creates for one start. */
+export class Binding {
+  /** As the archetype gets them. */
+  readonly params: Record<string, Resource> = {};
+  /** As the host gets them: for `x[self]`, the element. */
+  readonly resources: Record<string, Resource> = {};
+  /** Both are complete once these have resolved. */
+  readonly opening: Promise<void>[] = [];
+  readonly work: Parameters<Order['alongside']>[0][] = [];
+  readonly pool = new Pool();
+}
+
+/** Throws a ContextConfigError if a constant or the id has the wrong type. */
+export function startOf(
+  archetype: MPCalArchetype,
+  method: Method,
+  given: Given,
+  hasStorage: boolean,
+  configs: readonly MPCalContextConfig[] = [],
+): Start {
+  const { name, module, schemas } = archetype;
+  const settings = settingsOf(configs, archetype);
+  const constants = {
+    ...given.constants,
+    ...Object.fromEntries([...settings.constants, ...settings.constantOperators]),
+  };
+  const params = { ...given.params, ...Object.fromEntries([...settings.refParams, ...settings.valueParams]) };
+  const scope = withConstants(module, constants, schemas, name);
+  const self = boundValue(archetype, 'self', given.self as Plain, schemas?.(scope)[`${name}.self`]);
+  return { archetype, method, constants, params, hasStorage, iface: { ...scope, self } };
+}
+
+/** Creates the resources of a node that the spec's mappings describe. */
+export class Binder {
+  private readonly node: Workshop;
+  private readonly keep: (resource: Resource) => void;
+  /** The resources that outlive a start: mailboxes, and variables that are shared or stored. */
+  private readonly lasting = new Pool();
+  /** For each shared variable, true if the node creates its resource, and false if the host does. */
+  private readonly isBoundByNode = new Map<string, boolean>();
+
+  /** @param keep Lets the node close a resource. */
+  constructor(node: Workshop, keep: (resource: Resource) => void) {
+    this.node = node;
+    this.keep = keep;
+  }
+
+  /** Throws a ContextConfigError with all parameters that cannot be bound. */
+  bind(start: Start, binding = new Binding()): Binding {
+    const { plans, refusals } = planOf(start);
+    if (refusals.length > 0)
+      throw new ContextConfigError(`${start.archetype.name}: ${refusals.map(refusalText).join('\n')}`);
+    // A length would create the mailboxes without their options.
+    const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
+    for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
+      const finish = (resource: Resource): void => {
+        this.keep(resource);
+        binding.resources[plan.parameter] = resource;
+        binding.params[plan.parameter] =
+          plan.mapping.isOwnElement === true ? newHashMap([[start.iface.self, resource]]) : resource;
+      };
+      const create = (): Resource | Promise<Resource> => this.create(start, plan, binding, []);
+      const { store } = this.node;
+      const isClaimed = plan.isStored && plan.options['name'] === undefined && store !== undefined;
+      const made = isClaimed ? claimName(store, start, plan, this.id).then(create) : create();
+      if (isResource(made)) finish(made);
+      else {
+        binding.opening.push(made.then(finish));
+        // A later parameter may throw before anybody waits.
+        binding.opening.at(-1)?.catch(() => undefined);
+      }
+    }
+    return binding;
+  }
+
+  /** Undoes `bind` after a refusal. */
+  async discard(binding: Binding): Promise<void> {
+    await Promise.allSettled(binding.opening);
+    await this.lasting.giveBack(binding);
+  }
+
+  /** Throws if the host has given a shared variable its own resource in one start, and left it to the node in another. */
+  requireOneSource({ name, module }: MPCalArchetype, params: Given['params'] = {}): void {
+    const [own, ...others] = module.system?.().processes.filter(({ archetype }) => archetype === name) ?? [];
+    for (const [parameter, { isShared, variable, place }] of Object.entries(own?.mappings ?? {})) {
+      const [given, key] = [params[parameter], `${module.name} ${variable}`];
+      if (
+        isShared !== true ||
+        given === undefined ||
+        others.some(({ mappings }) => mappings[parameter]?.variable !== variable)
+      )
+        continue;
+      if (this.isBoundByNode.get(key) === isResource(given))
+        throw new ContextConfigError(
+          `${name}: the node and the host would each have a resource for ${variable} (${place}). Pass the same resource in all starts, or in none.`,
+        );
+      this.isBoundByNode.set(key, !isResource(given));
+    }
+  }
+
+  private create(
+    start: Start,
+    plan: Plan,
+    binding: Binding,
+    indices: readonly Value[],
+  ): Resource | Promise<Resource> {
+    const { parameter, model, mapping, options, ids } = plan;
+    if (indices.length < mapDepthOf(model, mapping))
+      return newIncrementalMap((index) => this.create(start, plan, binding, [...indices, index]) as Resource);
+    const { archetype, iface, method } = start;
+    const name = method === 'instances' ? '' : defaultName(start, plan, this.id);
+    const isReplica = model === 'Replicated' || model === 'Crdt';
+    if (
+      isReplica &&
+      (options['replicas'] ?? options['peers']) === undefined &&
+      !sameValue(iface.self, this.id)
+    )
+      throw new ContextConfigError(
+        `${mapping.place}: a node has one replica of ${parameter}, but this process has an id of its own. ` +
+          `List the ids of the nodes in the option ${model === 'Crdt' ? 'peers' : 'replicas'}.`,
+      );
+    const isLasting = mapping.isShared === true || plan.isStored || modelTraits[model].isLocal !== true;
+    const shared: Order['shared'] = (agreed, create) => {
+      if (method === 'instances') return create();
+      const key = [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
+      return (isLasting ? this.lasting : binding.pool).take(
+        key,
+        binding,
+        `${archetype.name}.${parameter}`,
+        agreed,
+        create,
+      );
+    };
+    const order: Order = {
+      ...{ node: this.node, parameter, name, indices, ids, shared },
+      initial: mapping.initial
+        ? indices.reduce((whole, index) => applyFunction(whole, index), plan.initial)
+        : plan.initial,
+      reads: (mapping.reads?.(iface) ?? anyValue) as Schema<Plain>,
+      writes: (mapping.writes?.(iface) ?? anyValue) as Schema<Plain>,
+      isTyped: mapping.reads !== undefined,
+      mailboxes: (common) => shared(common, () => this.newMailboxes(archetype.module, mapping, common)),
+      alongside: (work) => void binding.work.push(work),
+    };
+    return (makers[model] as Maker<object>).make(order, options);
+  }
+
+  private get id(): Value {
+    return toValue(this.node.self as Plain);
+  }
+
+  /** A spec's only set has no name, so it fits peers that create theirs by hand. */
+  private newMailboxes(
+    module: MPCalModule,
+    { variable }: CompiledMapping,
+    given: NodeMailboxesOptions,
+  ): Mailboxes {
+    const all = (module.system?.().processes ?? [])
+      .flatMap(({ mappings }) => Object.values(mappings))
+      .filter((mapping) => isMailbox(bindableModelOf(mapping)));
+    const isAlone = all.every((mapping) => mapping.variable === variable);
+    const options = { ...(!isAlone && { name: variable as string }), ...given, local: [] };
+    const isTcp = all.some((mapping) => mapping.variable === variable && mapping.macro === 'TcpMailbox');
+    return isTcp
+      ? this.node.tcpMailboxes(undefined, options)
+      : this.node.relaxedMailboxes(undefined, options);
+  }
+}

@@ -1,0 +1,263 @@
+/** For each model, the options that a host may give, and the way to create its resource. */
+import type { BindableModel } from '../../../catalogue/resource-models.ts';
+import type { DurableStore, Environment, Resource } from '../../kernel/index.ts';
+import type { Transport } from '../../net/index.ts';
+import { hasCode } from '../../resources/errors.ts';
+import * as resources from '../../resources/index.ts';
+import { mailboxesOptionNames } from '../../resources/mailboxes/mailboxes.ts';
+import type { Schema } from '../../schema/index.ts';
+import { asInteger, fieldOf, fromValue } from '../../tla/index.ts';
+import type { Plain, TlaRecord, Value } from '../../tla/index.ts';
+import { addressBookOf } from '../peers.ts';
+import type { Kinds, NodeMailboxesOptions } from './types.ts';
+
+/** The parts of a node that create resources. */
+export interface Workshop {
+  readonly self: unknown;
+  readonly environment: Environment;
+  readonly transport: Transport;
+  readonly clock: Resource;
+  readonly store: DurableStore | undefined;
+  tcpMailboxes(schema: undefined, options: NodeMailboxesOptions): resources.Mailboxes;
+  relaxedMailboxes(schema: undefined, options: NodeMailboxesOptions): resources.Mailboxes;
+  persistent(name: string, initial: Plain, options: object): Promise<Resource>;
+  replicated(name: string, initial: Plain, options: resources.ReplicationOptions<Plain>): Promise<Resource>;
+  crdt(
+    name: string,
+    type: resources.CrdtType<Plain, unknown, never>,
+    options: { peers: Iterable<Plain> },
+  ): Promise<Resource>;
+}
+
+/** All that is known about one resource. */
+export interface Order {
+  readonly node: Workshop;
+  readonly parameter: string;
+  /** Its default name on the disk or on the network. */
+  readonly name: string;
+  /** Its place in a map. */
+  readonly indices: readonly Value[];
+  readonly initial: Value;
+  readonly reads: Schema<Plain>;
+  readonly writes: Schema<Plain>;
+  readonly isTyped: boolean;
+  /** The mailboxes that the process reads, or the ids of all replicas. */
+  readonly ids: readonly Value[];
+  /** The set of mailboxes that the variable stands for. */
+  mailboxes(options: NodeMailboxesOptions): resources.Mailboxes;
+  /** Creates the resource, unless another parameter on this node is the same variable. The options must then agree. */
+  shared<Made>(options: object, create: () => Made): Made;
+  /** Runs `work` once the archetype has started. `ended` aborts when that ends. A failure is that of the node. */
+  alongside(work: (ended: AbortSignal) => Promise<void>): void;
+}
+
+export interface Maker<Options> {
+  /** The names of the options, apart from `onOneNode`. */
+  readonly options?: readonly string[];
+  /** The option that may stand for the whole object, with its test and its description. */
+  readonly main?: readonly [name: string, fits: (given: unknown) => boolean, description: string];
+  /** The host may use the resource itself, instead of giving the main option. */
+  readonly isHostEnd?: true;
+  make(order: Order, options: Options): Resource | Promise<Resource>;
+}
+
+type MakerOf<Model extends BindableModel> = Maker<Omit<Kinds[Model]['options'], 'onOneNode'>>;
+
+const isFunction = (given: unknown): boolean => typeof given === 'function';
+const isObject = (given: unknown): given is object => typeof given === 'object' && given !== null;
+const duration = [
+  'milliseconds',
+  (given: unknown) => typeof given === 'number' && given >= 0,
+  'a duration in milliseconds',
+] as const;
+
+/** The tests of incoming messages. A later start that reads the same mailbox adds its own. */
+const rulesOfMailboxes = new WeakMap<Resource, object>();
+
+const mailboxes: MakerOf<'TcpMailbox'> = {
+  options: mailboxesOptionNames.filter((name) => name !== 'hub' && name !== 'schema'),
+  make(order, options) {
+    const {
+      local: _l,
+      senderOf: _s,
+      isAcceptable: _a,
+      onReceived: _r,
+      keepsReceived: _k,
+      ...common
+    } = options;
+    const set = order.mailboxes(common);
+    const given = Object.entries({ ...options, schema: order.isTyped ? order.reads : undefined });
+    for (const id of order.ids) {
+      const known = set.localMailbox(id);
+      const rules = (known && rulesOfMailboxes.get(known)) ?? {};
+      Object.assign(rules, Object.fromEntries(given.filter(([, value]) => value !== undefined)));
+      if (known === undefined) set.openLocal(id, rules);
+      rulesOfMailboxes.set(set.localMailbox(id) as Resource, rules);
+    }
+    return set;
+  },
+};
+
+const timerFrom = (create: typeof resources.newTimerResource): MakerOf<'Timer'> => ({
+  options: ['offsetMilliseconds'],
+  main: duration,
+  make: ({ node, shared }, options) =>
+    shared(options, () => create(options.milliseconds, options.offsetMilliseconds ?? 0, node.environment)),
+});
+
+const output: MakerOf<'OutputChannel'> = {
+  options: ['capacity'],
+  main: ['consumer', isFunction, 'a function that takes each output'],
+  isHostEnd: true,
+  make({ writes, indices }, { consumer, ...options }) {
+    const place = indices.map((index) => fromValue(index));
+    return resources.newOutputChannel({
+      ...options,
+      schema: writes,
+      ...(consumer && { consumer: (value: Plain) => consumer(value, ...place) }),
+    });
+  },
+};
+
+const variable: MakerOf<'SharedVariable'> = {
+  make: ({ shared, initial }) => shared({}, () => resources.newLocalSharedVariable(initial)),
+};
+
+const channelOf = ({ shared, initial }: Order): Resource =>
+  shared({}, () => resources.newChannel(asInteger(fieldOf(initial, 'capacity'))));
+
+async function feed(
+  channel: resources.InputChannel,
+  inputs: Iterable<Plain> | AsyncIterable<Plain>,
+  ended: AbortSignal,
+): Promise<void> {
+  const iterator =
+    Symbol.asyncIterator in inputs ? inputs[Symbol.asyncIterator]() : inputs[Symbol.iterator]();
+  // A stream may be waiting for its next input, and would keep the process alive.
+  ended.addEventListener('abort', () => void (async () => iterator.return?.())().catch(() => undefined));
+  try {
+    for (let next = await iterator.next(); next.done !== true && !ended.aborted; next = await iterator.next())
+      await channel.send(next.value);
+  } catch (error) {
+    if (!ended.aborted && !hasCode(error, 'RESOURCE_CLOSED')) throw error;
+  }
+}
+
+function crdtTypeOf({ initial, writes }: Order): resources.CrdtType<Plain, unknown, never> {
+  const type = fieldOf(initial, 'type');
+  if (type === 'counter') return resources.growOnlyCounter() as never;
+  return (type === 'add wins' ? resources.addWinsSet(writes) : resources.lastWriterWinsSet(writes)) as never;
+}
+
+export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
+  TcpMailbox: mailboxes,
+  RelaxedMailbox: mailboxes,
+  MailboxLength: {
+    make: (order) => resources.mailboxLength(mailboxes.make(order, {}) as resources.Mailboxes),
+  },
+  FailureDetector: {
+    options: ['pullIntervalMilliseconds', 'timeoutMilliseconds'],
+    main: [
+      'monitors',
+      (given) => isObject(given) || isFunction(given),
+      "{ monitors }, with the address of each id's monitor",
+    ],
+    make: ({ node: { environment, transport } }, { monitors, ...options }) =>
+      resources.newFailureDetector(addressBookOf(monitors), { ...options, environment, transport }),
+  },
+  Endpoint: {
+    options: ['capacity'],
+    isHostEnd: true,
+    make: ({ node: { environment }, reads, writes }, options) =>
+      resources.newEndpoint(reads, writes, { ...options, environment }),
+  },
+  Task: {
+    options: ['timeoutMilliseconds'],
+    main: ['work', isFunction, 'the function that does the work'],
+    make({ node: { environment }, shared, reads, writes, isTyped }, options) {
+      const { work, timeoutMilliseconds } = options;
+      const all = { input: writes, ...(isTyped && { output: reads }), timeoutMilliseconds, environment };
+      return shared(options, () => resources.newTask<Plain, unknown>(work, all));
+    },
+  },
+  Clock: { make: ({ node }) => node.clock },
+  Timer: timerFrom(resources.newTimerResource),
+  ElectionTimer: timerFrom(resources.newElectionTimer),
+  Channel: { make: channelOf },
+  IntervalChannel: {
+    options: ['signalsRestartInterval'],
+    main: duration,
+    make: (order, { milliseconds, ...options }) =>
+      resources.newCustomInChan(channelOf(order), milliseconds, {
+        ...options,
+        defaultValue: fieldOf(order.initial, 'default'),
+        environment: order.node.environment,
+      }),
+  },
+  InputChannel: {
+    options: ['capacity'],
+    main: [
+      'inputs',
+      (given) => isObject(given) && (Symbol.iterator in given || Symbol.asyncIterator in given),
+      'a list or a stream of inputs',
+    ],
+    isHostEnd: true,
+    make({ reads, alongside }, { inputs, ...options }) {
+      const channel = resources.newInputChannel({ ...options, schema: reads });
+      if (inputs !== undefined) alongside((ended) => feed(channel, inputs, ended));
+      return channel;
+    },
+  },
+  OutputChannel: output,
+  SingleOutputChannel: output,
+  SharedVariable: variable,
+  Immutable: variable,
+  Dummy: { make: ({ initial }) => resources.newDummy(initial) },
+  Placeholder: { make: ({ parameter }) => resources.newPlaceholder(parameter) },
+  Persistent: {
+    options: ['name', 'schema', 'migrate'],
+    make(order, options) {
+      const { name = order.name, ...rest } = options;
+      return order.shared(options, () => order.node.persistent(name, order.initial, rest));
+    },
+  },
+  PersistentLog: {
+    options: ['name'],
+    make({ node, shared, name, initial }, options) {
+      const named = fieldOf(initial, 'commands') as TlaRecord;
+      const commands = ['concat', 'pop', 'drop', 'reset'].map((command) => [
+        command,
+        named.get(command) ?? `log_${command}`,
+      ]);
+      return shared(options, () =>
+        resources.newPersistentLog(
+          options.name ?? name,
+          node.store as DurableStore,
+          Object.fromEntries(commands) as never,
+        ),
+      );
+    },
+  },
+  FileSystem: {
+    main: ['directory', (given) => typeof given === 'string' && given !== '', 'the path of a directory'],
+    make: ({ shared }, options) => shared(options, () => resources.newFileSystem(options.directory)),
+  },
+  Replicated: {
+    options: ['name', 'replicas', 'timeoutMilliseconds', 'lingerMilliseconds', 'trustCopy'],
+    make(order, { replicas: _, ...options }) {
+      const { node, initial, ids, reads } = order;
+      const { name = order.name, ...rest } = options;
+      return order.shared(options, () =>
+        node.replicated(name, initial, { ...rest, replicas: ids, schema: reads }),
+      );
+    },
+  },
+  Crdt: {
+    options: ['name', 'peers', 'lingerMilliseconds'],
+    make(order, { peers: _, ...options }) {
+      const { name = order.name, ...rest } = options;
+      const all = { ...rest, peers: order.ids, durable: fieldOf(order.initial, 'durable') === true };
+      return order.shared(options, () => order.node.crdt(name, crdtTypeOf(order), all));
+    },
+  },
+};

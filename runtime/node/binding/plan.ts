@@ -1,0 +1,284 @@
+/** Decides how each parameter of a start is bound. It creates nothing. */
+import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import type { BindableModel } from '../../../catalogue/resource-models.ts';
+import type {
+  ArchetypeInterface,
+  CompiledMapping,
+  MPCalArchetype,
+  ProcessDeclaration,
+} from '../../kernel/archetype.ts';
+import { declarationsOf } from '../../kernel/assumptions/declarations.ts';
+import { boundValue, shortName } from '../../kernel/binding.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import type { Resource } from '../../kernel/index.ts';
+import { closedFault, rule } from '../../option-faults.ts';
+import { asSet, defaultInitValue, fieldOf, makeSet, toTlaString, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import { makers } from './makers.ts';
+import { modelsOfInstances } from './types.ts';
+import type { Method } from './types.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface Start {
+  readonly archetype: MPCalArchetype;
+  readonly method: Method;
+  /** It has `self`, and throws when a missing constant is read. */
+  readonly iface: ArchetypeInterface;
+  readonly constants: Fields;
+  readonly params: Fields;
+  readonly hasStorage: boolean;
+}
+
+export interface Plan {
+  readonly parameter: string;
+  readonly model: BindableModel;
+  readonly mapping: CompiledMapping;
+  readonly options: Fields;
+  readonly initial: Value;
+  readonly isStored: boolean;
+  /** The mailboxes that the process reads, or the ids of all replicas. */
+  readonly ids: readonly Value[];
+}
+
+/** Why the node cannot create the resource of a parameter. */
+export interface Refusal {
+  readonly parameter: string;
+  readonly mapping: CompiledMapping | undefined;
+  /** `setting` and `shared` ask for an option, and `resource` for an explicit binding. */
+  readonly lack: 'resource' | 'setting' | 'shared' | 'constant' | 'storage';
+  /** A clause. */
+  readonly cause: string;
+  /** A sentence for a host program. */
+  readonly remedy: string;
+}
+
+type Lack = Omit<Refusal, 'parameter' | 'mapping'>;
+
+/** A resource may come from another copy of the package. */
+export function isResource(given: unknown): given is Resource {
+  return typeof (given as Partial<Resource> | null | undefined)?.commit === 'function';
+}
+
+/** The `ref` parameters for which the host has given no resource. */
+export function openParameters({ requiredRefParams }: MPCalArchetype, params: Fields): readonly string[] {
+  return requiredRefParams.map(shortName).filter((name) => !isResource(params[name]));
+}
+
+export function planOf(start: Start): { readonly plans: Plan[]; readonly refusals: Refusal[] } {
+  const { archetype, iface, params } = start;
+  const declarations = declarationsOf(archetype.module.system?.(), archetype.name, iface);
+  const [plans, refusals]: [Plan[], Refusal[]] = [[], []];
+  for (const parameter of openParameters(archetype, params)) {
+    const outcome = agreedPlan(start, parameter, declarations);
+    if ('lack' in outcome)
+      refusals.push({ ...outcome, parameter, mapping: declarations[0]?.mappings[parameter] });
+    else plans.push(outcome);
+  }
+  return { plans, refusals };
+}
+
+export function refusalText({ parameter, mapping, cause, remedy }: Refusal): string {
+  return `reference parameter ${parameter} is not bound${mapping ? ` (${mapping.place})` : ''}: ${cause}. ${remedy}`;
+}
+
+function needsResource(cause: string): Lack {
+  return { lack: 'resource', cause, remedy: 'Pass a resource for it.' };
+}
+
+/** If the process may belong to several declarations, all must ask for the same. */
+function agreedPlan(
+  start: Start,
+  parameter: string,
+  declarations: readonly ProcessDeclaration[],
+): Plan | Lack {
+  const outcomes = declarations.map(({ mappings }) =>
+    planFor(start, parameter, mappings[parameter] as CompiledMapping),
+  );
+  const [first] = outcomes;
+  if (first === undefined)
+    return needsResource(`the spec has no instance of ${start.archetype.name} that maps it`);
+  const keyOf = (one: Plan | Lack): string =>
+    'lack' in one ? one.cause : [one.model, one.mapping.variable, toTlaString(one.initial)].join();
+  if (outcomes.length === 1 || outcomes.every((one) => keyOf(one) === keyOf(first))) return first;
+  const cause = `the processes ${declarations.map(({ name }) => name).join(' and ')} map it differently`;
+  return {
+    lack: 'constant',
+    cause,
+    remedy: 'Pass an id and constants that tell which this is, or pass a resource.',
+  };
+}
+
+function planFor(start: Start, parameter: string, mapping: CompiledMapping): Plan | Lack {
+  const { macro, isOwnMacro, obstacle, variable, isShared, constants = [] } = mapping;
+  const model = bindableModelOf(mapping);
+  if (model === undefined)
+    return needsResource(
+      isOwnMacro === true
+        ? `${macro} is a mapping macro of your own`
+        : `a node cannot create a resource for ${macro}`,
+    );
+  if (obstacle !== undefined) return needsResource(obstacle);
+  if (start.method === 'instances' && (isShared === true || !modelsOfInstances.includes(model as never)))
+    return needsResource(`its ${model} would outlive an instance's stay in memory`);
+  if (start.method === 'instances' && model === 'Endpoint' && mapping.isOwnElement === true)
+    return needsResource('instances can only be called through an endpoint without an index');
+  const given = Object.hasOwn(start.params, parameter) ? start.params[parameter] : undefined;
+  const read = optionsIn(given, model, canReach(start, model, mapping));
+  if (typeof read === 'string')
+    return {
+      lack: 'setting',
+      cause: macro === undefined ? 'it is a plain variable' : `it is mapped via ${macro}`,
+      remedy: read,
+    };
+  const { onOneNode, ...options } = read;
+  if (isShared === true && onOneNode !== true) {
+    const remedy =
+      'If they all run on this node, give it the option onOneNode: true. Otherwise use mailboxes, Replicated or Crdt.';
+    return {
+      lack: 'shared',
+      cause: `several processes share ${variable}, and a node would only have a copy`,
+      remedy,
+    };
+  }
+  const missing = constants.filter((name) => start.constants[name] === undefined).join(', ');
+  if (missing !== '')
+    return {
+      lack: 'constant',
+      cause: `its resource depends on ${missing}`,
+      remedy: `Add ${missing} to the constants.`,
+    };
+  const rival = explicitRival(start, mapping, model);
+  if (rival !== undefined)
+    return needsResource(`${rival} is the same variable, and has a resource of the host's`);
+  try {
+    const initial = mapping.initial?.(start.iface) ?? defaultInitValue;
+    const needsDisk =
+      model.startsWith('Persistent') || (model === 'Crdt' && fieldOf(initial, 'durable') === true);
+    const isStored = needsDisk || (model === 'Replicated' && start.hasStorage);
+    if (needsDisk && !start.hasStorage)
+      return {
+        lack: 'storage',
+        cause: 'its value must survive a restart',
+        remedy: 'Give openNode the option directory or storage.',
+      };
+    const ids = idsOf(start, model, mapping, options);
+    if (ids !== undefined) return { parameter, model, mapping, options, initial, ids, isStored };
+    const remedy = 'List the ids of the mailboxes of this process in the option local.';
+    return {
+      lack: 'setting',
+      cause: 'the spec does not tell which mailboxes this process alone reads',
+      remedy,
+    };
+  } catch (error) {
+    return {
+      lack: 'constant',
+      cause: reasonOf(error).replace(/\s+/g, ' '),
+      remedy: 'Correct that, or pass a resource.',
+    };
+  }
+}
+
+/** The number of indices for which the node creates one resource each. */
+export function mapDepthOf(model: BindableModel, { arity = 0, isOwnElement }: CompiledMapping): number {
+  return modelTraits[model].indices === 'each' ? arity - Number(isOwnElement === true) : 0;
+}
+
+function canReach({ method }: Start, model: BindableModel, mapping: CompiledMapping): boolean {
+  return method === 'start'
+    ? mapDepthOf(model, mapping) === 0
+    : method === 'instances' && model === 'Endpoint';
+}
+
+/** The options, or else the remedy. */
+function optionsIn(given: unknown, model: BindableModel, isReachable: boolean): Fields | string {
+  if (given instanceof Promise) return 'Await the promise that you pass for it.';
+  const { main: [main, fits, description] = [], options: others = [], isHostEnd } = makers[model];
+  const names = [main ?? [], others, modelTraits[model].isLocal === true ? 'onOneNode' : []].flat();
+  const isOptions =
+    given === undefined ||
+    (typeof given === 'object' &&
+      given !== null &&
+      !(Symbol.iterator in given || Symbol.asyncIterator in given));
+  if (!isOptions && main === undefined)
+    return `Leave it out, or pass a resource${names.length > 0 ? ' or options' : ''}.`;
+  const options = (isOptions ? { ...given } : { [main as string]: given }) as Fields;
+  const fault = closedFault(options, rule.named(names));
+  if (fault !== undefined) return names.length === 0 ? 'It has no options.' : fault;
+  const value = main && options[main];
+  if (value === undefined && isHostEnd === true)
+    return isReachable
+      ? options
+      : `Pass ${description ?? 'a resource'}, or get its resource from node.start.`;
+  return fits?.(value) === false ? `Pass ${description}.` : options;
+}
+
+/** The node would not know that resource, and would create a second one. */
+function explicitRival(
+  { archetype, params }: Start,
+  mapping: CompiledMapping,
+  model: BindableModel,
+): string | undefined {
+  if (mapping.variable === undefined || !isOnePerNode(model)) return undefined;
+  const { mappings = {} } =
+    archetype.module.system?.().processes.find((one) => Object.values(one.mappings).includes(mapping)) ?? {};
+  return Object.keys(mappings).find(
+    (name) => mappings[name]?.variable === mapping.variable && isResource(params[name]),
+  );
+}
+
+/** True if all parameters of a node that are one variable must get one resource. */
+function isOnePerNode(model: BindableModel): boolean {
+  return (
+    modelTraits[model].isLocal === true ||
+    isMailbox(model) ||
+    ['MailboxLength', 'Replicated', 'Crdt'].includes(model)
+  );
+}
+
+function idsOf(
+  start: Start,
+  model: BindableModel,
+  mapping: CompiledMapping,
+  options: Fields,
+): readonly Value[] | undefined {
+  const { archetype, iface } = start;
+  const listed = options['local'] ?? options['replicas'] ?? options['peers'];
+  if (listed !== undefined) {
+    if (typeof listed !== 'object' || !(Symbol.iterator in Object(listed)))
+      throw new TypeError('its ids are no list');
+    return Array.from(listed as Iterable<Plain>, (id) => toValue(id, 'an id'));
+  }
+  if (isMailbox(model)) return elementsOf(start, mapping);
+  if (model === 'MailboxLength') return elementsOf(start, mapping) ?? [];
+  if (model !== 'Replicated' && model !== 'Crdt') return [];
+  if (mapping.variable === undefined) return [iface.self];
+  const users = (archetype.module.system?.().processes ?? []).filter(({ mappings }) =>
+    Object.values(mappings).some(({ variable }) => variable === mapping.variable),
+  );
+  return unionOf(
+    users.map(({ name, ids }) => {
+      if (ids === undefined) throw new TypeError(`a program cannot compute the ids of ${name}`);
+      return ids(iface);
+    }),
+  );
+}
+
+/** See `CompiledMapping.elements`. */
+export function elementsOf(
+  { archetype, iface, params }: Start,
+  { elements }: CompiledMapping,
+): readonly Value[] | undefined {
+  const argument = (name: string): Value =>
+    boundValue(
+      archetype,
+      `the parameter ${name}`,
+      params[name] as Plain,
+      archetype.schemas?.(iface)[`${archetype.name}.${name}`],
+    );
+  return elements && unionOf(elements(iface, argument));
+}
+
+function unionOf(sets: readonly Value[]): readonly Value[] {
+  return [...asSet(makeSet(sets.flatMap((set) => [...asSet(set)])))];
+}

@@ -1,0 +1,43 @@
+/** The default names of resources. Stored data have them, so they must never change. */
+import { ContextConfigError } from '../../kernel/index.ts';
+import type { DurableStore } from '../../kernel/index.ts';
+import { escapedName } from '../../resources/durable/durable-record.ts';
+import { sameValue, toTlaString } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { isAddress } from '../peers.ts';
+import type { Plan, Start } from './plan.ts';
+
+const stemOf = ({ archetype }: Start, { parameter, mapping }: Plan): string =>
+  mapping.variable ?? `${archetype.name}.${parameter}`;
+
+const isPrivate = ({ mapping }: Plan): boolean =>
+  mapping.variable === undefined || mapping.isOwnElement === true;
+
+/** The node's own id is left out, as it may be an address that changes. */
+export function defaultName(start: Start, plan: Plan, node: Value): string {
+  const { self } = start.iface;
+  return stemOf(start, plan) + (isPrivate(plan) && !sameValue(self, node) ? `[${toTlaString(self)}]` : '');
+}
+
+/**
+ * Stores what a default name stands for, and rejects if it stood for something else. A small edit of a spec can turn
+ * `disk[self]` into a whole function, and the old value would then be misread.
+ */
+export async function claimName(store: DurableStore, start: Start, plan: Plan, node: Value): Promise<void> {
+  const stem = stemOf(start, plan);
+  const part = plan.mapping.isOwnElement === true ? `${stem}[self]` : stem;
+  const owner = isPrivate(plan) && !isAddress(node) ? ` on node ${toTlaString(node)}` : '';
+  const [key, meaning] = [
+    `binding:${escapedName(stem)}:`,
+    `${part} of ${start.archetype.module.name}${owner} via ${plan.model}`,
+  ];
+  const [[, stored] = []] = await store.storage.entries(key);
+  if (stored === undefined)
+    return store.markDirty({ collect: (batch) => batch.put(key, new TextEncoder().encode(meaning)) });
+  const earlier = new TextDecoder().decode(stored);
+  if (earlier !== meaning)
+    throw new ContextConfigError(
+      `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now ${meaning}. ` +
+        'Give it the option name: a stored name to read those data, or a new one to start from the initial value.',
+    );
+}

@@ -1,0 +1,25 @@
+import {
+  AServer, AServerAdvanceCommitIndex, AServerAppendEntries, AServerBecomeLeader, AServerExpireLeases, AServerJoin,
+  AServerReconfigure, AServerRequestVote, AServerTakeSnapshot, AClient, ARestore,
+  newAServer, newAServerAdvanceCommitIndex, newAServerAppendEntries, newAServerBecomeLeader, newAServerExpireLeases,
+  newAServerJoin, newAServerReconfigure, newAServerRequestVote, newAServerTakeSnapshot, newAClient, newARestore,
+  model, mpcalModule,
+} from '../../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
+import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
+
+/** What the server and the client use of a compiled raftkvs.tla. */
+export const shippedSpec = {
+  AServer, AServerAdvanceCommitIndex, AServerAppendEntries, AServerBecomeLeader, AServerExpireLeases, AServerJoin,
+  AServerReconfigure, AServerRequestVote, AServerTakeSnapshot, AClient, ARestore,
+  newAServer, newAServerAdvanceCommitIndex, newAServerAppendEntries, newAServerBecomeLeader, newAServerExpireLeases,
+  newAServerJoin, newAServerReconfigure, newAServerRequestVote, newAServerTakeSnapshot, newAClient, newARestore,
+  model, mpcalModule,
+}; // prettier-ignore
+
+export type CompiledSpec = Readonly<typeof shippedSpec>;
+
+/** What a process gives to the spec. */
+export interface Host {
+  readonly role: 'server' | 'client';
+  readonly constants: Partial<Constants>;
+}

@@ -1,0 +1,148 @@
+// cspell:ignore pnig stpo cuont tpye reqest vlaue dnoe
+import { describe, expect, it } from 'vitest';
+import { Source, check, spanText } from '../../../compiler/internals.ts';
+import type { Diagnostic } from '../../../compiler/internals.ts';
+import { seededRandom } from '../../../runtime/testing/seeded-random.ts';
+import { annotatedSpecs, misspelt, placesIn, specs, warningsOf } from './misspellings.ts';
+
+const tla = String.raw;
+
+function warnings(body: string, definitions = '', units = ''): readonly Diagnostic[] {
+  const text = tla`---- MODULE Spec ----
+EXTENDS Resources
+CONSTANT Nil
+Ping == "ping"
+Note == [type: {Ping}, from: Nat] \cup [type: {"stop"}, count: 1..9]
+${definitions}
+\* @values A.net: Note
+\* @indices A.net: Nat
+\* @reads A.api: Calls(Note)
+\* @writes A.api: Replies({"done", "busy"})
+\* @reads A.work: Results(Seq(Note))
+\* @values A.log: Seq(Note)
+\* @values A.maybe: Note \cup {Nil}
+(* --mpcal Spec {
+  ${units}
+  archetype A(ref net[_], ref api, ref work, ref free) variables x, n = Nil, q = <<>>, s = {}, tag = "none", log = <<>>, maybe = Nil, m; {
+    a: m := net[self];
+    b: ${body}
+  }
+} *)
+====`;
+  const { diagnostics } = check(new Source('Spec.tla', text), { findModule: () => undefined });
+  return diagnostics.filter(({ code }) => code !== 'MP901' && code !== 'MP912');
+}
+
+describe('a misspelling is reported with its correction', () => {
+  it.each<[string, string, string?, string?]>([
+    ['form from', 'if (FALSE) { print m.form }'],
+    ['form from', 'print m["form"]'],
+    ['form from', 'print x.form; c: x := m; goto b'],
+    ['form from', 'n := m; c: print n.form'],
+    ['form from', 'print maybe.form'],
+    ['form from', 'q := Append(q, m); c: print Head(Tail(q)).form'],
+    ['form from', 'q := q @@ (1 :> m); c: print q[1].form'],
+    ['form from', tla`s := s \cup {m}; c: with (e \in s) { print e.form }`],
+    ['form from', 'print SelectSeq(log, LAMBDA e : e.form = 1)'],
+    ['form from', 'print From(m) + From(free)', 'From(r) == LET F(e) == e.form IN F(r)'],
+    [
+      'form from',
+      'print Sum(log)',
+      'RECURSIVE Sum(_)\nSum(r) == IF r = <<>> THEN 0 ELSE r[1].form + Sum(Tail(r))',
+    ],
+    ['form from', 'call P(m)', '', 'procedure P(v) { p: print v.form; call P(v); return }'],
+    [
+      'form from',
+      'call P(ref net[_], ref x); c: print x.form',
+      '',
+      'procedure P(ref r[_], ref v) { p: v := r[1]; return }',
+    ],
+    ['form from', 'Send([type |-> Ping, form |-> 1])', '', 'macro Send(v) { net[1] := v }'],
+    ['form from', 'either { x := m } or { x := [type |-> Ping, form |-> 1] }; c: net[1] := x'],
+    ['cuont count', 'print [m EXCEPT !.cuont = 1]'],
+    ['cuont count', 'log[1].cuont := 1'],
+    ['tpye type', 'log := Append(log, [tpye |-> "stop", count |-> 1])'],
+    ['reqest request', 'print api.reqest'],
+    ['vlaue value', 'print work.vlaue'],
+    ['pnig ping', 'await "pnig" # work.value[1].type'],
+    ['pnig ping', tla`await m.type \in {"stop", "pnig"}`],
+    ['pnig ping', tla`await m.type \notin Tags`, 'Tags == {"stop", "pnig"}'],
+    ['stpo stop', 'print CASE m.type = Ping -> 1 [] m.type = "stpo" -> 2'],
+    ['stpo stop', tla`await Is(m, Ping) \/ Is(net[2], "stpo")`, 'Is(r, t) == r.type = t'],
+    ['stpo stop', 'net[1] := [m EXCEPT !.type = "stpo"]'],
+    ['dnoe done', 'api := [id |-> 1, reply |-> IF free THEN "busy" ELSE "dnoe"]'],
+  ])('%s in %s', (expected, ...parts) => {
+    expect(
+      warnings(...parts).map(({ span, fix, message }) => `${spanText(span)} ${fix?.text ?? message}`),
+    ).toEqual([expected]);
+  });
+});
+
+describe('what cannot fit is reported', () => {
+  it.each<[string, string, string?]>([
+    [
+      'This value has no field count. Here it is a record [type, from].',
+      'if (m.type = Ping) { print m.count }',
+    ],
+    ['The tag "halt" does not fit the type of m.type.', 'await m.type = Halt', 'Halt == "halt"'],
+    ['A record without the field count does not fit the type of A.net.', 'net[1] := [type |-> "stop"]'],
+    ['The field count does not fit the type of A.net.', 'net[1] := [type |-> Ping, count |-> 1]'],
+    [
+      'The field count is 10, which does not fit the type of A.net.',
+      'net[1] := [type |-> "stop", count |-> 10]',
+    ],
+    ['The value is a natural number, which does not fit the type of A.log.', 'log := Append(log, m.from)'],
+    ['The value is TRUE, which does not fit the type of A.net.', 'net[1] := IF free THEN m ELSE TRUE'],
+    ['The value is "one", which does not fit the indices of A.net.', 'net["one"] := m'],
+  ])('%s', (expected, ...parts) => {
+    expect(warnings(...parts).map(({ message }) => message)).toEqual([expected]);
+  });
+});
+
+describe('there is no warning', () => {
+  it.each<[string, string, string?, string?]>([
+    ['without an annotation', 'print free.form; net[1] := free'],
+    ['for a local with an unknown value', 'either { x := m } or { x := free }; c: print x.form'],
+    ['for a local that is used for two types', 'x := 1; c: x := m; d: net[1] := x'],
+    ['for an initial value that resembles a tag', 'tag := "busy"; c: api := [id |-> 1, reply |-> tag]'],
+    ['for a field that is tested', tla`if ("extra" \in DOMAIN m) { print m.extra }`],
+    ['for a field that was added', 'print (m @@ [extra |-> 1]).extra'],
+    ['for a larger set of tags', tla`await m.type \in Tags`, 'Tags == {"ping", "other"}'],
+    ['for a redundant test', tla`if (m.type # Ping) { await m.type \in {Ping, "stop"} }`],
+    ['after the tested local has changed', 'await m.type = Ping; if (free) { m := net[1] }; print m.count'],
+    [
+      'in an operator for two types',
+      'print F(m) + F([type |-> "big", size |-> 1])',
+      'F(r) == IF r.type = "big" THEN r.size ELSE 0',
+    ],
+    [
+      'in a macro for two targets',
+      'Put(TRUE, 1)',
+      '',
+      'macro Put(isFree, v) { if (isFree) { free := v } else { net[1] := v } }',
+    ],
+    ['for a value that grows without end', 'x := <<x, [inner |-> x], m>>; goto b'],
+    ['below a comment that allows it', 'skip;\n\\* mpcal-ts-allow MP919\nprint m.form'],
+  ])('%s', (_, ...parts) => {
+    expect(warnings(...parts).map(({ message }) => message)).toEqual([]);
+  });
+
+  it('in our specs, the template and the manual', () => {
+    expect(specs.flatMap(warningsOf).map(({ message }) => message)).toEqual([]);
+  });
+});
+
+const seed = 1;
+
+it(`36 of 40 misspellings in our annotated specs are reported (seed ${seed})`, () => {
+  const random = seededRandom(seed);
+  const below = (count: number): number => Math.floor(random() * count);
+  const left = annotatedSpecs.map((source) => ({ source, places: [...placesIn(source)] }));
+  const reported: boolean[] = [];
+  while (reported.length < 40) {
+    const { source, places } = left[below(left.length)] as (typeof left)[number];
+    for (const place of places.splice(below(places.length), 1))
+      reported.push(warningsOf(misspelt(source, place, below)).length > 0);
+  }
+  expect(reported.filter(Boolean).length).toBeGreaterThanOrEqual(36);
+});

@@ -1,0 +1,96 @@
+import { readdirSync } from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { folderWith } from '../cli/check-spec.ts';
+import { runIn } from '../cli/harness.ts';
+import { read, root } from '../docs/pages.ts';
+import { commit, sharing, specOf, tasked, timed, withEnvironment } from './specs.ts';
+
+const oneMailbox =
+  specOf(`archetype A(ref net[_]) { a: await net[self \\div 3] = 1 } variables n = NewMailboxes({0});
+  process (P \\in 1..2) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
+const locksvc = { 's.tla': read('specs/locksvc/locksvc.tla').replace('MODULE locksvc', 'MODULE s') };
+
+const cases: readonly [
+  name: string,
+  files: Record<string, string>,
+  yaml: string,
+  flags: string,
+  message: RegExp,
+  code?: number,
+][] = [
+  ['a shared variable', sharing, '', '', /s.tla:5: A\(1\) and A\(2\) share count[^]*processes: \[1, 2\]/],
+  ['a mailbox on two nodes', oneMailbox, '', '', /s.tla:5: .* both read the mailbox n\[0\]/],
+  [
+    'an ordinary process that archetypes notice',
+    withEnvironment,
+    '',
+    '',
+    /s.tla:6: Env [^]*leaveOut: \[Env\]/,
+  ],
+  [
+    "a user's macro",
+    locksvc,
+    '',
+    '--const NumClients=1',
+    /s.tla:\d+: cannot bind AServer.net: FIFOLinks[^]*--module/,
+  ],
+  ['a task without a function', tasked, '', '', /s.tla:5: [^]*export const A = \{ work: async/],
+  ['a spec without instances', specOf('archetype A() { a: skip }'), '', '', /no instance/],
+  ['a missing constant', { 's.tla': commit['s.tla'] }, '', '', /s.tla:21: .*Coordinator.*--const/],
+  ['a broken ASSUME', commit, 'constants: { Participants: [p1] }', '', /s.tla:5: .*\{p1\}[^]*waive/, 10],
+  [
+    'an unknown constant',
+    commit,
+    'constants:\n  Participant: 1',
+    '',
+    /s.yaml:2: .*Did you mean Participants/,
+  ],
+  ['an unknown flag constant', timed, '', '--const N=1', /no constant or definition N/],
+  ['an unknown key', timed, 'archetypes:\n  A:\n    durables: true', '', /s.yaml:3: .*Did you mean durable/],
+  ['a wrong type', timed, 'archetypes: { A: { durable: yes } }', '', /s.yaml:1: .*true or false/],
+  [
+    'an unknown parameter',
+    timed,
+    'archetypes: { A: { params: { outs: 1 } } }',
+    '',
+    /s.yaml:1: .*Did you mean out/,
+  ],
+  [
+    'an unknown option',
+    timed,
+    'archetypes: { A: { params: { t: { millisecond: 1 } } } }',
+    '',
+    /s.yaml:1: [^]*milliseconds/,
+  ],
+  [
+    'a wrong duration',
+    timed,
+    'archetypes: { A: { params: { t: soon } } }',
+    '',
+    /s.yaml:1: "soon" is no duration/,
+  ],
+  ['an unknown waiver', commit, 'waive: [several]', '', /s.yaml:1: .*Did you mean "Several"/],
+  ['an unknown node', commit, 'nodes: { p3: }', '', /s.yaml:1: p3 is no process/],
+  ['a process on two nodes', commit, 'nodes: { p1: , x: { processes: [P] } }', '', /on the nodes p1 and x/],
+  ['broken YAML', timed, 'data: a\ndata: b', '', /s.yaml:2: /],
+  ['a missing certificate', timed, 'tls: { ca: a, cert: b, key: c }', '', /s.yaml:1: .*Correct tls.ca/],
+  ['a missing module', timed, '', '--module none.js', /--module: .*none.js/],
+  ['one node without addresses', commit, '', '--node c', /nodes.c.address/],
+  ['a used folder for the recording', timed, '', '--record .', /no new or empty folder/],
+  ['an unknown ending', timed, '', '--until never', /--until: expected/, 2],
+];
+
+for (const [name, files, yaml, flags, message, code = 1] of cases)
+  it(`run refuses ${name}, and creates nothing`, async () => {
+    const folder = folderWith({ ...files, 's.yaml': yaml });
+    const before = readdirSync(folder);
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    process.chdir(folder);
+    onTestFinished(() => {
+      written.mockRestore();
+      process.chdir(root);
+    });
+    const outcome = await runIn(folder, ...`run s.tla --settings s.yaml ${flags}`.trim().split(' '));
+    expect(outcome.error + written.mock.calls.join('')).toMatch(message);
+    expect([outcome.code, readdirSync(folder)]).toEqual([code, before]);
+  });

@@ -1,0 +1,131 @@
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pino } from 'pino';
+import { expect, it } from 'vitest';
+import { Source } from '../../../compiler/index.ts';
+import { connect, parseConfig, restoreBackup, startServer } from '../../../systems/raftkvs/index.ts';
+import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
+import {
+  changedFixedParts,
+  fixedDigestOf,
+  implementedDigest,
+  repeatedDefinitions,
+} from '../../../systems/raftkvs/module/fixed-parts.ts';
+import { shippedSources } from '../../../systems/raftkvs/module/shipped-sources.ts';
+import { itInBulk } from '../../bulk.ts';
+import { folderWith } from '../../cli/check-spec.ts';
+import { runIn } from '../../cli/harness.ts';
+import { root } from '../../docs/pages.ts';
+
+type Edit = readonly [before: string, after: string];
+
+const shipped = shippedSources();
+const whole = shipped.map(({ text }) => text).join('');
+const logger = pino({ level: 'silent' });
+
+function edited(...edits: readonly Edit[]): readonly Source[] {
+  for (const [before] of edits) expect(whole).toContain(before);
+  return shipped.map(
+    ({ name, text }) =>
+      new Source(
+        name,
+        edits.reduce((own, edit) => own.replace(...edit), text),
+      ),
+  );
+}
+
+async function compiled(...edits: readonly Edit[]): Promise<string> {
+  const folder = folderWith(Object.fromEntries(edited(...edits).map(({ name, text }) => [name, text])));
+  expect(await runIn(folder, 'compile', 'raftkvs.tla')).toMatchObject({ code: 0 });
+  return join(folder, 'raftkvs.ts');
+}
+
+async function newConfig(): Promise<ReturnType<typeof parseConfig>> {
+  const [mailboxAddr, monitorAddr] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const [dataDir, servers] = [join(folderWith({}), 'data'), { 1: { mailboxAddr, monitorAddr } }];
+  return parseConfig(JSON.stringify({ numServers: 1, persist: true, dataDir, servers }), 'one.yaml');
+}
+
+async function expectRefusal(options: object, text: string): Promise<void> {
+  const config = await newConfig();
+  const refusal = { code: 'RAFTKVS_CANNOT_START', message: expect.stringContaining(text) };
+  await expect(startServer(config, 1, { logger, ...options })).rejects.toMatchObject(refusal);
+  expect(existsSync(config.dataDir)).toBe(false);
+}
+
+it('names the edits that hand-written code would not follow, and no others', () => {
+  for (const name of repeatedDefinitions) expect(whole).toMatch(new RegExp(`^${name}\\b`, 'mu'));
+  const sources = edited(
+    ['== "leader"', '== "boss"'],
+    ['ModelFitting(entries) == Len(entries)', 'ModelFitting(entries) == 1'],
+    ['DOMAIN f \\ {key}', 'DOMAIN f'],
+    ['PerServer(Follower)', 'PerServer(Candidate)'],
+    ['or { yield TRUE; }', 'or { yield FALSE; }'],
+    ['process (guest ', 'process (visitor '],
+    ['archetype ARestore(name', 'archetype ARestore(title'],
+    ['Nil == 0', 'Nil == (* none *)\n  0'],
+    ['== 33554432', '== 9000000'],
+    ['IF found THEN', 'IF ~found THEN'],
+  );
+  expect(fixedDigestOf(shipped)).toBe(implementedDigest);
+  expect(fixedDigestOf(sources)).not.toBe(implementedDigest);
+  expect(
+    changedFixedParts(shipped, sources)
+      .map((line) => line.replace(/:\d+/u, ':N'))
+      .sort(),
+  ).toEqual([
+    'ModelEnvironment.tla:N: ModelFitting has changed',
+    'RaftBase.tla:N: Leader has changed',
+    'RaftBase.tla:N: Without, which ModelWithoutKey uses, has changed',
+    'raftkvs.tla: the process guest is missing',
+    'raftkvs.tla:N: the initial value of state has changed',
+    'raftkvs.tla:N: the mapping macro CustomInChan has changed',
+    'raftkvs.tla:N: the parameter list of ARestore has changed',
+    'raftkvs.tla:N: the process visitor is new',
+  ]);
+});
+
+it.each([
+  [{ module: 'absent.ts' }, 'absent.ts does not exist'],
+  [{ module: join(root, 'specs/raftkvs/raftkvs.tla') }, 'Name the .ts file'],
+  [{ module: join(root, 'generated/locksvc/locksvc.ts') }, 'lacks the archetypes of raftkvs'],
+  [{ module: {} }, 'must be the path'],
+  [{ spec: 'raftkvs.ts' }, 'write `module`'],
+])('refuses wrong option %# before it touches the data', expectRefusal);
+
+itInBulk('runs the edits in the server and the client, also for concurrent calls', async () => {
+  const module = await compiled(
+    ['IF found THEN xsm.data[cmd.key]', '$& \\o " server"'],
+    ['THEN req.value ELSE result.value', '$& \\o " client"'],
+  );
+  const config = await newConfig();
+  const store = await connect(config, { module });
+  const server = await startServer(config, 1, { logger, module });
+  try {
+    await store.transaction({ then: [{ put: 'a', value: '1' }] });
+    await store.status();
+    expect(await Promise.all([store.get('a'), store.get('a')])).toEqual([
+      '1 server client',
+      '1 server client',
+    ]);
+  } finally {
+    await store.close();
+    await server.stop();
+  }
+  appendFileSync(join(module, '../RaftLog.tla'), 'edited');
+  await expectRefusal({ module }, 'RaftLog.tla has changed since it was compiled');
+  await expect(restoreBackup(config, 1, 'none', { module })).rejects.toThrow('has changed');
+  writeFileSync(`${module}.map`, '{}');
+  await expectRefusal({ module }, 'is damaged');
+  rmSync(`${module}.map`);
+  await expectRefusal({ module }, 'raftkvs.ts.map does not exist');
+});
+
+itInBulk('refuses a fixed part, a new constant and a broken ASSUME', async () => {
+  for (const [before, after, text] of [
+    ['Nil == 0', 'Nil == -1', 'RaftBase.tla:10: Nil'],
+    ['MaxReceipts == 100000', 'CONSTANT MaxReceipts', 'reads the constant MaxReceipts'],
+    ['NumServers > 0', 'NumServers > 2', 'it is false with NumServers = 1'],
+  ] as const)
+    await expectRefusal({ module: await compiled([before, after]) }, text);
+});
