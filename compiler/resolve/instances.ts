@@ -54,23 +54,26 @@ export function applyArgument(argument: Argument, args: readonly Expression[], s
 /**
  * Copies a module's unit for an instance. Every definition takes the instance's parameters before its own, and every
  * use inside the module passes them on. A function definition then becomes an operator that returns the function.
- * `arityOf` returns the original arity of a name that takes those parameters, and undefined for other names.
+ * `arityOf` returns the original arity of a name that takes such parameters, and undefined for other names.
+ * `passedTo` returns those that it takes: a name from around a nested module takes those of its own instance.
  */
 export function copyUnit(
   unit: Unit,
   params: readonly OperatorParameter[],
   arityOf: (name: string) => number | undefined,
+  passedTo: (name: string) => readonly OperatorParameter[],
 ): Unit {
-  if (params.length === 0) return copyTree(unit);
+  // Its units are copied when it is instantiated.
+  if (unit.kind === 'nestedModule') return copyTree(unit);
 
-  const passed = (): readonly Argument[] => params.map((param) => bareName(param.name));
+  const passed = ({ text }: Name): readonly Argument[] => passedTo(text).map((param) => bareName(param.name));
 
   const apply = (name: Name, span: Span, args: readonly Argument[]): Application => ({
     kind: 'application',
     span,
     steps: [],
     name,
-    args: [...passed(), ...args],
+    args: [...passed(name), ...args],
   });
 
   const asOperator = (name: Name, span: Span, arity: number): Lambda => {
@@ -90,7 +93,7 @@ export function copyUnit(
           const [step, ...steps] = application.steps;
           if (step !== undefined) {
             if (arityOf(step.name.text) === undefined) return undefined;
-            const first = { ...step, args: [...passed(), ...copy(step.args)] };
+            const first = { ...step, args: [...passed(step.name), ...copy(step.args)] };
             return { ...application, steps: [first, ...copy(steps)], args: copy(application.args) };
           }
           const arity = hidden.has(application.name.text) ? undefined : arityOf(application.name.text);
@@ -122,6 +125,7 @@ export function copyUnit(
       }
     });
 
+  if (params.length === 0) return rewrite(unit);
   switch (unit.kind) {
     case 'operatorDefinition': {
       const { name, comment, body, ...head } = unit;

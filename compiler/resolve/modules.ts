@@ -105,6 +105,8 @@ interface Elaboration {
   readonly parent: Elaboration | undefined;
   readonly instance: ModuleInstance | undefined;
   readonly context: DefinitionContext;
+  /** Set if this is only a LET in that module. Its instances see the parameters around them, and do not take them. */
+  readonly around?: Elaboration;
 }
 
 /** Turns modules into scopes, and collects the constants, variables, operators and assumptions of the whole spec. */
@@ -239,7 +241,7 @@ export class ModuleElaborator {
       if (isLibrary) markOrigin(elaboration, 'passedOn');
       for (const name of part?.operators ?? []) this.standardOperator(name, elaboration);
       const before = this.operators.length;
-      const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(module, instance, scope);
+      const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(elaboration, instance);
       module.units.forEach((unit, index) => {
         const following = (declaration: RecursiveDeclaration): readonly Unit[] =>
           module.units
@@ -276,7 +278,9 @@ export class ModuleElaborator {
    * Returns a function that copies each unit once, on demand. Copying must wait, because an earlier unnamed INSTANCE
    * adds names that take this instance's parameters.
    */
-  private copier(module: Module, instance: Instance, scope: Scope): (unit: Unit) => Unit {
+  private copier(elaboration: Elaboration, instance: Instance): (unit: Unit) => Unit {
+    const { module, scope } = elaboration;
+    const params = instance.privateParams;
     const own = new Map<string, number>();
     for (const each of module.units) {
       const unit = definitionOf(each) ?? each;
@@ -286,14 +290,16 @@ export class ModuleElaborator {
     }
     const takes = (name: string): number | undefined => {
       const arity = own.get(name);
-      if (arity !== undefined) return arity;
+      if (arity !== undefined) return params.length > 0 ? arity : undefined;
       const slot = scope.find(name);
       if (slot === undefined || slot.instanceParams === 0) return undefined;
       return isSymbol(slot.entry) ? arityOf(slot.entry) - slot.instanceParams : 0;
     };
+    const passed = (name: string): readonly OperatorParameter[] =>
+      own.has(name) ? params : passedTo(name, elaboration);
     const copies = new Map<Unit, Unit>();
     return (unit) => {
-      const copy = copies.get(unit) ?? copyUnit(unit, instance.privateParams, takes);
+      const copy = copies.get(unit) ?? copyUnit(unit, params, takes, passed);
       copies.set(unit, copy);
       return copy;
     };
@@ -466,7 +472,7 @@ export class ModuleElaborator {
       if (nested !== undefined && this.loader.isInItself(nested.module, name, to.scope)) return;
       const module = nested?.module ?? this.loader.load(name, to.scope);
       if (module === undefined) return;
-      const base = nested?.scope ?? outermostScope();
+      const base = baseScope(nested, to.instance);
       extended = this.elaborate(module, base, nested?.home, to.instance);
       cache.set(name.text, extended);
     }
@@ -504,7 +510,13 @@ export class ModuleElaborator {
       this.loader.notFound(unit.module, context.scope);
       return;
     }
-    this.namedInstance(unit, { ...current, scope: context.scope, context, exports: new Map() });
+    this.namedInstance(unit, {
+      ...current,
+      scope: context.scope,
+      context,
+      exports: new Map(),
+      around: current,
+    });
   }
 
   private unnamedInstance(unit: InstanceUnit, to: Elaboration): void {
@@ -544,9 +556,10 @@ export class ModuleElaborator {
       substitutions: new Map(substitutions.map((substitution) => [substitution.name.text, substitution])),
       used: new Set(),
       outer: to,
+      passedOutside: (text) => passedTo(text, to.around ?? to),
       extended: new Map(),
     };
-    const base = nested?.scope ?? outermostScope();
+    const base = baseScope(nested, instance);
     const result = this.elaborate(module, base, nested?.home, instance).exports;
     for (const substitution of substitutions) {
       if (!instance.used.has(substitution.name.text)) this.nothingToSubstitute(substitution, name);
@@ -637,6 +650,29 @@ const defaultInitValue: TranslationSymbol = {
   span: undefined,
   arity: 0,
 };
+
+/** The names that a module sees before its own. For a nested one, they include the instance parameters around a LET. */
+function baseScope(nested: NestedModule | undefined, instance: ModuleInstance | undefined): Scope {
+  if (nested === undefined) return outermostScope();
+  const scope = new Scope(nested.scope);
+  for (let outer = instance?.outer; outer !== undefined; outer = outer.instance?.outer)
+    for (const { name } of outer.around?.instance?.privateParams ?? []) {
+      const slot = outer.scope.find(name.text);
+      if (slot !== undefined) scope.import(name.text, slot);
+    }
+  return scope;
+}
+
+/** The instance parameters that a name takes, as a module calls them. An instance's list begins with that of the one around it. */
+function passedTo(name: string, from: Elaboration): readonly OperatorParameter[] {
+  const slot = from.scope.find(name);
+  let home = from;
+  while (home.parent !== undefined && home.scope.own(name) !== slot) home = home.parent;
+  let holder = from.instance;
+  for (let inner = holder; inner !== undefined && inner !== home.instance; inner = inner.outer.instance)
+    if (inner.outer.around !== undefined) holder = inner.outer.instance;
+  return holder?.privateParams.slice(0, slot?.instanceParams ?? 0) ?? [];
+}
 
 function findNested(name: string, from: Elaboration | undefined): NestedModule | undefined {
   return from === undefined ? undefined : (from.nested.get(name) ?? findNested(name, from.parent));

@@ -28,6 +28,8 @@ export interface Instance {
   readonly used: Set<string>;
   /** The context of the INSTANCE statement. */
   readonly outer: { readonly scope: Scope; readonly context: DefinitionContext };
+  /** The parameters of enclosing instances that a name takes in that context. */
+  passedOutside(name: string): readonly OperatorParameter[];
 }
 
 /**
@@ -184,8 +186,7 @@ export class Substituter {
   private passedOn(name: Name, value: Argument, instance: Instance): readonly Expression[] {
     if (instance.substitutions.has(name.text) || value.kind !== 'application') return [];
     if (instance.params.some((param) => param.name.text === name.text)) return [];
-    const needed = instance.outer.scope.find(name.text)?.instanceParams ?? 0;
-    return instance.params.slice(0, needed).map((param) => bareName(param.name));
+    return instance.passedOutside(name.text).map((param) => bareName(param.name));
   }
 }
 
