@@ -35,13 +35,23 @@ export class Reads {
     return this.of(core.kind === 'let' ? { ...core, body: subscript } : subscript);
   }
 
-  /** If `instead` has a result for a node, those expressions are read in its place. */
-  of(core: CoreArgument, instead?: (node: CoreArgument) => readonly Core[] | undefined): ReadVariables {
+  /**
+   * If `instead` has a result for a node, those expressions are read in its place. `isCalled` tells it that the node was
+   * reached through a top-level definition.
+   */
+  of(
+    core: CoreArgument,
+    instead?: (node: CoreArgument, isCalled: boolean) => readonly Core[] | undefined,
+  ): ReadVariables {
     const read = new Set<string>();
     const seen = new Set<DefinitionSymbol>();
     const pending: CoreArgument[] = [core];
-    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-      const replacement = instead?.(next);
+    const called: CoreArgument[] = [];
+    let isCalled = false;
+    while (pending.length + called.length > 0) {
+      isCalled ||= pending.length === 0;
+      const next = (pending.pop() ?? called.pop()) as CoreArgument;
+      const replacement = instead?.(next, isCalled);
       if (replacement !== undefined) {
         pending.push(...replacement);
         continue;
@@ -51,7 +61,7 @@ export class Reads {
       if (used !== undefined && !seen.has(used)) {
         seen.add(used);
         const definition = this.definitions.get(used);
-        if (definition !== undefined) pending.push(...definitionChildren(definition));
+        if (definition !== undefined) called.push(...definitionChildren(definition));
       }
       pending.push(...coreChildren(next));
     }

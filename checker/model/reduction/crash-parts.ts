@@ -8,7 +8,7 @@ import type { Mentions } from './mentions.ts';
 
 /**
  * Decides which shortcuts are sound while a crash may still come. The crash must commute with the step, or else undo it:
- * a process that starts afresh may write only its frame, which is its label, locals and stack.
+ * a process that starts afresh may write only its frame, which is its label, value parameters, locals and stack.
  */
 export class CrashParts {
   private readonly model: ExecutableModel;
@@ -50,6 +50,7 @@ export class CrashParts {
     const declared = layout.declarations[declaration] as ModelDeclaration;
     const { body } = declared;
     const symbols = [
+      ...body.params.filter(({ ref }) => !ref),
       ...layout.procedures.flatMap(({ params }) => params),
       ...[body, ...layout.procedures].flatMap(({ variables }) => variables.map(({ symbol }) => symbol)),
     ];

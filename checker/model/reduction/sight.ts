@@ -49,7 +49,7 @@ export function watchersOf(
     if (kind === undefined || definition === undefined) return [];
     const [core] = definitionChildren(definition) as [Core];
     const isCheckable = role === 'invariant' && isPure;
-    const conjuncts = isCheckable ? scanner.conjuncts(core, new Map(), []) : [scanner.uses(core, new Map())];
+    const conjuncts = isCheckable ? scanner.conjuncts(core, noNames, []) : [scanner.uses(core, noNames)];
     return conjuncts.map((uses) => ({ name: `${kind} ${expression.name}`, isCheckable, ...summaryOf(uses) }));
   });
 }
@@ -65,6 +65,7 @@ interface Use {
 
 /** The bound names around a conjunct, and the parameters that stand for them. */
 type Scope = ReadonlyMap<object, object>;
+const noNames: Scope = new Map();
 
 function summaryOf(uses: readonly Use[]): Omit<Watcher, 'name' | 'isCheckable'> {
   const first = uses.find(({ index }) => typeof index === 'object')?.index;
@@ -128,9 +129,11 @@ class Scanner {
     return [within([core])];
   }
 
-  uses(core: CoreArgument, scope: Scope): readonly Use[] {
+  uses(core: CoreArgument, around: Scope): readonly Use[] {
     const uses: Use[] = [];
-    const whole = this.reads.of(core, (node) => {
+    const whole = this.reads.of(core, (node, isCalled) => {
+      // A recursion may enter the definition around `core` again, and bind its names to other values.
+      const scope = isCalled ? noNames : around;
       const test = this.tests.of(node);
       if (test !== undefined) {
         uses.push({ variable: 'pc', index: nameIn(scope, test.indices), labels: test.labels });

@@ -76,4 +76,27 @@ describe('other invariants', () => {
       process (P \in {1}) { a: f[self] := 1; b: f[self] := 0; } process (Q \in {2}) { q: u[self] := 1; }`;
     expect(await resultOf({ body: apart, inv: tla`\A p \in 1..2 : f[1] + u[p] < 2` })).toBe('invariant');
   });
+
+  it.each([
+    ['a parameter', tla`Ends(p, n) == waits[p] = 0 \/ Follow(waits[p], n)`],
+    ['a bound name', tla`Ends(p, n) == \A o \in {p} : waits[o] = 0 \/ Follow(waits[o], n)`],
+    ['a label', tla`Ends(p, n) == pc[p] # "leave" \/ Follow(3 - p, n)`],
+  ])('see all elements if a recursion comes back to %s', async (_, ends) => {
+    const waiting = tla`process (P \in 1..2) variables waits = 0; { ask: waits := 3 - self; leave: waits := 0; }`;
+    const helpers = tla`RECURSIVE Follow(_, _) ${ends} Follow(q, n) == n > 0 /\ Ends(q, n - 1)`;
+    expect(await resultOf({ body: waiting, helpers, inv: tla`\A p \in 1..2 : Ends(p, 2)` })).toBe(
+      'invariant',
+    );
+  });
+
+  it.each([
+    ['= 1', 'version'],
+    [tla`\in {1}`, 'version[1]'],
+  ])('see that a restart sets the value parameter of a process %s', async (id, version) => {
+    const servers = `archetype AServer(version) { serve: skip; } variables installed = 1;
+      process (Server ${id}) == instance AServer(installed);
+      process (Installer = 2) { install: installed := 2; }
+      process (Migration = 3) variables runs = FALSE; { open: runs := TRUE; close: runs := FALSE; }`;
+    expect(await resultOf({ body: servers, inv: `runs => ${version} = 1`, restarts: 1 })).toBe('invariant');
+  });
 });
