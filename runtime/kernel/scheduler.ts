@@ -1,3 +1,4 @@
+import { currentAsyncContext } from '../async-context.ts';
 import { lenient, numberFault } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
 import { clear } from './clear.ts';
@@ -54,8 +55,9 @@ export class Scheduler {
   private sectionsUntilReading = 1;
   private readonly atSliceEnd: (() => void)[] = [];
   private sliceEndIsDue = false;
+  private readonly inHostContext = currentAsyncContext();
   /** A closure inside `requestSlice` would make V8 allocate at each call, even one that returns early. */
-  private readonly slice = (): void => this.runSlice();
+  private readonly slice = (): void => this.inHostContext(() => this.runSlice());
 
   constructor(environment: Environment, options: SchedulerOptions = {}) {
     checkContextOptions('a scheduler', options, schedulerRules, lenient, environment);

@@ -144,7 +144,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     };
     const failed = (id: InstanceId, error: Error): void =>
       void Promise.resolve()
-        .then(() => (onFailure ?? warnOf)(id as never, error))
+        .then(() => program.inHostContext(() => (onFailure ?? warnOf)(id as never, error)))
         .catch(warn);
     // A table may call its host before it is open.
     let instances: Instances | undefined = undefined;

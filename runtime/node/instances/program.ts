@@ -1,5 +1,6 @@
 /** What all instances of one name have in common: the archetype, its constants and types, and the way to bind it. */
 import { createHash } from 'node:crypto';
+import { currentAsyncContext } from '../../async-context.ts';
 import { Audit } from '../../kernel/assumptions/audit.ts';
 import { bindConstants, shortName } from '../../kernel/binding.ts';
 import { settingsOf, withAssumptions } from '../../kernel/config.ts';
@@ -56,6 +57,8 @@ export class Program {
   readonly options: ProgramOptions;
   /** The line of each label. */
   readonly places: ReadonlyMap<string, string | undefined>;
+  /** That of `node.instances`. An instance outlives the request that happens to bring it into memory. */
+  readonly inHostContext = currentAsyncContext();
   private readonly factory: Factory;
   private readonly isShared: boolean;
   private readonly binder: Binder;
@@ -183,7 +186,7 @@ export class Program {
 
   /** The schemas of an endpoint, even if no instance has been in memory. */
   typesOf(name: string, id: InstanceId): Types {
-    if (this.endpointTypes === undefined) discard(this.bind(id).created);
+    if (this.endpointTypes === undefined) this.inHostContext(() => discard(this.bind(id).created));
     const types = this.endpointTypes?.get(name);
     if (types === undefined) throw this.noEndpoint(name, this.endpointTypes ?? new Map());
     return types;

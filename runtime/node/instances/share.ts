@@ -126,7 +126,7 @@ export class Share {
   /** Gives `action` the row, which it alone may change. It must begin any stay before it awaits, or `clear` could miss that. */
   private inTurn<Result>(id: string, action: (record: InstanceRecord) => Promise<Result>): Promise<Result> {
     const { residents } = this;
-    return this.turns.take(id, async () => {
+    const turn = async (): Promise<Result> => {
       const stay = residents.stays.get(id);
       if (stay?.record.store.failure !== undefined) void residents.leave(stay, stay.record.store.failure);
       if (stay?.leaving !== undefined) await stay.leaving;
@@ -134,7 +134,8 @@ export class Share {
       const record = residents.stays.get(id)?.record ?? (await residents.read(id));
       this.requireOwn(id);
       return action(record);
-    });
+    };
+    return this.turns.take(id, () => this.options.program.inHostContext(turn));
   }
 
   private requireOwn(id: string): void {

@@ -199,6 +199,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
       const call = this.unread.at(position) as Call<Reply>;
       if (this.settle(call)) call.reject(unread);
     }
+    this.skipSettled();
   }
 
   protected override readValue(): Value | undefined {
@@ -242,11 +243,17 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   }
 
   private giveUp(call: Call<Reply>, reason: unknown): void {
-    this.unanswered.delete(call.number);
+    const wasRead = this.unanswered.delete(call.number) || call.isAnswered;
     this.settle(call);
     call.reject(reason);
+    if (!wasRead) this.skipSettled();
+  }
+
+  /** A section that has refused a call may accept the one behind it. */
+  private skipSettled(): void {
     // The positions in the queue must stay while a section holds it.
     while (this.taken === 0 && this.unread.at(0)?.isSettled === true) this.unread.shift();
+    this.wake();
   }
 }
 

@@ -1,3 +1,4 @@
+import { currentAsyncContext } from '../../async-context.ts';
 import { Interruptible } from '../../kernel/durable-state/tasks.ts';
 import type { Environment, Timer } from '../../kernel/environment.ts';
 import { reasonOf, reasonWithCauses } from '../../kernel/errors.ts';
@@ -73,6 +74,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   private readonly outputs: Schema<Output> | undefined;
   private readonly environment: Environment;
   private readonly timeoutMilliseconds: number;
+  private readonly inHostContext = currentAsyncContext();
   private isBusy = false;
   private result: Value | undefined = undefined;
   /** Set until the function ends or is given up. */
@@ -133,7 +135,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (written === undefined) return;
     scope.follow?.(this.outlet);
     scope.release(
-      () => this.start(written.input),
+      () => this.inHostContext(() => this.start(written.input)),
       () => this.end(failureRecord([false, 'interrupted'])),
     );
   }
@@ -148,7 +150,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     this.closed = true;
     const { running } = this;
     this.end(undefined);
-    running?.controller.abort(closedError('task'));
+    if (running !== undefined) this.inHostContext(() => running.controller.abort(closedError('task')));
     return Promise.resolve();
   }
 

@@ -1,3 +1,4 @@
+import { currentAsyncContext } from '../../async-context.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
 import type { Outlet } from '../../kernel/resource.ts';
 import { reasonOf } from '../../kernel/errors.ts';
@@ -14,6 +15,8 @@ export class ConsumerFeed<T> implements Outlet {
   private readonly waiting = new Deque<T>();
   private readonly signal = new FailureSignal<ResourceError>();
   private readonly idleListeners = new Deque<{ readonly after: number; readonly resolve: () => void }>();
+  private readonly inHostContext = currentAsyncContext();
+  private readonly feedAll = (): void => this.feed();
   private isBusy = false;
   private pushedCount = 0;
   private consumedCount = 0;
@@ -49,7 +52,7 @@ export class ConsumerFeed<T> implements Outlet {
   push(value: T): void {
     this.pushedCount += 1;
     this.waiting.push(value);
-    this.feed();
+    if (!this.isBusy) this.inHostContext(this.feedAll);
   }
 
   private feed(): void {

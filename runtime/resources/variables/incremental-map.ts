@@ -1,3 +1,4 @@
+import { currentAsyncContext } from '../../async-context.ts';
 import { createdBy, isCreating } from '../../kernel/resource.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { rule } from '../../option-faults.ts';
@@ -16,6 +17,7 @@ export interface IncrementalMapOptions {
 export class IncrementalMap<Element extends Resource = Resource> extends ResourceMap<Element> {
   private readonly map = new ValueMap<Resource>();
   private readonly make: (index: Value) => Resource;
+  private readonly inHostContext = currentAsyncContext();
   private readonly vetoes: boolean;
   private readonly followers = new Map<string, (element: Resource) => void>();
 
@@ -40,7 +42,7 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
     const known = this.map.get(index);
     if (known !== undefined) return known;
     if (this.isClosed) throw closedError('incremental map');
-    const made = this.make(index);
+    const made = this.inHostContext(() => this.make(index));
     this.map.set(index, made);
     for (const visit of this.followers.values()) visit(made);
     return made;

@@ -179,4 +179,28 @@ export const instancesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'task-in-foreign-context',
+    promise: 'A task sees the async context of its creation.',
+    file: 'runtime/async-context.ts',
+    edit: ['scope.runInAsyncScope(action)', 'action()'],
+    caughtBy: [
+      [
+        'runtime/node/instances/callers.test.ts',
+        'the functions of an archetype see the async context of their creation',
+      ],
+    ],
+  },
+  {
+    name: 'call-behind-abandoned',
+    promise: 'A read gives the oldest call whose caller has not given up.',
+    file: 'runtime/resources/calls/endpoint.ts',
+    edit: ['if (!wasRead) this.skipSettled();', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/callers.test.ts',
+        'a call is answered once the refused one at place %i has given up',
+      ],
+    ],
+  },
 ];
