@@ -9,6 +9,7 @@ import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
 import { repeatedReads } from './emit/system/repeated-reads.ts';
+import { pollingWaits } from './emit/time/polling-waits.ts';
 import { typeWarnings } from './emit/types/flow/statements.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
@@ -75,7 +76,7 @@ function checkParsed(
 function loweredWarnings(resolved: ResolvedSpec): readonly Diagnostic[] {
   if (resolved.annotations.length === 0 && resolved.algorithm?.dialect !== 'mpcal') return [];
   const spec = lower(resolved);
-  return [...typeWarnings(spec), ...repeatedReads(spec)];
+  return [...typeWarnings(spec), ...repeatedReads(spec), ...pollingWaits(spec)];
 }
 
 /** True if the module has an algorithm and its only errors concern translation markers. */

@@ -74,6 +74,7 @@ export const diagnosticTitles = {
   MP918: 'resource without a mapping',
   MP919: 'field, tag or value that cannot fit its type',
   MP920: 'second read takes another value',
+  MP921: 'wait polls the clock',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

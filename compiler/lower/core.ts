@@ -33,7 +33,10 @@ interface Node<K extends string> {
 export interface Rate {
   readonly least: number;
   readonly most: number;
-  readonly isStepped: boolean;
+  /** The number of that quotient in its section, or 0 if it may be any. */
+  readonly per?: number | undefined;
+  /** In the mark of a quotient: its own number, or `held` if the section looks again at each of its steps. */
+  readonly gives?: number | 'held';
 }
 
 /** A loop whose results the runtime remembers for as long as they hold. */

@@ -156,7 +156,7 @@ function checkAlgorithm(
     const diagnostics = withoutAllowed(
       found,
       [...parsed.allowances, ...resolved.allowances],
-      ['MP919', 'MP920'],
+      ['MP919', 'MP920', 'MP921'],
     );
     return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
   };

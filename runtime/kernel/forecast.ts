@@ -1,3 +1,4 @@
+import { equals } from '../tla/equality.ts';
 import { modulo } from '../tla/integers.ts';
 import type { Site, Value } from '../tla/index.ts';
 import { referencesIn } from './activations.ts';
@@ -13,9 +14,20 @@ export interface TimeSource {
 
 /**
  * The least and the most that an integer grows per millisecond. If it comes from a quotient, such as `clock \div 1000`,
- * the growth is per step of that quotient.
+ * the growth is per step of the quotient with the number `per`. 0 stands for any, as does `step` in older modules.
+ * A quotient `gives` its steps to its own number. If it is `held`, each step may unblock the section.
  */
-type Rate = readonly [least: number, most: number, per?: 'step'];
+type Rate = readonly [
+  least: number,
+  most: number,
+  per?: number | 'step' | undefined,
+  gives?: number | 'held',
+];
+
+/** In milliseconds, the shortest time until a step, and between two steps. */
+type Pace = readonly [first: number, later: number];
+
+const ofClock: Pace = [1, 1];
 
 /** The rate of an expression for each parameter that may be a clock, by its field in the frame. */
 export type Rates = Readonly<Record<string, Rate>>;
@@ -54,6 +66,8 @@ export class Forecast {
   reading = NaN;
   /** Of the results that were reported. */
   outlook = forever;
+  /** True if an equality holds only for a millisecond, which the section may miss. */
+  isFleeting = false;
   /** Limits the next choice. */
   candidates: Candidates | undefined = undefined;
   private readonly timed: readonly string[];
@@ -63,9 +77,8 @@ export class Forecast {
   private reference: Resource | undefined = undefined;
   /** The number of reads of any clock that did not come from `source`. */
   private strayReads = 0;
-  /** Of all quotients so far, the shortest time until a step and between two steps. */
-  private firstStepMilliseconds = Infinity;
-  private stepMilliseconds = Infinity;
+  /** Of the quotients so far, by number. */
+  private paces: Pace[] | undefined = undefined;
 
   constructor(timed: readonly string[], frame: Frame) {
     this.timed = timed;
@@ -115,33 +128,45 @@ export class Forecast {
 
   /** Notes when a comparison may change. `difference` is its first operand minus the second. */
   compared(holds: (a: Value, b: Value) => boolean, difference: number, [least, most, per]: Rate): void {
+    const pace = this.paceOf(per);
+    if (pace === undefined) return;
+    if (holds === equals && pace === ofClock && least === most && difference !== 0) this.isFleeting = true;
     for (let direction = -1; direction <= 1; direction += 2) {
       const speed = direction < 0 ? -least : most;
       if (speed <= 0 || difference * direction > 0) continue;
       const turn = holds(0, 0) === holds(difference, 0) ? direction : 0;
       if (holds(turn, 0) === holds(difference, 0)) continue;
       const count = Math.ceil(Math.abs(turn - difference) / speed);
-      const delay =
-        per === undefined ? count : this.firstStepMilliseconds + (count - 1) * this.stepMilliseconds;
-      this.changesAfter(delay, least === most);
+      this.changesAfter(pace[0] + (count - 1) * pace[1], least === most);
     }
   }
 
   /** Notes when a dividend that grows at `rate` passes a multiple of the divisor. A remainder jumps then. */
-  divided(dividend: number, divisor: number, rate: number, isRemainder: boolean): void {
+  divided(dividend: number, divisor: number, [rate, , per, gives = 0]: Rate, isRemainder: boolean): void {
+    const pace = this.paceOf(per);
+    if (pace === undefined) return;
     const speed = Math.abs(rate);
     if (divisor < speed) {
       // The quotient falls, or takes several steps at once.
-      this.changesAfter(1, false);
+      this.changesAfter(pace[0], false);
       return;
     }
     const rest = modulo(dividend, divisor);
-    const delay = Math.ceil((rate > 0 ? divisor - rest : rest + 1) / speed);
+    const delay = pace[0] + (Math.ceil((rate > 0 ? divisor - rest : rest + 1) / speed) - 1) * pace[1];
+    const period = Math.floor(divisor / speed) * pace[1];
     if (isRemainder) this.changesAfter(delay, true);
-    else {
-      this.firstStepMilliseconds = Math.min(this.firstStepMilliseconds, delay);
-      this.stepMilliseconds = Math.min(this.stepMilliseconds, Math.floor(divisor / speed));
-    }
+    else if (gives === 'held')
+      this.changesAfter(delay, period >= (this.clock as TimeSource).tickMilliseconds);
+    else
+      for (const number of [0, gives]) {
+        const [first, later] = this.paceOf(number) ?? [Infinity, Infinity];
+        (this.paces ??= [])[number] = [Math.min(first, delay), Math.min(later, period)];
+      }
+  }
+
+  /** Undefined if the quotient was not evaluated, or has asked for a new look itself. */
+  private paceOf(per: Rate[2]): Pace | undefined {
+    return per === undefined ? ofClock : this.paces?.[per === 'step' ? 0 : per];
   }
 
   /** A time that is not exact could ask for a new look every millisecond, so the section sleeps for at least a tick. */
@@ -151,7 +176,6 @@ export class Forecast {
       until,
       isExact ? until : this.reading + (this.clock as TimeSource).tickMilliseconds,
     );
-    // The time is NaN if it counts the steps of a quotient that was not evaluated.
     if (until < this.outlook.until || deadline < this.outlook.deadline)
       this.outlook = earlier(this.outlook, { until, deadline });
   }
@@ -209,6 +233,6 @@ export function timedDivision(
 ): number {
   const result = operator(a, b, at);
   const rate = rateIn(iface, rates);
-  if (rate !== undefined) iface.forecast?.divided(a as number, b as number, rate[0], operator === modulo);
+  if (rate !== undefined) iface.forecast?.divided(a as number, b as number, rate, operator === modulo);
   return result;
 }

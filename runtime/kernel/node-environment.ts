@@ -41,6 +41,8 @@ const clock: Clock = {
   setTimer: (delayMilliseconds, action) => setLongTimer(nodeTimers, delayMilliseconds, action),
 };
 
+const warn = (problem: Error): void => process.emitWarning(problem);
+
 /** Node's clock, random numbers and event loop. Inside `simulate`, those of the simulated node. */
 export function nodeEnvironment(): Environment {
   return (
@@ -50,7 +52,7 @@ export function nodeEnvironment(): Environment {
       defer: turns.defer,
       respond: turns.respond,
       print: (line) => void process.stdout.write(`${line}\n`),
-      warn: (problem) => process.emitWarning(problem),
+      warn,
       onStandstill,
       withinTime,
     }

@@ -36,6 +36,8 @@ export type ResourceErrorCode =
   | 'CLOCK_SET_BACK'
   /** A warning: a durable archetype has a timer, which starts again with the process. */
   | 'TIMER_NOT_DURABLE'
+  /** A warning: a section waits for a clock, but cannot sleep until a deadline. */
+  | 'WAIT_POLLS'
   /** No instance has the id. */
   | 'INSTANCE_UNKNOWN'
   /** The instance has finished, has failed or was stopped. */

@@ -7,6 +7,9 @@ const timed = (mapping: string): string =>
 const hearing = (statement: string): string =>
   `---- MODULE Example ----\nEXTENDS Resources\n(* --mpcal Example {\n  archetype A(ref input) { a: ${statement} }\n  process (P = 1) == instance A(NewInputChannel({1}, 1)) mapping @1 via InputChannel;\n} *)\n====`;
 
+const waiting = (condition: string): string =>
+  `---- MODULE Example ----\nEXTENDS Resources\n(* --mpcal Example {\n  archetype A(ref clock) { a: await ${condition} }\n  process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;\n} *)\n====`;
+
 export const warningExplanations = {
   MP901: {
     meaning:
@@ -206,5 +209,10 @@ Few == cooked <= 5 /\\ washed <= 1
       wrong: hearing('if (input > 0) { print input }'),
       right: hearing('with (n = input) { if (n > 0) { print n } }'),
     },
+  },
+  MP921: {
+    meaning:
+      'A step that waits for a deadline sleeps until then. If the compiler cannot find the deadline, the step runs again at every tick, and an instance stays in memory. A step that waits for one exact millisecond may also miss it.',
+    examples: { kind: 'module', wrong: waiting('clock = 1'), right: waiting('clock >= 1') },
   },
 } as const satisfies Readonly<Record<string, Explanation>>;

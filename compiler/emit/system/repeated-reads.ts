@@ -125,10 +125,21 @@ function isSameElement(one: Access, other: Access): boolean {
   return a.length === b.length && a.every((part, at) => part === b[at]);
 }
 
-/** The name of the macro of each such parameter, also in the procedures that it is passed to. */
-function consumingParameters(spec: LoweredSpec, algorithm: LoweredAlgorithm): ReadonlyMap<unknown, string> {
+/** The parameters whose reads take a value away, and so may have to wait for one. */
+export function consumingParameters(
+  spec: LoweredSpec,
+  algorithm: LoweredAlgorithm,
+): ReadonlyMap<unknown, string> {
+  return parametersVia(algorithm, (macro) => consumes(macro, spec));
+}
+
+/** The name of the macro of each parameter that has such a macro, also in the procedures that it is passed to. */
+export function parametersVia(
+  algorithm: LoweredAlgorithm,
+  isWanted: (macro: LoweredMappingMacro) => boolean,
+): ReadonlyMap<unknown, string> {
   const { mappingMacros, instances, archetypes, procedures } = algorithm;
-  const names = mappingMacros.filter((macro) => consumes(macro, spec)).map(({ name }) => name);
+  const names = mappingMacros.filter(isWanted).map(({ name }) => name);
   const found = new Map<unknown, string>();
   for (const instance of instances)
     instance.mappings.forEach((macro = '', at) => {

@@ -52,10 +52,11 @@ export function narrowing(
 }
 
 function hoistedRates(rates: Readonly<Record<string, Rate>>, module: ModuleContext): string {
-  const entries = Object.entries(rates).map(
-    ([name, { least, most, isStepped }]) =>
-      `${fieldNameFor(name)}: [${least}, ${most}${isStepped ? ", 'step'" : ''}]`,
-  );
+  const entries = Object.entries(rates).map(([name, { least, most, per, gives }]) => {
+    const parts = [least, most, per, gives === 'held' ? quote(gives) : gives];
+    while (parts.at(-1) === undefined) parts.pop();
+    return `${fieldNameFor(name)}: [${parts.map(String).join(', ')}]`;
+  });
   const text = `{ ${entries.join(', ')} }${module.assertion('const')}`;
   return module.hoist('rates', text, text);
 }

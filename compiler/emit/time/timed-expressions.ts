@@ -20,8 +20,8 @@ import {
 } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { standardUsedBy } from '../expressions/standard-operators.ts';
-import { exactRate, oneOf, scaled, sum } from './drift.ts';
-import type { Drift } from './drift.ts';
+import { oneOf, scaled, sum } from './drift.ts';
+import type { Drift, Quotients } from './drift.ts';
 import { withLoop } from './loops.ts';
 
 /** An expression with its marks. */
@@ -39,8 +39,8 @@ const mostUnfoldings = 200;
 export class TimedExpressions {
   /** By symbol or temporary. All others stand still. */
   drifts = new Map<object, Drift>();
-  /** False once a read or a write depends on the time in a way that we cannot follow. */
-  isSound = true;
+  /** The first expression that decides something, and depends on the time in a way that we cannot follow. */
+  obstacle: Core | undefined = undefined;
   /** True once the time has flowed into a resource, from which any read may take it. */
   hasEscaped = false;
   hasLazyReads = false;
@@ -48,12 +48,19 @@ export class TimedExpressions {
   marks = 0;
   private readonly source: ArchetypeParameterSymbol;
   private readonly definitions: Definitions;
-  private readonly marksLoops: boolean;
+  private readonly quotients: Quotients;
+  readonly marksLoops: boolean;
   private readonly lets = new Map<object, CoreDefinition>();
   private readonly underWay = new Set<object>();
   private unfoldings = 0;
 
-  constructor(source: ArchetypeParameterSymbol, definitions: Definitions, marksLoops: boolean) {
+  constructor(
+    source: ArchetypeParameterSymbol,
+    definitions: Definitions,
+    quotients: Quotients,
+    marksLoops: boolean,
+  ) {
+    this.quotients = quotients;
     this.source = source;
     this.definitions = definitions;
     this.marksLoops = marksLoops;
@@ -65,7 +72,7 @@ export class TimedExpressions {
   /** Marks an expression that decides what the section does next. */
   decisive(core: Core): Core {
     const traced = this.trace(core);
-    if (traced.drift !== 'none') this.isSound = false;
+    if (traced.drift !== 'none') this.obstacle ??= core;
     return traced.core;
   }
 
@@ -76,7 +83,7 @@ export class TimedExpressions {
       case 'temporary':
         return { core, drift: this.driftOf(core.temporary) };
       case 'nestedRead': {
-        if (core.parameter === this.source) this.isSound = false;
+        if (core.parameter === this.source) this.obstacle ??= core;
         const indices = core.indices.map((index) => this.decisive(index));
         return { core: { ...core, indices }, drift: this.hasEscaped ? 'unknown' : 'none' };
       }
@@ -182,10 +189,11 @@ export class TimedExpressions {
       }
       case 'divide':
       case 'modulo': {
-        const rate = exactRate(a);
-        if (rate === undefined || b !== 'none') return { core, drift: 'unknown' };
-        const steps = { least: Math.sign(rate), most: Math.sign(rate), isStepped: true };
-        return { core: this.marked(core, a as Rate), drift: name === 'modulo' ? a : steps };
+        if (typeof a === 'string' || a.least !== a.most || b !== 'none') return { core, drift: 'unknown' };
+        if (name === 'modulo') return { core: this.marked(core, a), drift: a };
+        const [gives, sign] = [this.quotients.markOf(core.span, a), Math.sign(a.most)];
+        const drift = gives === 'held' ? 'none' : { least: sign, most: sign, per: gives };
+        return { core: this.marked(core, { ...a, gives }), drift };
       }
       default:
         return { core, drift: 'unknown' };

@@ -8,7 +8,7 @@ import { endsPath } from '../../lower/index.ts';
 import { bodyExpressions, collectDefinitions, expressionsIn, stepsWithin } from '../definitions.ts';
 import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
-import { ofClock, oneOf } from './drift.ts';
+import { ofClock, oneOf, Quotients } from './drift.ts';
 import type { Drift } from './drift.ts';
 import { withGuard } from './loops.ts';
 import { reads, TimedExpressions } from './timed-expressions.ts';
@@ -20,9 +20,11 @@ export interface TimedSection {
   readonly sources: readonly ArchetypeParameterSymbol[];
 }
 
+/** @param onObstacle Hears of the expression because of which a section would poll a parameter. */
 export function timedSections(
   bodies: readonly LoweredArchetype[],
   topLevel: readonly CoreDefinition[],
+  onObstacle?: (section: Section, source: ArchetypeParameterSymbol, obstacle: Core) => void,
 ): ReadonlyMap<Section, TimedSection> {
   const definitions = collectDefinitions(topLevel, []);
   const impure = impureDefinitions(definitions);
@@ -42,14 +44,31 @@ export function timedSections(
       )
         continue;
       let { body } = section;
-      const mark = (source: ArchetypeParameterSymbol, marksLoops: boolean): boolean => {
-        const marked = new TimedSteps(source, definitions, reading, marksLoops).mark(body);
-        body = marked ?? body;
-        return marked !== undefined;
-      };
-      const sources = candidates.filter((source) => mark(source, false));
+      const sources: ArchetypeParameterSymbol[] = [];
+      const loopMarkers: TimedSteps[] = [];
+      for (const source of candidates) {
+        const quotients = new Quotients();
+        const marker = (marksLoops: boolean): TimedSteps =>
+          new TimedSteps(source, reading, new TimedExpressions(source, definitions, quotients, marksLoops));
+        let [marked, obstacle]: [readonly Step[], Core | undefined] = [body, undefined];
+        const isSound = (): boolean => {
+          const trial = marker(false);
+          const steps = trial.mark(body);
+          ({ obstacle } = trial.values);
+          if (obstacle === undefined) marked = steps;
+          return obstacle === undefined;
+        };
+        if (quotients.settle(isSound)) {
+          body = marked;
+          sources.push(source);
+          loopMarkers.push(marker(true));
+        } else if (obstacle !== undefined) onObstacle?.(section, source, obstacle);
+      }
       // The mark of a loop names its inputs, so it comes after all unfolding.
-      for (const source of sources) mark(source, true);
+      for (const marker of loopMarkers) {
+        const marked = marker.mark(body);
+        if (marker.values.obstacle === undefined) body = marked;
+      }
       if (sources.length > 0) found.set(section, { section: { ...section, body }, sources });
     }
   }
@@ -87,25 +106,17 @@ function mayBlock(outer: Step, reading: ReadonlySet<string>): boolean {
 class TimedSteps {
   private readonly source: ArchetypeParameterSymbol;
   private readonly reading: ReadonlySet<string>;
-  private readonly marksLoops: boolean;
-  private readonly values: TimedExpressions;
+  readonly values: TimedExpressions;
 
-  constructor(
-    source: ArchetypeParameterSymbol,
-    definitions: Definitions,
-    reading: ReadonlySet<string>,
-    marksLoops: boolean,
-  ) {
+  constructor(source: ArchetypeParameterSymbol, reading: ReadonlySet<string>, values: TimedExpressions) {
     this.reading = reading;
     this.source = source;
-    this.marksLoops = marksLoops;
-    this.values = new TimedExpressions(source, definitions, marksLoops);
+    this.values = values;
   }
 
-  /** Undefined if the section has to poll. */
-  mark(body: readonly Step[]): readonly Step[] | undefined {
-    const marked = this.steps(body, false);
-    return this.values.isSound ? marked : undefined;
+  /** The marks are incomplete if `values` has met an obstacle. */
+  mark(body: readonly Step[]): readonly Step[] {
+    return this.steps(body, false);
   }
 
   /** Once nothing can block any more, the time no longer matters. */
@@ -113,7 +124,7 @@ class TimedSteps {
     const goesOn = blocksAfter && !endsPath(steps);
     const last = goesOn ? steps.length : steps.findLastIndex((step) => mayBlock(step, this.reading));
     return steps.map((step, position) =>
-      position > last || !this.values.isSound ? step : this.step(step, position < last),
+      position > last || this.values.obstacle !== undefined ? step : this.step(step, position < last),
     );
   }
 
@@ -159,7 +170,7 @@ class TimedSteps {
       case 'choose': {
         const set = decisive(step.set);
         const guarded =
-          this.marksLoops && step.guard === undefined ? withGuard(step, this.source, values) : step;
+          values.marksLoops && step.guard === undefined ? withGuard(step, this.source, values) : step;
         // Only the size and one element of the set are needed.
         const chosen = set.loop === undefined ? set : { ...set, onDemand: true };
         return { ...guarded, set: chosen, body: this.steps(step.body, blocksAfter) };

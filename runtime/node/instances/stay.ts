@@ -92,7 +92,8 @@ export class Stay {
   }
 
   private onParked(resources: readonly Resource[]): void {
-    const deadline = this.deadlineOf(resources);
+    // Reading the row takes longer than an exact time lasts.
+    const deadline = this.context.forecast?.isFleeting === true ? undefined : this.deadlineOf(resources);
     if (deadline === undefined) {
       this.record.update(running);
       return;

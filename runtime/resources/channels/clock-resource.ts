@@ -6,6 +6,7 @@ import type { Attempt, Waiter } from '../../kernel/resource.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { Alarm } from './alarm.ts';
+import { warnOfPoorWait } from './poor-waits.ts';
 
 export interface ClockOptions {
   /** The interval at which a blocked section reads the clock again, if its deadline is unknown. Default: 20. */
@@ -95,6 +96,8 @@ export class ClockResource extends Resource {
   override park(waiter: Waiter): void {
     // While another section's commit has locked the clock, reads block.
     const deadline = this.owner === undefined ? waiter.forecast?.deadlineOn(this) : undefined;
+    if (deadline === undefined || waiter.forecast?.isFleeting === true)
+      warnOfPoorWait(waiter, this.environment);
     if (deadline === undefined) super.park(waiter);
     else
       this.sleepers.set(

@@ -35,7 +35,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     name: 'deadline-of-two-quotients',
     promise: 'If the deadline is unknown, the section polls.',
     file: 'compiler/emit/time/drift.ts',
-    edit: ["typeof b === 'object' && a.isStepped", 'false'],
+    edit: ["typeof b === 'object' && a.per !== undefined", 'false'],
     caughtBy: [[everyMoment, 'polls rather than oversleeps: %s']],
   },
   {
@@ -72,5 +72,24 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     file: 'runtime/kernel/timed-selection.ts',
     edit: [' || reading < memory.reading', ''],
     caughtBy: [[everyMoment, 'forgets its results when the clock goes back']],
+  },
+  {
+    name: 'deadline-of-held-quotient',
+    promise: 'A section looks again when a quotient changes.',
+    file: 'runtime/kernel/forecast.ts',
+    edit: ["gives === 'held'", 'false'],
+    caughtBy: [['compiler/emit/time/every-moment.test.ts', 'has a deadline that is not too late: %s']],
+  },
+  {
+    name: 'exact-time-leaves-memory',
+    promise: 'A wait for an exact time gets a warning, and stays in memory.',
+    file: 'runtime/kernel/forecast.ts',
+    edit: ['this.isFleeting = true', 'this.isFleeting = false'],
+    caughtBy: [
+      [
+        'compiler/emit/time/polling-waits.test.ts',
+        'the compiler and the node agree on whether a wait polls: %s',
+      ],
+    ],
   },
 ];

@@ -10,11 +10,23 @@ const comparisonsOf = (terms: readonly string[]): string[] =>
   terms.flatMap((term) => ['<', '<=', '>', '>=', '=', '#'].map((sign) => `await ${term} ${sign} 2;`));
 
 /** These wake at the very moment at which they can commit. */
-const exact = comparisonsOf(['clock - d', 'd - clock', 'clock \\div 7', '(d - clock) \\div 7']);
+const exact = comparisonsOf([
+  'clock - d',
+  'd - clock',
+  'clock \\div 7',
+  '(d - clock) \\div 7',
+  '(clock \\div 2) \\div 4',
+]);
 
 /** These may wake earlier, and look again. */
 const bounded = [
   ...comparisonsOf(['d - 3 * clock', '(d - clock * 2) \\div 7', '(clock % 7)', '((d - 2 * clock) % 9)']),
+  ...comparisonsOf(['((clock \\div 3) % 5)', '(((d - 2 * clock) \\div 5 + 1) % 4)']),
+  'await (clock \\div 3) % 5 \\in {2, 4};',
+  'await (clock \\div 4) * d >= 100;',
+  'await clock - (clock \\div 7) * 7 >= 5;',
+  'await ((clock \\div 6) % 4) * 3 + ((clock \\div 2) % 3) = 7;',
+  'await (IF d > 0 THEN clock \\div 2 ELSE clock \\div 9) % 5 = 3;',
   'await (3 * clock) \\div 7 >= 15;',
   'await (5 * clock) \\div 2 >= d;',
   'await clock \\div (-3) < -5;',
@@ -32,7 +44,7 @@ const bounded = [
   'await LET late == clock - d  Twice(n) == n + late IN Twice(clock) >= 0;',
 ];
 
-/** The compiler cannot follow these, so any deadline would be a guess. */
+/** The compiler cannot follow these, or only to the next step of a quotient. */
 const opaque = [
   'await clock \\div 4 - (clock + 1) \\div 4 < 0;',
   'await (IF d > 0 THEN clock ELSE clock \\div 9) >= d;',

@@ -57,6 +57,7 @@ class Writer {
       () => `${this.number(4)} * ${part()}`,
       () => `-${part()}`,
       () => `${part()} \\div ${this.pick('1', '2', '7', '20', '(-3)')}`,
+      () => `(${part()} \\div ${2 + this.number(9)}) ${this.pick('%', '\\div')} ${1 + this.number(6)}`,
       () => `${part()} % ${1 + this.number(50)}`,
       () => `IF ${this.test(depth - 1, names)} THEN ${part()} ELSE ${part()}`,
       () => `Left([deadline |-> ${this.number(100)}], ${part()})`,

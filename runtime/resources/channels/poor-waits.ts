@@ -1,0 +1,23 @@
+import type { Environment } from '../../kernel/environment.ts';
+import type { Attempt, Waiter } from '../../kernel/resource.ts';
+import { ResourceError } from '../errors.ts';
+
+/** The places that were reported. Each instance may have a clock and an environment of its own, so this is by `warn`. */
+const reported = new WeakMap<object, Set<string>>();
+
+/** Warns, once for each label, of a section that polls a clock or waits for one exact millisecond. */
+export function warnOfPoorWait(waiter: Waiter & Partial<Attempt>, environment: Environment): void {
+  const { currentLabel, currentPlace, forecast } = waiter;
+  const { warn } = environment as { readonly warn?: object };
+  if (currentLabel === undefined || warn === undefined) return;
+  const where = currentPlace === undefined ? currentLabel : `${currentLabel} (${currentPlace})`;
+  const known = reported.get(warn) ?? new Set<string>();
+  if (known.has(where)) return;
+  reported.set(warn, known.add(where));
+  const cause =
+    forecast?.isFleeting === true
+      ? 'for one exact millisecond, and may miss it'
+      : 'because its deadline is unknown';
+  const message = `${where} polls the clock ${cause}. An instance that waits there stays in memory. Compare one clock directly, as in "await clock >= deadline", and compile the spec again.`;
+  environment.warn?.(new ResourceError('WAIT_POLLS', message));
+}
