@@ -20,6 +20,7 @@ import { profileOf } from './report/profile.ts';
 import type { CheckReport, Finding } from './report/report.ts';
 import { coverageOfSteps, hasPassed, traceOfFinding } from './report/report.ts';
 import { withRestarts } from './report/restart-report.ts';
+import { reachedBy } from './report/unreached/index.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel, unguarded } from './search/index.ts';
 import type {
@@ -53,6 +54,8 @@ export interface CheckOptions {
   readonly minimize?: boolean;
   /** Resets dead variables and merges independent steps, where no formula can tell. The counts then differ from TLC's. */
   readonly reduce?: boolean;
+  /** Gives `incomplete` instead of `ok` if a label, a branch or an action never ran. */
+  readonly requireCoverage?: boolean;
   readonly keepGraph?: boolean;
   /** Receives each line that the spec prints. Default: the hook of `setOutputHook`. */
   readonly onPrint?: (line: string) => void;
@@ -70,6 +73,12 @@ export interface Checked {
   /** Present with `keepGraph`, or if liveness checking needed it. */
   readonly graph: StateGraph | undefined;
 }
+
+const uncovered: Pick<Finding, 'result' | 'message'> = {
+  result: 'incomplete',
+  message:
+    'Coverage is required, but some code never ran\n  Widen the model or shorten its waits. Begin code that must not run with assert FALSE.',
+};
 
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
@@ -152,14 +161,21 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
+  const reached =
+    shown.result === 'ok'
+      ? (options.guard ?? unguarded)(() => reachedBy(model, outcome.statistics, () => performance.now()))
+      : undefined;
+  const lacksCoverage = options.requireCoverage === true && (reached?.notes.length ?? 0) > 0;
   const report = {
-    ...reportOf(model, shortest, outcome, expressions),
+    ...reportOf(model, lacksCoverage ? { ...shown, ...uncovered } : shortest, outcome, expressions),
+    unreached: reached?.unreached,
     checked: hasPassed(shown) ? checkedFormulas(model, reach, finding.result === 'ok') : undefined,
     notes: [
       ...translationNotes(model),
       ...(options.checkpoint?.resumed === undefined ? [] : prepared.inputs.notes),
       ...notes,
       ...limited.notes,
+      ...(reached?.notes ?? []),
       ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),

@@ -68,6 +68,7 @@ const searchRules: Rules<CheckOptions> = {
   },
   maximumDepth: { ...amount, aliases: ['depth'] },
   reduce: flag,
+  requireCoverage: flag,
   keepGraph: flag,
   checkpoint: {
     ...rule.object('an object with save and resumed', 'resume'),

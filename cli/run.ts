@@ -1,5 +1,6 @@
 import yargs from 'yargs';
 import { InputProblem, UsageError, withoutPasswords } from './failures.ts';
+import { jsonText } from './inputs.ts';
 import { packageManifest } from './own-package.ts';
 import { protectedArguments } from './protected-arguments.ts';
 import { exitCode, processTerminal } from './terminal.ts';
@@ -62,14 +63,19 @@ export async function runVerbs(
     });
     if (text !== '') terminal.out(`${text}\n`);
   } catch (error) {
-    const names = verbs.map(({ usage }) => usage.split(' ')[0]);
-    return reportFailure(
-      error,
-      terminal,
-      names.find((name) => name === verbOf(args)),
-    );
+    const name = verbOf(args);
+    const verb = verbs.find(({ usage }) => usage.split(' ')[0] === name);
+    if (error instanceof UsageError && verb?.alwaysPrintsJson === true && asksForJson(args))
+      terminal.out(jsonText({ diagnostics: [], error: withoutPasswords(error.message) }));
+    return reportFailure(error, terminal, verb && name);
   }
   return code;
+}
+
+/** For a command line that yargs may have refused. */
+function asksForJson(args: readonly string[]): boolean {
+  const last = args.findLast((word) => /^--(?:no-)?json(?:=|$)/.test(word));
+  return last === '--json' || last === '--json=true';
 }
 
 export function reportFailure(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {

@@ -6,7 +6,7 @@ import type { ExitCode, Terminal } from './terminal.ts';
 import { optionsKnownTo } from './usage.ts';
 
 /** A command with the type of its arguments hidden, so that all commands fit in one list. */
-export interface Verb extends CommandShape {
+export interface Verb extends CommandShape, Pick<Command<never>, 'alwaysPrintsJson'> {
   /** Registers the verb. `finished` receives its exit code. */
   readonly addTo: (yargs: Argv, terminal: Terminal, finished: (code: ExitCode) => void) => Argv;
 }

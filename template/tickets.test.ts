@@ -13,8 +13,14 @@ const spec = 'tickets.tla';
 const constants = ['Seats = 2', 'Customers = {"ada", "bob", "eve"}'];
 
 test('the spec satisfies its properties, also with a restart', async () => {
-  const report = await check({ spec, config: 'tickets.cfg', restarts: 1, durable: ['ADesk'] });
-  assert.equal(report.result, 'ok', report.trace && renderTrace(report.trace));
+  const report = await check({
+    spec,
+    config: 'tickets.cfg',
+    restarts: 1,
+    durable: ['ADesk'],
+    requireCoverage: true,
+  });
+  assert.equal(report.result, 'ok', report.trace ? renderTrace(report.trace) : report.notes.join('\n'));
 });
 
 test('each seat is sold once, whatever fails', () =>

@@ -6,6 +6,7 @@ import type { CheckedModel } from './checked-model.ts';
 import type { Counterexample } from './counterexample.ts';
 import { finiteBehaviour } from './counterexample.ts';
 import { Emptiness } from './emptiness.ts';
+import { holdsByExcuse } from './excuses.ts';
 import type { MemoryWatch } from './product.ts';
 import { LeafFailure, STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
@@ -17,7 +18,13 @@ import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
 
 export type PropertyVerdict =
-  | { readonly kind: 'holds'; readonly property: TemporalProperty; readonly notes: readonly VacuityNote[] }
+  | {
+      readonly kind: 'holds';
+      readonly property: TemporalProperty;
+      readonly notes: readonly VacuityNote[];
+      /** See `holdsByExcuse`. */
+      readonly isExcused?: boolean;
+    }
   | {
       readonly kind: 'violated';
       readonly property: TemporalProperty;
@@ -98,11 +105,15 @@ function* checkProperty(
     );
     if (counterexample !== undefined) return { kind: 'violated', property, counterexample };
     // An unexplored state may trigger an implication.
-    const notes =
-      options.skipVacuity === true || options.isIncomplete === true
-        ? []
-        : yield* vacuityOf(emptiness, property.formula, assumed);
-    return { kind: 'holds', property, notes };
+    if (options.skipVacuity === true || options.isIncomplete === true)
+      return { kind: 'holds', property, notes: [] };
+    const notes = yield* vacuityOf(emptiness, property.formula, assumed);
+    return {
+      kind: 'holds',
+      property,
+      notes,
+      isExcused: yield* holdsByExcuse(emptiness, property.formula, assumed),
+    };
   } catch (error) {
     if (!(error instanceof LeafFailure)) throw error;
     const behaviour = behaviourTo(emptiness, error.state, error.edge);

@@ -27,6 +27,8 @@ export interface BuiltModel extends Model {
   readonly context: EvaluationContext;
   /** Undefined unless restarts are explored. */
   readonly crashes: CrashSteps | undefined;
+  /** True if it begins in the middle of a behaviour, so that earlier code does not run. */
+  readonly isContinuation?: boolean;
   newValueModel(): ValueModel;
 }
 

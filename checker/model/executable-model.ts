@@ -277,8 +277,8 @@ export class ExecutableModel implements Model {
     for (const { own, allowed, hasSteps } of this.actions) {
       if (allowed?.[step] === true) runner.successorsOf(asRow(state), step, filtered);
       else if (allowed === undefined && (step === own || (hasSteps && step < stepping.steps.length)))
-        runner.successorsOf(asRow(state), own, (next, taken) => {
-          if (taken === step) filtered(next, step);
+        runner.successorsOf(asRow(state), own, (next, taken, branches) => {
+          if (taken === step) filtered(next, step, branches);
         });
     }
   }
@@ -297,8 +297,8 @@ export class ExecutableModel implements Model {
 
   /** Drops the steps that the specification excludes. */
   private filtered(before: State, sink: SuccessorSink): SuccessorSink {
-    return (next, step) => {
-      if (this.stepFilters.every((holds) => holds(before, next))) sink(next, step);
+    return (next, step, branches) => {
+      if (this.stepFilters.every((holds) => holds(before, next))) sink(next, step, branches);
     };
   }
 

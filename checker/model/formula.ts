@@ -19,7 +19,10 @@ type FormulaNode =
       readonly kind: 'state';
       readonly text: string;
       holds(state: State): boolean;
+      /** The same with FALSE for `TimeIsUp`, if it uses that. */
+      readonly unexcused?: Formula | undefined;
       /** See StatePredicate. */
+      readonly reads?: ReadonlySet<string> | undefined;
       readonly isUntouched?: (() => boolean) | undefined;
     }
   /** Of a pair of successive states: `[A]_v` under [] (`A \/ UNCHANGED v`) or `<<A>>_v` under <> (`A /\ v' # v`), the subscript included. */

@@ -1,5 +1,13 @@
 /** A spec with a configuration as something to explore: states, steps, predicates and formulas. */
-export { NOBODY, StepFailure, awaitsCrash, needsStep, ownStepCount, unlessStepFails } from './model.ts';
+export {
+  NOBODY,
+  StepFailure,
+  awaitsCrash,
+  needsStep,
+  ownStepCount,
+  readsUnsent,
+  unlessStepFails,
+} from './model.ts';
 export type {
   ActionPredicate,
   Alternative,

@@ -2,6 +2,8 @@ import type { ModelImpurities, Span } from '../../compiler/internals.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { CheckerError } from '../errors.ts';
+import type { Branches } from './branches.ts';
+import { RAN } from './branches.ts';
 import type { Formula } from './formula.ts';
 import type { Profiler } from './profiler.ts';
 
@@ -84,6 +86,8 @@ export interface StatePredicate {
   readonly name: string;
   readonly span: Span;
   holds(state: State): boolean;
+  /** The variables that it may read. Undefined if they are not known. */
+  readonly reads?: ReadonlySet<string> | undefined;
   /** During a call of a sink: true if the step is known to change nothing that the predicate reads. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
@@ -114,11 +118,14 @@ export interface Postcondition {
   holds(): boolean;
 }
 
-/** Receives a successor. `next` is the model's own scratch array: valid during the call only, to be copied if kept. */
-export type SuccessorSink = (next: State, step: number) => void;
+/**
+ * Receives a successor. `next` is the model's own scratch array: valid during the call only, to be copied if kept.
+ * The default of `branches` is RAN.
+ */
+export type SuccessorSink = (next: State, step: number, branches?: Branches) => void;
 
 /** Receives a step that a reduced model has merged into the one before it. */
-export type MergeListener = (step: number) => void;
+export type MergeListener = (step: number, branches: Branches, from: State) => void;
 
 /** The accesses that a reduced model records during a search. */
 export interface SearchLedger {
@@ -280,10 +287,12 @@ export interface Model {
   traceExpression(text: string): (before: State, after: State) => Value;
 }
 
-/**
- * True if a node has unsent writes. It must crash, so the state is no deadlock. Invariants do not apply until then,
- * because they may assume that an output arrives with its step.
- */
+/** True if an invariant need not hold in a state, because it may assume that an output arrives with its step. */
+export function readsUnsent(model: Model, { reads }: Pick<StatePredicate, 'reads'>, state: State): boolean {
+  return model.unsentIn?.(state).some((name) => reads?.has(name.replace(/\[.*/s, '')) ?? true) === true;
+}
+
+/** True if a node has unsent writes. It must crash, so the state is no deadlock. */
 export function awaitsCrash(model: Model, state: State): boolean {
   return model.unsentIn !== undefined && model.unsentIn(state).length > 0;
 }
@@ -306,10 +315,13 @@ export interface ViolatedAssumption {
 /** A step could not be evaluated, or its `assert` failed. `cause` is the TlaEvaluationError or TlaAssertionError. */
 export class StepFailure extends CheckerError {
   readonly step: number;
+  /** Those on the way to the failure. */
+  readonly branches: Branches;
 
-  constructor(step: number, cause: Error) {
+  constructor(step: number, cause: Error, branches: Branches = RAN) {
     super('STEP_FAILED', cause.message, { cause });
     this.step = step;
+    this.branches = branches;
   }
 }
 

@@ -40,6 +40,7 @@ export class Predicates {
     this.binder = new FormulaBinder(engine.evaluator, {
       test: ({ index, span, text }, bound) => this.test(index, { span, name: text }, bound),
       untouched: (kind, index) => this.untouched(kind, index),
+      reads: (index) => parts.reads('state', index),
       isTerminated: (state) => runner.isTerminated(asRow(state)),
       stepsNamed: (name, self) => [
         ...oracle().stepsNamed(name, self),
@@ -56,7 +57,13 @@ export class Predicates {
   ofStates(predicate: PlannedPredicate): StatePredicate {
     const { name, span, index } = predicate;
     const test = this.test(index, predicate);
-    return { name, span, holds: (state) => test(state, state), isUntouched: this.untouched('state', index) };
+    return {
+      name,
+      span,
+      holds: (state) => test(state, state),
+      isUntouched: this.untouched('state', index),
+      reads: this.parts.reads('state', index),
+    };
   }
 
   ofSteps(predicate: PlannedPredicate): ActionPredicate {
@@ -95,7 +102,7 @@ export class Predicates {
   private untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined {
     const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, index);
     if (read === undefined) return undefined;
-    // A state that awaits a crash was not checked, so the state after that crash must be.
+    // A state that awaits a crash may have been skipped, so the state after that crash must be.
     const isWatched = ({ variable }: Slot, slot: number): boolean =>
       read.has(variable) || (kind === 'state' && slot === this.parts.layout.historySlot);
     return this.engine.runner.watch(

@@ -70,9 +70,9 @@ export class ProfiledModel extends ExecutableModel {
   private ofCaller(sink: SuccessorSink): SuccessorSink {
     const { profiler } = this;
     const caller = profiler.activity;
-    return (next, step) => {
+    return (next, step, branches) => {
       const inner = profiler.enter(caller);
-      sink(next, step);
+      sink(next, step, branches);
       profiler.enter(inner);
     };
   }

@@ -26,7 +26,7 @@ function placesOf(uses: readonly ImpureUse[]): string {
   return uses.map(({ operator, span }) => `${operator} (${placeText(placeOf(span))})`).join(', ');
 }
 
-type Counts = Pick<SearchStatistics, 'initial' | 'distinct' | 'generated'>;
+type Counts = Pick<SearchStatistics, 'initial' | 'distinct' | 'generated' | 'skipped'>;
 
 /** Adds caveats to an `ok`, and downgrades it to `incomplete` if initial values or constants were drawn at random. */
 export function qualifyVerdict(
@@ -40,6 +40,12 @@ export function qualifyVerdict(
     ...registerNotes(model),
     ...(isReduced ? [] : stepNotes(model, statistics)),
     ...claimNotes(model),
+    ...(statistics.skipped ?? [])
+      .toSorted()
+      .map(
+        (name) =>
+          `${name} was skipped in states where an output that it reads is unsent, and does not hold in some of them`,
+      ),
   ];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };

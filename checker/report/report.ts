@@ -23,6 +23,7 @@ import type {
   TraceExpression,
   ViolationKind,
 } from '../trace/index.ts';
+import type { UnreachedCode } from './unreached/index.ts';
 
 export type CheckResult = 'ok' | 'assumption' | ViolationKind | 'incomplete';
 
@@ -67,6 +68,8 @@ export interface CheckReport extends Finding {
   /** Simulations only: the number of walks, and the zero-based index of the walk that found the violation. */
   readonly walks: { readonly count: number; readonly violating: number | undefined } | undefined;
   readonly coverage: readonly LabelCoverage[];
+  /** The code that never ran. Present if a complete search found no violation. */
+  readonly unreached?: readonly UnreachedCode[] | undefined;
   /** Caveats on the verdict, one sentence each. */
   readonly notes: readonly string[];
   readonly seconds: number;
@@ -107,6 +110,8 @@ export interface JsonReport {
   readonly notes: readonly string[];
   readonly collisionProbability: number | null;
   readonly coverage: readonly LabelCoverage[];
+  /** Present if a complete search found no violation. */
+  readonly unreached?: readonly UnreachedCode[];
   /** Deadlocks only: every unfinished process and the conditions that block it. */
   readonly waiting?: readonly ExplainedProcess[];
   /** The subformula that makes a violated invariant or property FALSE. */
@@ -144,6 +149,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     notes: report.notes,
     collisionProbability: report.statistics?.collisionProbability.calculated ?? null,
     coverage: report.coverage,
+    ...(report.unreached && { unreached: report.unreached }),
     ...(report.result === 'deadlock' && explanation !== undefined ? { waiting: explanation.waiting } : {}),
     ...(falsePart === undefined ? {} : { falsePart }),
     ...(explanation?.alsoViolated && { alsoViolated: explanation.alsoViolated }),
@@ -327,7 +333,13 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
         )
       : [],
   );
-  return [...given.map((warning) => warnings[warning]), ...vacuous];
+  const excused = verdicts
+    .filter((verdict) => verdict.kind === 'holds' && verdict.isExcused === true)
+    .map(
+      ({ property }) =>
+        `Property ${property.name} holds only through TimeIsUp: no step reaches its goal before the clock ends`,
+    );
+  return [...given.map((warning) => warnings[warning]), ...vacuous, ...excused];
 }
 
 /** `coverage` is indexed like `Model.steps`. The steps of one action, such as Send(1) and Send(2), are added up. */

@@ -1,4 +1,6 @@
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
+import type { Branches } from '../model/branches.ts';
+import { DID_NOT_RUN, RAN } from '../model/branches.ts';
 import type {
   ActionPredicate,
   MergeListener,
@@ -113,9 +115,12 @@ export class Explorer {
     this.#evaluating = name;
   };
 
-  readonly #onMerged: MergeListener = (step) => {
-    this.counters.generated++;
-    (this.counters.taken[step] as number) += 1;
+  readonly #onMerged: MergeListener = (step, branches, from) => {
+    const { counters } = this;
+    counters.generated++;
+    (counters.taken[step] as number) += 1;
+    if (!counters.hasBranches(step, branches) && this.#isExpandable(from))
+      counters.addBranches(step, branches);
   };
 
   constructor(model: Model, parts: ExplorerParts) {
@@ -130,9 +135,9 @@ export class Explorer {
     this.#ownSteps = ownStepCount(model);
     this.#constrained = model.constraints.length > 0;
     this.#constraintsFirst = this.#constrained && (model.hasSymmetry || model.hasView);
-    this.counters = new Counters(model.steps.length);
-    this.#sink = (next, step) => {
-      if (this.finding === undefined) this.#visitSuccessor(next, step);
+    this.counters = new Counters(model.steps.length, parts.checks.skipped);
+    this.#sink = (next, step, branches = RAN) => {
+      if (this.finding === undefined) this.#visitSuccessor(next, step, branches);
     };
   }
 
@@ -192,12 +197,13 @@ export class Explorer {
     }
   }
 
-  #visitSuccessor(next: State, step: number): void {
+  #visitSuccessor(next: State, step: number, branches: Branches): void {
     const { counters } = this;
     const ordinal = this.#ordinal++;
     this.#isLocated = false;
     counters.generated++;
-    (counters.taken[step] as number) += 1;
+    if (branches !== DID_NOT_RUN) (counters.taken[step] as number) += 1;
+    counters.addBranches(step, branches);
     if (step >= this.#ownSteps) this.#faults++;
     try {
       if (this.#isInside(next)) {
@@ -230,6 +236,20 @@ export class Explorer {
     if (!this.#constrained) return true;
     if (!this.#constraintsFirst && this.#isKnown(next)) return true;
     return this.#isInsideConstraints(next);
+  }
+
+  /** A reduced model merges steps before the constraints are tested. The full search would stop at an excluded state. */
+  #isExpandable(state: State): boolean {
+    const { constraints, actionConstraints } = this.#model;
+    try {
+      const isAllowed =
+        this.#id === NO_PARENT || actionConstraints.every((each) => each.holds(this.#state, state));
+      return isAllowed && constraints.every((each) => each.holds(state));
+    } catch (error) {
+      // The visit of the successor reports it.
+      if (error instanceof TlaEvaluationError) return false;
+      throw error;
+    }
   }
 
   #isKnown(state: State): boolean {

@@ -70,6 +70,10 @@ export interface SearchStatistics {
   readonly outDegree: OutDegree | undefined;
   /** Indices of the predicates in `Model.possible` that some state satisfies. */
   readonly reached: readonly number[];
+  /** The invariants and properties that did not hold in a state in which they read an unsent output. */
+  readonly skipped?: readonly string[];
+  /** By step: the bits of the branches that ran, in decimal. Undefined after resuming a search that did not record them. */
+  readonly branches?: readonly string[] | undefined;
   /** The probability that two different states had the same fingerprint. */
   readonly collisionProbability: CollisionProbability;
   /** The size of the visited set and the ancestry, excluding the frontier. */

@@ -1,3 +1,4 @@
+import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type {
   ActionPredicate,
   Formula,
@@ -6,13 +7,14 @@ import type {
   StatePredicate,
   TemporalProperty,
 } from '../model/index.ts';
-import { awaitsCrash } from '../model/index.ts';
+import { readsUnsent } from '../model/index.ts';
 
 /** A state predicate, with the kind and name under which a violation is reported. */
 export interface StateCheck {
   readonly kind: 'invariant' | 'property';
   readonly name: string;
   holds(state: State): boolean;
+  readonly reads?: StatePredicate['reads'];
   /** True if the successor has the same truth value as its parent. See StatePredicate. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
@@ -27,6 +29,8 @@ export interface SafetyChecks {
   readonly actions: readonly ActionPredicate[];
   /** The remaining conjuncts of each property. They are checked later, on the state graph. */
   readonly temporal: readonly TemporalProperty[];
+  /** Collects the names of the checks that passed in some state only because of `readsUnsent`. */
+  readonly skipped: Set<string>;
 }
 
 /**
@@ -81,6 +85,7 @@ export function safetyChecksOf(model: Model): SafetyChecks {
     name: invariant.name,
     holds: (state) => invariant.holds(state),
     isUntouched: invariant.isUntouched,
+    reads: invariant.reads,
   }));
   const initially: StateCheck[] = [];
   const actions: ActionPredicate[] = [];
@@ -97,6 +102,7 @@ export function safetyChecksOf(model: Model): SafetyChecks {
           name,
           holds,
           isUntouched,
+          reads: body.kind === 'state' ? body.reads : undefined,
         });
       else if (conjunct.kind === 'always' && body.kind === 'action')
         actions.push({
@@ -115,15 +121,26 @@ export function safetyChecksOf(model: Model): SafetyChecks {
         formula: others.length === 0 ? only : { kind: 'and', operands: remaining },
       });
   }
+  const skipped = new Set<string>();
   const excused = (check: StateCheck): StateCheck => ({
     ...check,
-    holds: (state) => awaitsCrash(model, state) || check.holds(state),
+    holds: (state) => {
+      try {
+        if (check.holds(state)) return true;
+        if (!readsUnsent(model, check, state)) return false;
+      } catch (error) {
+        if (!(error instanceof TlaEvaluationError && readsUnsent(model, check, state))) throw error;
+      }
+      skipped.add(check.name);
+      return true;
+    },
   });
   return {
     always: model.unsentIn === undefined ? always : always.map(excused),
     initially,
     actions,
     temporal,
+    skipped,
   };
 }
 

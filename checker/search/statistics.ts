@@ -1,3 +1,4 @@
+import type { Branches } from '../model/branches.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
 import type { CollisionProbability, OutDegree, SearchStatistics } from './outcome.ts';
 
@@ -11,10 +12,37 @@ export class Counters {
   readonly outDegrees: number[] = [];
   /** Indices of the predicates in `Model.possible` that some state has satisfied. */
   readonly reached = new Set<number>();
+  /** See `SearchStatistics`. */
+  readonly skipped: Set<string>;
+  /** By step. Sets that are numbers are kept apart, which makes adding them cheap. */
+  readonly #smallBranches: Int32Array;
+  readonly #largeBranches: bigint[];
+  #knowsBranches = true;
 
-  constructor(stepCount: number) {
+  constructor(stepCount: number, skipped = new Set<string>()) {
+    this.skipped = skipped;
     this.taken = new Float64Array(stepCount);
     this.newStates = new Float64Array(stepCount);
+    this.#smallBranches = new Int32Array(stepCount);
+    this.#largeBranches = new Array<bigint>(stepCount).fill(0n);
+  }
+
+  addBranches(step: number, branches: Branches): void {
+    if (typeof branches === 'number') (this.#smallBranches[step] as number) |= branches;
+    else (this.#largeBranches[step] as bigint) |= branches;
+  }
+
+  /** True if `addBranches` would change nothing. */
+  hasBranches(step: number, branches: Branches): boolean {
+    if (typeof branches === 'number') return ((this.#smallBranches[step] as number) & branches) === branches;
+    return ((this.#largeBranches[step] as bigint) & branches) === branches;
+  }
+
+  get branches(): SearchStatistics['branches'] {
+    if (!this.#knowsBranches) return undefined;
+    return this.#largeBranches.map((large, step) =>
+      String(large | BigInt(this.#smallBranches[step] as number)),
+    );
   }
 
   countOutDegree(degree: number): void {
@@ -32,6 +60,9 @@ export class Counters {
       (this.outDegrees[degree] as number) += states;
     }
     for (const index of other.reached ?? []) this.reached.add(index);
+    for (const name of other.skipped ?? []) this.skipped.add(name);
+    other.branches?.forEach((branches, step) => this.addBranches(step, BigInt(branches)));
+    this.#knowsBranches &&= other.branches !== undefined;
   }
 
   toData(): CounterData {
@@ -42,6 +73,8 @@ export class Counters {
       newStates: [...this.newStates],
       outDegrees: [...this.outDegrees],
       reached: [...this.reached],
+      skipped: [...this.skipped],
+      branches: this.branches,
     };
   }
 }
@@ -53,8 +86,10 @@ export interface CounterData {
   readonly taken: readonly number[];
   readonly newStates: readonly number[];
   readonly outDegrees: readonly number[];
-  /** Absent from older checkpoints. */
+  /** These are absent from older checkpoints. */
   readonly reached?: Iterable<number>;
+  readonly skipped?: Iterable<string>;
+  readonly branches?: SearchStatistics['branches'];
 }
 
 function outDegreeOf(outDegrees: readonly number[]): OutDegree | undefined {
@@ -105,6 +140,8 @@ export function statisticsOf(
     })),
     outDegree: outDegreeOf(counters.outDegrees),
     reached: [...counters.reached],
+    skipped: [...counters.skipped],
+    branches: counters.branches,
     collisionProbability: collisionProbabilityOf(visited, counters.generated, measured),
     visitedBytes: visited.bytes + ancestryBytes,
   };

@@ -21,6 +21,7 @@ export function continuationOf(model: BuiltModel, states: readonly State[]): Bui
     // These are claims about the whole state space.
     postconditions: [],
     possible: [],
+    isContinuation: true,
   };
   return Object.assign(Object.create(model) as BuiltModel, changes);
 }

@@ -1,5 +1,5 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
-import { awaitsCrash, retracing } from '../model/index.ts';
+import { awaitsCrash, readsUnsent, retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair, starvedBy } from './lasso.ts';
 import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
@@ -154,7 +154,7 @@ function conclusion(model: Model, path: Path, trace: RecordedTrace): ReplayOutco
     case 'invariant': {
       const invariant = model.invariants.find(({ name }) => name === trace.violated);
       if (invariant === undefined) return harmless(`the model has no invariant ${trace.violated ?? ''}`);
-      if (awaitsCrash(model, last)) return harmless('a crash follows the last state');
+      if (readsUnsent(model, invariant, last)) return harmless('a crash follows the last state');
       return invariant.holds(last) ? harmless(`${invariant.name} holds in the last state`) : reproduced();
     }
     case 'property':

@@ -43,6 +43,7 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly traceExpr: readonly string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
+  readonly requireCoverage?: boolean;
   readonly statistics: boolean;
   readonly json: boolean;
   /** Undefined prints a summary of the warnings. */
@@ -229,7 +230,8 @@ export class ModelRun {
     if (cause === 'signal') return exitCode.interrupted;
     // A script must not take an unfinished check for a passed one. A simulation is never complete.
     const isCutShort = stoppedBy === 'time-limit' && !('num' in this.#request);
-    return isCutShort ? exitCode.inputProblem : exitCodeOf(report);
+    const lacksCoverage = this.#request.requireCoverage === true && report.result === 'incomplete';
+    return isCutShort || lacksCoverage ? exitCode.inputProblem : exitCodeOf(report);
   }
 
   /** The model may be in any state by now, so this report evaluates nothing. */

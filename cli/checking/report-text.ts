@@ -1,8 +1,9 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
 import { counted, nothingClaimed } from '../../checker/internals.ts';
-import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
+import type { CheckReport, Painter } from '../../checker/index.ts';
 import { checkedText } from '../../checker/report/checked.ts';
 import { explanationLines, isAction } from '../../checker/report/explanation-text.ts';
+import { unreachedText } from '../../checker/report/unreached/index.ts';
 import { columns, wrapped } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
 import { painterFor } from './painter.ts';
@@ -21,7 +22,7 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   const blocks: string[] = [];
   const trace = shownTrace(report);
   if (trace !== undefined) blocks.push(renderTrace(trace, painter).trimEnd(), '');
-  if (options.coverage) blocks.push(...coverageLines(report.coverage, report.walks === undefined), '');
+  if (options.coverage) blocks.push(...coverageLines(report), '');
   if (report.profile !== undefined) blocks.push(...profileLines(report.profile, report.workers, painter), '');
   // The verdict already includes this note.
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
@@ -119,13 +120,13 @@ function walksLines(
 }
 
 /** Lists how often each label of each process was taken, and points out those never taken. */
-function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean): readonly string[] {
+function coverageLines({ coverage, walks, unreached }: CheckReport): readonly string[] {
   const rows = coverage.map(({ process, self, label, place, taken, newStates }) => ({
     name: isAction({ process, self, label })
       ? label
       : `${process}${self === undefined ? '' : `(${self})`} ${label}`,
     taken,
-    text: takenText(taken, newStates, withStates),
+    text: takenText(taken, newStates, walks === undefined),
     place: placeText(place),
   }));
   const width = Math.max(0, ...rows.map(({ name }) => name.length));
@@ -137,7 +138,14 @@ function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean):
   const [heading, each] =
     coverage.length > 0 && coverage.every(isAction) ? ['Actions:', 'action'] : ['Labels:', 'label'];
   const summary = never === 0 ? `every ${each} was taken` : `${never} never taken`;
-  return [heading, ...lines, `  ${summary}; branches are not counted, so some may never have run`];
+  if (unreached === undefined)
+    return [heading, ...lines, `  ${summary}; branches are not counted, so some may never have run`];
+  return [
+    heading,
+    ...lines,
+    `  ${summary}`,
+    ...unreached.map((code) => `  never ran: ${unreachedText(code)}`),
+  ];
 }
 
 function takenText(taken: number, newStates: number, withStates: boolean): string {

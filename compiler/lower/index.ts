@@ -43,3 +43,5 @@ export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';
 export { freshCopy, specialised, substituted } from './substitution.ts';
 export { withValuesOnDemand } from './on-demand.ts';
+export { branchesOf } from './branches.ts';
+export type { Branch } from './branches.ts';

@@ -48,6 +48,8 @@ export interface IfStep extends StepNode<'if'> {
   readonly condition: Core;
   readonly then: readonly Step[];
   readonly else: readonly Step[];
+  /** The first statement of each branch, as written. The `else` of a loop is the unlabelled code after it. */
+  readonly openings: readonly (Span | undefined)[];
 }
 /** `choice` is the index of the choice within its section, in source order. */
 export interface EitherStep extends StepNode<'either'> {

@@ -150,6 +150,7 @@ class BodyLowering {
           condition,
           then: this.branch(statement.then, inside, span),
           else: this.branch(statement.else ?? [], inside, span),
+          openings: [statement.then[0]?.span, statement.else?.[0]?.span],
           span,
         });
         return 0;
@@ -158,8 +159,12 @@ class BodyLowering {
         if (statement.label === undefined) throw brokenTree('a while without a label');
         const condition = this.lower(statement.condition, steps, span);
         const body = this.branch(statement.body, sectionTarget(statement.label), span);
+        const openings = [
+          statement.body[0]?.span,
+          following?.label === undefined ? following?.span : undefined,
+        ];
         if (isBooleanLiteral(statement.condition, true)) steps.push(...body);
-        else steps.push({ kind: 'if', condition, then: body, else: [], span });
+        else steps.push({ kind: 'if', condition, then: body, else: [], openings, span });
         return 0;
       }
       case 'either': {

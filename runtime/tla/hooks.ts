@@ -122,6 +122,16 @@ export function withoutOutput<T>(evaluate: () => T): T {
   return ofProcess.with({ output: undefined }, evaluate);
 }
 
+export function withoutWarnings<T>(evaluate: () => T): T {
+  const outer = warningHook;
+  warningHook = undefined;
+  try {
+    return evaluate();
+  } finally {
+    warningHook = outer;
+  }
+}
+
 export function statistic(name: string): Value | undefined {
   return hook('statistics')?.(name);
 }

@@ -111,14 +111,20 @@ export class Actions {
 
   /** A step of the algorithm, by the name that pcal.trans gives it. */
   step(next: NextState, name: string, self: Value | undefined, found: Found): boolean {
-    const { step: outer, history } = next;
+    const { step: outer, branches: outerBranches, history } = next;
     const { historySlot = -1 } = this.layout;
-    for (const { state, step } of this.oracle().successorsBy(name, self, this.filled(this.machine.state))) {
+    for (const { state, step, branches } of this.oracle().successorsBy(
+      name,
+      self,
+      this.filled(this.machine.state),
+    )) {
       next.step = step;
+      next.branches = branches;
       next.history = state[historySlot];
       if (this.adopt(next, state, found)) return true;
     }
     next.step = outer;
+    next.branches = outerBranches;
     next.history = history;
     return false;
   }
@@ -154,7 +160,7 @@ export class Actions {
     this.depth += 1;
     next.undo(0);
     next.from = this.machine.state;
-    next.step = next.history = undefined;
+    next.step = next.branches = next.history = undefined;
     return next;
   }
 

@@ -1,5 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { fieldOf, sameValue } from '../../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from '../branches.ts';
 import type { SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
 import { MappedReference } from './reference.ts';
@@ -37,9 +38,9 @@ export class BoundedRunner extends SectionRunner {
     let isBlocked = true as boolean;
     machine.bounds = accessed;
     try {
-      super.take(process, step, state, (next, number) => {
+      super.take(process, step, state, (next, number, branches) => {
         isBlocked = false;
-        sink(next, number);
+        sink(next, number, branches);
       });
     } finally {
       machine.bounds = undefined;
@@ -48,7 +49,7 @@ export class BoundedRunner extends SectionRunner {
     const bounds = this.boundsOf(step, [...accessed.values()]);
     if (bounds.every(({ part, reached }) => sameValue(part.get(machine), reached))) return;
     const goesOn = this.isEnabledIn(process, step, this.stateWith(state, bounds, 'passed'));
-    if (goesOn) sink(this.stateWith(state, bounds, 'reached'), step.number);
+    if (goesOn) sink(this.stateWith(state, bounds, 'reached'), step.number, DID_NOT_RUN);
     this.begin(state);
   }
 

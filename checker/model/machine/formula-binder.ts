@@ -21,6 +21,7 @@ export interface StepNames {
   test(leaf: Leaf, bound: readonly Value[]): (before: State, after: State) => boolean;
   /** Tests whether a step leaves a predicate unaffected. See StatePredicate and ActionPredicate. */
   untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined;
+  reads(index: number): ReadonlySet<string> | undefined;
   isTerminated(state: State): boolean;
   /** The steps with this pcal.trans name, restricted to process `self` if it is given. They may include TERMINATED. */
   stepsNamed(name: string, self: Value | undefined): readonly number[];
@@ -84,6 +85,8 @@ export class FormulaBinder {
           text: plan.text,
           holds: (state) => test(state, state),
           isUntouched: this.steps.untouched('state', plan.index),
+          reads: this.steps.reads(plan.index),
+          unexcused: plan.unexcused && this.node(plan.unexcused, bound),
         };
       }
       case 'action':

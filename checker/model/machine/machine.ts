@@ -17,6 +17,8 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
+import { RAN, withBranch } from '../branches.ts';
 import type { PartialState } from './actions.ts';
 import { Actions } from './actions.ts';
 import { Calls } from './calls.ts';
@@ -81,6 +83,9 @@ export class Machine {
   bound: readonly Value[] = [];
   /** The choices that the current run of a section has recorded. */
   noted: { readonly number: number; readonly value: Value }[] = [];
+  /** The branches of the current run of a section. Its bits begin at `firstBranch`. */
+  branches: Branches = RAN;
+  firstBranch = 0;
   /** Called before a mapping macro runs. Its result is called with the value read or written, unless the macro blocks. */
   onAccess:
     | ((
@@ -387,6 +392,16 @@ export class Machine {
 
   choose(_site: number, ceiling: number): number {
     return this.choices.choose(ceiling);
+  }
+
+  /** `first` is the number of the statement's first branch. */
+  noteBranch(first: number, position: number): number {
+    this.branches = withBranch(this.branches, this.firstBranch + first + position);
+    return position;
+  }
+
+  noteCondition(first: number, holds: boolean): boolean {
+    return this.noteBranch(first, holds ? 0 : 1) === 0;
   }
 
   /** Recording code calls this with the outcome of choice `number`. */

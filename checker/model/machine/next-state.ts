@@ -13,6 +13,7 @@ import {
   memberOf,
   sameValue,
 } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
 import type { Machine } from './machine.ts';
 
 /** A variable by its index, or within ENABLED a variable of an instance by a tuple that starts with its name. */
@@ -33,6 +34,7 @@ export class NextState {
   mark = 0;
   /** The step of the algorithm that the action contains, or TERMINATED. */
   step: number | undefined = undefined;
+  branches: Branches | undefined = undefined;
   /** The history of crashes after that step, in a model with restarts. */
   history: Value | undefined = undefined;
   /** The choices on the current branch, if the code records them. */

@@ -1,5 +1,6 @@
 import { TlaEvaluationError, sameValue } from '../../../runtime/tla/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
 import type { SlotValuesSink, Stepping } from './section-runner.ts';
 import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
@@ -13,6 +14,7 @@ interface Successor {
   readonly next: Value[];
   readonly step: number;
   readonly noted: Machine['noted'];
+  readonly branches?: Branches | undefined;
 }
 
 /** Takes the steps of a specification whose actions are not just steps of the algorithm. */
@@ -59,8 +61,8 @@ export class OwnSteps {
   /** The successors that are attributed to a step. Throws StepFailure. */
   successorsOf(state: SlotValues, wanted: number, sink: SlotValuesSink): void {
     for (let own = this.first; own < this.first + this.actions.length; own += 1)
-      this.take(state, own, (next, step) => {
-        if (step === wanted) sink(next, step);
+      this.take(state, own, (next, step, branches) => {
+        if (step === wanted) sink(next, step, branches);
       });
   }
 
@@ -79,15 +81,15 @@ export class OwnSteps {
   private take(state: SlotValues, own: number, sink: SlotValuesSink): void {
     const found: Successor[] = [];
     try {
-      this.find(state, own, (next, step, noted) => {
-        if (step !== TERMINATED) found.push({ next, step: step ?? own, noted });
+      this.find(state, own, (next, step, noted, branches) => {
+        if (step !== TERMINATED) found.push({ next, step: step ?? own, noted, branches });
         // Variables outside a terminated algorithm may still change.
         else if (!isSame(state, next)) found.push({ next, step: own, noted });
       });
     } finally {
-      for (const { next, step, noted } of found) {
+      for (const { next, step, noted, branches } of found) {
         this.machine.noted = noted;
-        sink(next, step);
+        sink(next, step, branches);
       }
     }
   }
@@ -95,7 +97,7 @@ export class OwnSteps {
   private find(
     state: SlotValues,
     own: number,
-    sink: (next: Value[], step: number | undefined, noted: Successor['noted']) => void,
+    sink: (next: Value[], step: number | undefined, noted: Successor['noted'], branches?: Branches) => void,
   ): void {
     const { machine } = this;
     const code = this.code[(this.actions[own - this.first] as PlannedAction).index];
@@ -107,7 +109,7 @@ export class OwnSteps {
             code,
             [],
             this.sites[own - this.first] as Site,
-            ({ values, step, history, recorded }) => {
+            ({ values, step, history, recorded, branches }) => {
               sink(
                 state.map(
                   (value, slot) =>
@@ -115,6 +117,7 @@ export class OwnSteps {
                 ),
                 step,
                 recorded.slice(),
+                branches,
               );
             },
           );

@@ -1,8 +1,16 @@
-import type { ModelLayout, ModelSection } from '../../../compiler/internals.ts';
-import { programCounter, slotOf } from '../../../compiler/internals.ts';
+import type { ModelLayout, ModelSection, ModelVariable } from '../../../compiler/internals.ts';
+import { branchesOf, programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { BLOCKED, DONE } from '../../../runtime/kernel/index.ts';
-import { TlaEvaluationError, asEvaluationError, emptyTuple } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  asEvaluationError,
+  emptyTuple,
+  fieldOf,
+  head,
+} from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
+import { DID_NOT_RUN, callersOf, withBranch } from '../branches.ts';
 import type { Machine, ProcessPlace } from './machine.ts';
 import { MOVED, force, noInitialState } from './machine.ts';
 import type { ModelStep, SlotValues } from '../model.ts';
@@ -13,7 +21,7 @@ import { referencesOf } from './references.ts';
 import { writtenSlots } from './write-sets.ts';
 
 /** Receives the values of a successor: the runner's own scratch array. */
-export type SlotValuesSink = (next: SlotValues, step: number) => void;
+export type SlotValuesSink = (next: SlotValues, step: number, branches?: Branches) => void;
 
 /** Takes the steps of a model on the values of states. */
 export interface Stepping {
@@ -36,6 +44,8 @@ export interface RunnerStep {
   readonly body: SectionBody;
   /** The slots it may change. */
   readonly writes: readonly number[];
+  /** Its first bit for each label to which its procedure returns. See `callersOf`. */
+  readonly firstBranches: ReadonlyMap<Value, number> | undefined;
 }
 
 export interface RunnerProcess extends ProcessPlace {
@@ -78,10 +88,14 @@ export class SectionRunner implements Stepping {
       sections.forEach((candidate, number) => {
         const { body, section } = candidate;
         if (body !== declaration?.body && !layout.procedures.includes(body)) return;
+        const callers = [...callersOf(body, layout).keys()];
+        const bits = branchesOf(section).all.length + 1;
         own.set(section.label, {
           number: steps.length,
           body: program.sections[number] as SectionBody,
           writes: writtenSlots(candidate, place, layout) ?? everything,
+          firstBranches:
+            callers.length === 0 ? undefined : new Map(callers.map((label, at) => [label, at * bits])),
         });
         const owner =
           body === declaration?.body && declaration.instance === undefined ? declaration.name : body.name;
@@ -220,7 +234,7 @@ export class SectionRunner implements Stepping {
     choices.reset();
     do {
       if (machine.noted.length > 0) machine.noted = [];
-      if (this.run(process, step)) sink(scratch, step.number);
+      if (this.run(process, step)) sink(scratch, step.number, machine.branches);
       for (let position = 0; position < writes.length; position += 1) {
         const slot = writes[position] as number;
         scratch[slot] = state[slot] as Value;
@@ -240,7 +254,7 @@ export class SectionRunner implements Stepping {
       }
       return true;
     } catch (error) {
-      throw failureOf(step.number, error);
+      throw failureOf(step.number, error, this.machine.branches);
     }
   }
 
@@ -249,6 +263,8 @@ export class SectionRunner implements Stepping {
     const { machine } = this;
     const { commits } = machine;
     if (commits.size > 0) commits.clear();
+    machine.firstBranch = step.firstBranches?.get(this.returnLabel(process)) ?? 0;
+    machine.branches = withBranch(DID_NOT_RUN, machine.firstBranch);
     const result = step.body(machine);
     if (result === BLOCKED) return false;
     if (commits.size > 0) for (const commit of commits.values()) commit();
@@ -256,12 +272,16 @@ export class SectionRunner implements Stepping {
       machine.next[process.pcSlot] = result === DONE ? 'Done' : (this.labels[result] as string);
     return true;
   }
+
+  private returnLabel({ base }: RunnerProcess): Value {
+    return fieldOf(head(this.machine.state[slotOf(this.layout.stack as ModelVariable, base)] as Value), 'pc');
+  }
 }
 
 /** Wraps an error in the spec as a failure of the step. Other errors pass unchanged. */
-export function failureOf(step: number, error: unknown): unknown {
+export function failureOf(step: number, error: unknown, branches?: Branches): unknown {
   const failure = asEvaluationError(error);
-  return failure instanceof TlaEvaluationError ? new StepFailure(step, failure) : failure;
+  return failure instanceof TlaEvaluationError ? new StepFailure(step, failure, branches) : failure;
 }
 
 /** The number of slots in a state. */

@@ -2,12 +2,19 @@ import type { ModelLayout } from '../../../compiler/internals.ts';
 import { isSlotBeside } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
 import type { SectionRunner } from './section-runner.ts';
 import type { SlotValues } from '../model.ts';
 import type { ProcessPlace } from './machine.ts';
 
 /** The stuttering step of a terminated algorithm. */
 export const TERMINATED = -1;
+
+interface Successor {
+  readonly state: SlotValues;
+  readonly step: number;
+  readonly branches?: Branches | undefined;
+}
 
 /**
  * Evaluates the actions that pcal.trans defines: `Next`, process names and labels. It has its own runner, because it is
@@ -70,16 +77,14 @@ export class StepOracle {
    * The successors under the action `name`, each with its step or TERMINATED. Variables outside the algorithm are
    * unchanged.
    */
-  successorsBy(
-    name: string,
-    self: Value | undefined,
-    before: SlotValues,
-  ): readonly { readonly state: SlotValues; readonly step: number }[] {
+  successorsBy(name: string, self: Value | undefined, before: SlotValues): readonly Successor[] {
     // `before` may be a view of a row, which the runner must not see.
     const values = before.slice();
-    const found: { readonly state: SlotValues; readonly step: number }[] = [];
+    const found: Successor[] = [];
     for (const step of this.stepsNamed(name, self))
-      this.runner.successorsOf(values, step, (next) => found.push({ state: next.slice(), step }));
+      this.runner.successorsOf(values, step, (next, _, branches) =>
+        found.push({ state: next.slice(), step, branches }),
+      );
     if (this.idles(name, values)) found.push({ state: values, step: TERMINATED });
     return found;
   }

@@ -12,12 +12,17 @@ import { bail, bool, int, word, wordOf } from './operands.ts';
 import type { Determined, Scalar, Scope } from './scope.ts';
 import { read } from './variables.ts';
 
-/** Keys of `Determined`: the row to which a step of the algorithm leads, and the number of that step. */
+/** Keys of `Determined`: the row to which a step of the algorithm leads, and its number and branches. */
 const ROW = {};
 const STEP = {};
+const BRANCHES = {};
 
-/** Loops over the successors under a named action. `body` gets the names of the row and of its step. */
-function forSuccessors(core: Core, scope: Scope, body: (row: string, step: string) => void): void {
+/** Loops over the successors under a named action. `body` gets the names of the row, its step and its branches. */
+function forSuccessors(
+  core: Core,
+  scope: Scope,
+  body: (row: string, step: string, branches: string) => void,
+): void {
   const { code, state } = scope;
   const { algorithm, rows } = scope.subject;
   if (algorithm === undefined || typeof state !== 'string') return void bail(scope);
@@ -35,7 +40,8 @@ function forSuccessors(core: Core, scope: Scope, body: (row: string, step: strin
   code.add(`${stepsIn(scope)}.list(${state}, ${set}, ${list});`);
   code.block(
     `for (let ${index} = 0; ${index} < ${list}.count; ${index}++)`,
-    () => body(code.declare(`${list}.rows[${index}]`), `${list}.steps[${index}]`),
+    () =>
+      body(code.declare(`${list}.rows[${index}]`), `${list}.steps[${index}]`, `${list}.branches[${index}]`),
     [...code.varying, index],
   );
 }
@@ -60,8 +66,8 @@ function agreement(variables: readonly ModelVariable[], row: string, scope: Scop
 export function takeSteps(core: Core, scope: Scope, rest: (next: Determined) => void): void {
   const known = scope.next as Determined;
   const variables = variablesOfAlgorithm(scope);
-  forSuccessors(core, scope, (row, step) => {
-    const next = new Map(known).set(ROW, word(row)).set(STEP, int(step));
+  forSuccessors(core, scope, (row, step, branches) => {
+    const next = new Map(known).set(ROW, word(row)).set(STEP, int(step)).set(BRANCHES, int(branches));
     for (const variable of variables) next.set(variable, read(variable, row, scope));
     const fits = agreement(
       variables.filter((variable) => known.has(variable)),
@@ -92,10 +98,10 @@ export function isStep(core: Core, scope: Scope): Scalar {
  */
 export function giveStep(next: Determined, own: number, scope: Scope): void {
   const { code } = scope;
-  const [row, step] = [ROW, STEP].map((key) => (next.get(key) as Scalar).text);
+  const [row, step, branches] = [ROW, STEP, BRANCHES].map((key) => (next.get(key) as Scalar).text);
   code.add(`${stepsIn(scope)}.put(row, ${row}, out);`);
   code.add(`out.step = ${step} === ${TERMINATED} ? ${own} : ${step};`);
-  code.block(`if (${step} !== ${TERMINATED} || out.hasChanges)`, () => code.give());
+  code.block(`if (${step} !== ${TERMINATED} || out.hasChanges)`, () => code.give(branches));
   code.add(`out.step = ${own};`);
 }
 

@@ -134,8 +134,9 @@ export class Code {
   }
 
   /** Passes the finished successor to the sink. */
-  give(): void {
-    this.add('out.give(); heap.resetCeiling();');
+  /** `branches` is the code of a set of them. */
+  give(branches = ''): void {
+    this.add(`out.give(${branches}); heap.resetCeiling();`);
   }
 
   isPersistent(name: string): boolean {

@@ -107,7 +107,7 @@ export class PackedCompiler implements PackedCode {
       'out',
       [self, firstPart],
       (scope, [identity = '', first = '']) =>
-        compileSection(body, section.body, declaration, identity, first, scope),
+        compileSection(body, section, declaration, identity, first, scope),
     );
   }
 

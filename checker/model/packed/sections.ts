@@ -2,8 +2,14 @@
  * Compiles the sections and initial values of PlusCal processes. Choices become loops. Prints and failures bail
  * out. Archetypes are not compiled: they always run the code that programs run.
  */
-import type { LoweredArchetype, ModelDeclaration, ModelVariable, Step } from '../../../compiler/internals.ts';
-import { parameterVariables, programCounter, slotOf } from '../../../compiler/internals.ts';
+import type {
+  LoweredArchetype,
+  ModelDeclaration,
+  ModelVariable,
+  Section,
+  Step,
+} from '../../../compiler/internals.ts';
+import { branchesOf, parameterVariables, programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import { delay } from './calls.ts';
 import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
@@ -14,11 +20,13 @@ import type { undetermined } from './scope.ts';
 import { SELF, withName } from './scope.ts';
 import { read, write } from './variables.ts';
 import { defaultInitValue, emptyTuple } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
+import { RAN, withBranch } from '../branches.ts';
 
 /** `self` is the identity of the process, and `base` the first of its parts. */
 export function compileSection(
   body: LoweredArchetype,
-  steps: readonly Step[],
+  section: Section,
   declaration: number,
   self: string,
   base: string,
@@ -30,7 +38,7 @@ export function compileSection(
   for (const [symbol, { place, owners }] of layout.bySymbol) {
     if (place.kind === 'shared') continue;
     const isOwn = owners?.includes(declaration) === true;
-    names.set(symbol, isOwn ? word(`row[${base} + ${place.offset}]`) : unreadable(steps, outer));
+    names.set(symbol, isOwn ? word(`row[${base} + ${place.offset}]`) : unreadable(section.body, outer));
   }
   const store = (variable: ModelVariable, value: Operand): void => {
     if (variable.place.kind === 'shared') write(variable, value, outer);
@@ -43,19 +51,19 @@ export function compileSection(
       ? toWord(read(variable, 'row', scope), scope)
       : `row[${base} + ${place.offset}]`;
   };
-  const finish = (pc: Operand, scope: Scope): void => {
+  const finish = (pc: Operand, scope: Scope, branches: Branches): void => {
     for (const [symbol, variable] of layout.bySymbol) {
       const value = scope.names.get(symbol);
       if (value !== names.get(symbol)) store(variable, value as Operand);
     }
     store(programCounter(layout), pc);
-    code.give();
+    code.give(typeof branches === 'number' ? String(branches) : code.external(branches));
   };
-  compileSteps(steps, { ...outer, names }, (last, scope) => {
+  compileSteps(section, section.body, RAN, { ...outer, names }, (last, scope, branches) => {
     if (last.kind === 'jump') {
       const { target } = last;
       if (target.kind === 'fellOff') return void bail(scope, 'error');
-      return finish(literal(target.kind === 'done' ? 'Done' : target.label, scope), scope);
+      return finish(literal(target.kind === 'done' ? 'Done' : target.label, scope), scope, branches);
     }
     const transfer =
       last.kind === 'call'
@@ -63,7 +71,7 @@ export function compileSection(
         : compileReturn(body, stack(scope), scope);
     if (transfer === undefined) return;
     store(layout.stack as ModelVariable, word(transfer.stack));
-    finish(word(transfer.pc), transfer.scope);
+    finish(word(transfer.pc), transfer.scope, branches);
   });
 }
 
@@ -74,13 +82,25 @@ function unreadable([first]: readonly Step[], scope: Scope): Binding {
 
 /** An assignment rebinds the variable's name. Definitions do not see these names, so they read the state before the step. */
 function compileSteps(
+  section: Section,
   [step, ...later]: readonly Step[],
+  branches: Branches,
   scope: Scope,
-  finish: (last: Extract<Step, { kind: 'jump' | 'call' | 'return' }>, scope: Scope) => void,
+  finish: (
+    last: Extract<Step, { kind: 'jump' | 'call' | 'return' }>,
+    scope: Scope,
+    branches: Branches,
+  ) => void,
 ): void {
   const { code } = scope;
-  const proceed = (inner: Scope, first: readonly Step[] = []): void =>
-    compileSteps([...first, ...later], inner, finish);
+  const proceed = (inner: Scope, first: readonly Step[] = [], taken = branches): void =>
+    compileSteps(section, [...first, ...later], taken, inner, finish);
+  const branch = (steps: readonly Step[], position: number): void =>
+    proceed(
+      scope,
+      steps,
+      withBranch(branches, (branchesOf(section).first.get(step as Step) as number) + position),
+    );
   code.span = step?.span;
   switch (step?.kind) {
     case 'evaluate':
@@ -94,10 +114,10 @@ function compileSteps(
         proceed(withName(scope, step.symbol, element), step.body),
       );
     case 'either':
-      return step.branches.forEach((branch) => proceed(scope, branch));
+      return step.branches.forEach(branch);
     case 'if':
-      code.block(`if (${boolOf(step.condition, scope)})`, () => proceed(scope, step.then));
-      return code.block('else', () => proceed(scope, step.else));
+      code.block(`if (${boolOf(step.condition, scope)})`, () => branch(step.then, 0));
+      return code.block('else', () => branch(step.else, 1));
     case 'await':
       return code.block(`if (${boolOf(step.condition, scope)})`, () => proceed(scope));
     case 'assert':
@@ -106,7 +126,7 @@ function compileSteps(
     case 'jump':
     case 'call':
     case 'return':
-      return finish(step, scope);
+      return finish(step, scope, branches);
     default:
   }
   bail(scope, step?.kind === 'print' ? 'side-effect' : 'construct');

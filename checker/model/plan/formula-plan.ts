@@ -25,6 +25,8 @@ type PlanNode =
       readonly index: number;
       /** True if the bound names and the constants alone decide its value. */
       readonly isConstant: boolean;
+      /** See `Formula`. */
+      readonly unexcused?: FormulaPlan | undefined;
     }
   /** Every process has ended. */
   | { readonly kind: 'terminated' }

@@ -328,7 +328,14 @@ export class FormulaPlanner {
 
   private leaf(kind: 'state' | 'action', core: Core): FormulaPlan {
     const isConstant = this.isConstant(core);
-    return { kind, text: textOf(core), span: core.span, index: this.add(core), isConstant };
+    const leaf = { kind, text: textOf(core), span: core.span, index: this.add(core), isConstant };
+    const strict =
+      kind === 'state' ? this.unfolding.withoutExcuses(withNeededDefinitions(core, [this.lets])) : undefined;
+    if (strict === undefined) return leaf;
+    return {
+      ...leaf,
+      unexcused: { ...leaf, index: this.expressions.add(this.unfolding.actions(strict), this.bound) },
+    };
   }
 
   private isConstant(core: Core): boolean {

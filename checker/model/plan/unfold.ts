@@ -22,6 +22,7 @@ import {
   levelOf,
   mapArgument,
   mapChildren,
+  isOfLibrary,
   mapCore,
   mapDefinition,
   specialised,
@@ -45,6 +46,10 @@ const formulas: ReadonlySet<string> = new Set([
   '\\cdot',
 ]);
 
+function isExcuse({ name, span }: CoreApply['operator']): boolean {
+  return name.endsWith('TimeIsUp') && span !== undefined && isOfLibrary(span.source);
+}
+
 /** Inlines definitions by substituting their arguments, which is how TLA+ defines application. */
 export class Unfolding {
   private readonly definitions = new Map<DefinitionSymbol, CoreDefinition>();
@@ -55,12 +60,16 @@ export class Unfolding {
   /** Recursive definitions that are being unfolded. */
   private readonly underWay = new Set<DefinitionSymbol>();
   private readonly enabledVariables: EnabledVariables;
+  /** `TimeIsUp`, and the definitions that use it. */
+  private readonly excusing = new Set<object>();
   private readonly budget = new UnfoldingBudget();
   private readonly notedActions: NotedActions;
 
   constructor(operators: readonly LoweredOperator[], levels: Levels, notedActions: NotedActions = new Map()) {
     this.notedActions = notedActions;
     for (const { symbol, definition } of operators) this.definitions.set(symbol, definition);
+    for (const { symbol, definition } of operators)
+      if (isExcuse(symbol) || this.hasExcuse(definition.body)) this.excusing.add(symbol);
     this.levels = levels;
     // A constant definition that prints is evaluated once, so using it has no effect.
     const repeated = operators.filter(
@@ -88,6 +97,22 @@ export class Unfolding {
   /** An action that was unfolded from `calls`. It records those that are noted. */
   noted(calls: readonly CoreApply[], action: Core): Core {
     return withCallsNoted(calls, action, this.notedActions, this.levels);
+  }
+
+  /** The expression with FALSE for `TimeIsUp`, except in recursions. Undefined if it does not use that. */
+  withoutExcuses(core: Core): Core | undefined {
+    if (!this.hasExcuse(core)) return undefined;
+    return mapCore(core, (node) => {
+      if (node.kind !== 'apply' || !this.excusing.has(node.operator)) return undefined;
+      if (isExcuse(node.operator)) return { kind: 'boolean', value: false, span: node.span };
+      const body = this.once(node);
+      return body && this.withoutExcuses(body);
+    });
+  }
+
+  private hasExcuse(core: Core): boolean {
+    const { excusing } = this;
+    return excusing.size > 0 && anyCore(core, (node) => node.kind === 'apply' && excusing.has(node.operator));
   }
 
   isBodyOfDefinition(span: Span): boolean {

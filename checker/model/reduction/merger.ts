@@ -1,3 +1,5 @@
+import type { Branches } from '../branches.ts';
+import { RAN } from '../branches.ts';
 import type { ExecutableModel } from '../executable-model.ts';
 import type { MergeListener, State, SuccessorSink } from '../model.ts';
 import type { RowLayout, RowRunner } from '../rows/index.ts';
@@ -53,6 +55,7 @@ export class Merger {
   /** Pairs of a part and its earlier word. */
   private readonly undoing: number[] = [];
   private step = 0;
+  private branches: Branches = RAN;
   private lastTurn = 0;
   private sink: SuccessorSink = () => undefined;
   private onMerged: MergeListener | undefined;
@@ -66,12 +69,19 @@ export class Merger {
   }
 
   /** Visits the states in which the shortcuts after a step end. */
-  settle(state: State, step: number, sink: SuccessorSink, onMerged?: MergeListener): void {
+  settle(
+    state: State,
+    step: number,
+    sink: SuccessorSink,
+    onMerged?: MergeListener,
+    branches: Branches = RAN,
+  ): void {
     const { steps, processes } = this.tools.model;
     const taken = step < 0 ? undefined : steps[step];
     const mover = taken?.fault === undefined ? taken?.process : undefined;
     this.lastTurn = mover ?? processes.length - 1;
     this.step = step;
+    this.branches = branches;
     this.sink = sink;
     this.onMerged = onMerged;
     this.proceed(state as MutableRow, mover ?? 0, mover ?? 0, noChange, undefined);
@@ -119,7 +129,7 @@ export class Merger {
   private take(row: MutableRow, turn: number, shortcut: Shortcut, junctions: Junction[]): void {
     const { step, process, outcomes } = shortcut;
     for (let ordinal = 0; ordinal < outcomes.length; ordinal += 1) {
-      this.onMerged?.(step);
+      this.onMerged?.(step, outcomes[ordinal]?.branches ?? RAN, row);
       this.trail.push({ step, ordinal });
       this.proceed(row, turn, process, outcomes[ordinal] as Outcome, junctions);
       this.trail.pop();
@@ -127,7 +137,7 @@ export class Merger {
   }
 
   private endTurn(row: MutableRow, turn: number): void {
-    if (turn === this.lastTurn) this.sink(row, this.step);
+    if (turn === this.lastTurn) this.sink(row, this.step, this.branches);
     else this.proceed(row, turn + 1, turn + 1, noChange, undefined);
   }
 

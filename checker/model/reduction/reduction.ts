@@ -1,4 +1,5 @@
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
 import type { ExecutableModel } from '../executable-model.ts';
 import type { MergeListener, Model, ModelStep, State, SuccessorSink } from '../model.ts';
 import { unlessStepFails } from '../model.ts';
@@ -83,18 +84,24 @@ export class Reduction {
   private successors(state: State, sink: SuccessorSink, onMerged: MergeListener | undefined): void {
     const { whole, accesses } = this;
     if (accesses !== undefined && !this.mayStutter(state)) this.ledger.forbidAll();
-    whole.successors(state, (next, step) => {
+    whole.successors(state, (next, step, branches) => {
       const { process, fault } = whole.steps[step] as ModelStep;
       if (fault === undefined) accesses?.noteWrites(process, state, next);
-      this.settle(next, step, sink, onMerged);
+      this.settle(next, step, sink, onMerged, branches);
     });
   }
 
-  private settle(state: State, step: number, sink: SuccessorSink, onMerged: MergeListener | undefined): void {
+  private settle(
+    state: State,
+    step: number,
+    sink: SuccessorSink,
+    onMerged: MergeListener | undefined,
+    branches?: Branches,
+  ): void {
     const { profiler } = this.whole.parts;
-    if (profiler === undefined) return this.merger.settle(state, step, sink, onMerged);
+    if (profiler === undefined) return this.merger.settle(state, step, sink, onMerged, branches);
     const { activity } = profiler;
-    const ofCaller: SuccessorSink = (next) => during(profiler, activity, () => sink(next, step));
+    const ofCaller: SuccessorSink = (next) => during(profiler, activity, () => sink(next, step, branches));
     during(profiler, Phase.reduction, () => this.merger.settle(state, step, ofCaller, onMerged));
   }
 

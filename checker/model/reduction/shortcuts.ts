@@ -178,7 +178,7 @@ export class Shortcuts {
   }
 }
 
-function changesIn({ parts, words }: Outcome, row: Row): Outcome {
+function changesIn({ parts, words, branches }: Outcome, row: Row): Outcome {
   const isChanged = (_: number, index: number): boolean => row[parts[index] as number] !== words[index];
-  return { parts: parts.filter(isChanged), words: words.filter(isChanged) };
+  return { parts: parts.filter(isChanged), words: words.filter(isChanged), branches };
 }

@@ -1,4 +1,6 @@
 import type { EvaluationContext } from '../../../runtime/tla/hooks.ts';
+import type { Branches } from '../branches.ts';
+import { RAN } from '../branches.ts';
 import type { Formula } from '../formula.ts';
 import { TERMINATED } from '../machine/step-oracle.ts';
 import type { State, StepFairness } from '../model.ts';
@@ -25,11 +27,13 @@ export class SuccessorList {
   readonly rows: MutableRow[] = [];
   /** The step to each row, or TERMINATED. */
   readonly steps: number[] = [];
+  readonly branches: Branches[] = [];
 
-  readonly add = (state: State, step: number): void => {
+  readonly add = (state: State, step: number, branches: Branches = RAN): void => {
     const next = asRow(state);
     const row = (this.rows[this.count] ??= next.slice() as MutableRow);
     for (let part = 0; part < row.length; part += 1) row[part] = next[part] as Word;
+    this.branches[this.count] = branches;
     this.steps[this.count++] = step;
   };
 }

@@ -1,5 +1,6 @@
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, exceptPath } from '../../../runtime/tla/index.ts';
+import type { Branches } from '../branches.ts';
 import type { PartialState } from '../machine/actions.ts';
 import type { MachineSpec } from '../machine/machine.ts';
 import { Machine, force } from '../machine/machine.ts';
@@ -18,7 +19,9 @@ interface PartList {
 }
 
 /** The parts that one successor changes. */
-export type Outcome = PartList;
+export interface Outcome extends PartList {
+  readonly branches?: Branches | undefined;
+}
 /** The parts that code has read. Those of a second row are numbered from the size of a row on. */
 export type Footprint = PartList;
 
@@ -106,7 +109,7 @@ export class ObservedMachine extends Machine {
 
   /** The changes of a run that was not blocked. Evaluating their lazy parts may throw TlaEvaluationError. */
   outcome(): Outcome {
-    const outcome: Outcome = { parts: [], words: [] };
+    const outcome: Outcome = { parts: [], words: [], branches: this.branches };
     const wordOf = (value: Value): Word => pack(this.rows.heap, this.settled(value));
     const put = (part: number, word: Word): void => {
       // A write can be dropped only if the footprint shows that it changes nothing.

@@ -74,20 +74,20 @@ export class RememberedSteps {
     const values = this.inflater.valuesOf(row);
     const slots = this.runner.writesOf(step);
     let toSkip = out.given;
-    this.runner.successorsOf(values, step, (next, taken) => {
+    this.runner.successorsOf(values, step, (next, taken, branches) => {
       if (toSkip-- > 0) return;
       out.step = taken;
       for (const slot of slots)
         if (next[slot] !== values[slot]) out.putSlot(slot, pack(rows.heap, next[slot] as Value));
-      out.give();
+      out.give(branches);
     });
   }
 
-  private give({ parts, words }: Outcome): void {
+  private give({ parts, words, branches }: Outcome): void {
     const { out } = this;
     for (let index = 0; index < parts.length; index += 1)
       out.put(parts[index] as number, words[index] as Word);
-    out.give();
+    out.give(branches);
   }
 
   private observe(step: number, row: Row, policy: CachePolicy): void {

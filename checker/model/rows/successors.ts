@@ -1,3 +1,5 @@
+import type { Branches } from '../branches.ts';
+import { RAN } from '../branches.ts';
 import { highShare, lowShare } from '../fingerprint.ts';
 import type { SuccessorSink } from '../model.ts';
 import { highHash, lowHash } from '../words/hashes.ts';
@@ -75,7 +77,7 @@ export class Successors {
     this.rows.spread(slot, word, this);
   }
 
-  give(): void {
+  give(branches: Branches = RAN): void {
     const { scratch, from, changes, end, watchers } = this;
     const { size, heap } = this.rows;
     let low = from[size] as number;
@@ -96,7 +98,7 @@ export class Successors {
     this.touched = touched;
     this.given += 1;
     this.isGiving = true;
-    this.sink(scratch, this.step);
+    this.sink(scratch, this.step, branches);
     this.isGiving = false;
     this.undo();
   }

@@ -17,6 +17,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
   readonly workers: string;
   readonly 'depth-first': boolean;
   readonly reduce: boolean;
+  readonly 'require-coverage': boolean;
   readonly depth: number | undefined;
   readonly optimize: boolean;
   readonly profile: boolean;
@@ -43,6 +44,8 @@ export const checkCommand: Command<CheckArguments> = {
         'optimize',
         'Use no packed code and no caches, for a slower second opinion',
       )
+        .option('require-coverage', flag('Fail if a label, a branch or an action never ran'))
+        .group(['require-coverage'], 'What to check:')
         .option('workers', workersOption)
         .option('depth', numberOption('Limit behaviours to this many states'))
         .option('depth-first', flag('Search depth-first; traces may not be the shortest'))
@@ -94,7 +97,7 @@ export const checkCommand: Command<CheckArguments> = {
           'Search by TLC:',
         )
         .epilogue(
-          'Exit codes: 0 no violation, 1 problem in the input or out of time or memory, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
+          'Exit codes: 0 no violation, 1 problem in the input, missing coverage, or out of time or memory, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
             '75 evaluation error, 130 or 143 interrupted.',
         ),
       [
@@ -119,7 +122,7 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
-  for (const option of ['profile', 'reduce'] as const)
+  for (const option of ['profile', 'reduce', 'require-coverage'] as const)
     if (args[option] && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
       throw new UsageError(`--${option} cannot be combined with --replay, --init-cfg or --engine tlc`);
   if (args.restarts !== undefined && args.engine === 'tlc')

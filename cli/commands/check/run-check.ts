@@ -140,6 +140,7 @@ async function search(
         traceExpressions: request.traceExpr,
         minimize: request.minimize,
         reduce: request.reduce,
+        requireCoverage: request.requireCoverage === true,
         keepGraph: request.dump !== undefined,
         ...stop,
         onProgress: (state) => {

@@ -36,7 +36,7 @@ function manifestText(tarball: string): string {
     private: true,
     type: 'module',
     scripts: {
-      check: 'mpcal-ts check tickets.tla',
+      check: 'mpcal-ts check tickets.tla --require-coverage',
       build: 'mpcal-ts compile tickets.tla && tsc',
       desk: 'node dist/cli.js desk',
       customer: 'node dist/cli.js customer',

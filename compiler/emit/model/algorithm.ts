@@ -71,7 +71,7 @@ export class AlgorithmEmitter {
   private sections(): readonly Doc[] {
     this.state.inBody = true;
     const sections = modelSections(this.layout).map(({ body, section }) =>
-      emitSection(section, '', this.contextOf(body), this.emitter),
+      emitSection(section, '', { ...this.contextOf(body), notesBranches: true }, this.emitter),
     );
     this.state.inBody = false;
     return sections;

@@ -45,6 +45,8 @@ export interface BodyContext {
   readonly macros?: LoweredAlgorithm['macros'] | undefined;
   readonly places?: SectionPlaces;
   readonly mapping?: MappingBody;
+  /** If true, the section reports the branches that it takes to `iface`. See `branchesOf`. */
+  readonly notesBranches?: boolean;
   /** If present, numbers each choice, and the section reports its outcome to `iface`. */
   readonly noteChoice?: (choice: NotedChoice) => number;
   /** If present, numbers each statement that can block, and the section reports to `iface` when it does. */

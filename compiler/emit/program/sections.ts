@@ -22,12 +22,12 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isSamePlace, startsIn } from '../../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
-import { anyCore, coreChildren, coreNodes, endsPath } from '../../lower/index.ts';
+import { anyCore, branchesOf, coreChildren, coreNodes, endsPath } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
 import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
-import type { ExpressionEmitting } from '../expressions/emitted.ts';
+import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list, mark } from '../../layout/index.ts';
@@ -407,8 +407,23 @@ class SectionEmitter implements Caller {
     ]);
   }
 
-  private if(step: IfStep, block: Block, assigned: Set<StateSymbol>): void {
+  /** Reports the value that selects a branch, if the context asks for that. */
+  private branching(step: Step, selector: Doc, block: Block): Doc {
+    if (this.context.notesBranches !== true) return selector;
+    const method = step.kind === 'if' ? 'noteCondition' : 'noteBranch';
+    return callOf(`${block.use('iface')}.${method}`, [
+      String(branchesOf(this.section).first.get(step)),
+      selector,
+    ]);
+  }
+
+  private conditionOf(step: IfStep, block: Block): Emitted {
     const condition = this.emitter.condition(step.condition, block);
+    return { ...condition, doc: this.branching(step, condition.doc, block) };
+  }
+
+  private if(step: IfStep, block: Block, assigned: Set<StateSymbol>): void {
+    const condition = this.conditionOf(step, block);
     const inThen = new Set(assigned);
     const then = this.nested(step.then, block, inThen);
     if (step.then.length > 0 && endsPath(step.then) && onlyFallsThrough(step.else)) {
@@ -430,7 +445,7 @@ class SectionEmitter implements Caller {
     const [only] = steps;
     if (steps.length === 1 && only?.kind === 'if' && only.then.length > 0) {
       const inner = new Block(block);
-      const condition = this.emitter.condition(only.condition, inner);
+      const condition = this.conditionOf(only, inner);
       if (inner.statements.length === 0) {
         const inThen = new Set(assigned);
         const inElse = new Set(assigned);
@@ -469,7 +484,7 @@ class SectionEmitter implements Caller {
       openings,
     });
     const noted = note === undefined ? choice : `${block.use('iface')}.noteChoice(${note}, ${choice})`;
-    block.add([`switch (${noted}) `, blockOf(cases)]);
+    block.add(['switch (', this.branching(step, noted, block), ') ', blockOf(cases)]);
     merge(assigned, ...after);
   }
 

@@ -1,0 +1,251 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { CheckOptions, CheckReport, SpecTexts } from '../../../checker/index.ts';
+import { SpecProblem, checkModel, prepareModel, reportToJson } from '../../../checker/index.ts';
+import { Source } from '../../../compiler/index.ts';
+import { itInBulk } from '../../bulk.ts';
+import { stopTheClock } from '../../waiting.ts';
+
+const tla = String.raw;
+
+interface Case extends Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
+  readonly body?: string;
+  readonly units?: string;
+  readonly config?: string;
+}
+
+async function reportOf(
+  { body, units = '', config = '', ...others }: Case,
+  options: CheckOptions = {},
+): Promise<CheckReport> {
+  stopTheClock();
+  const algorithm =
+    body === undefined
+      ? ''
+      : `(* --${body.includes('archetype') ? 'mpcal' : 'algorithm'} S { ${body.replaceAll('\n', ' ')} } *)`;
+  const { value, diagnostics } = prepareModel({
+    source: new Source(
+      'S.tla',
+      `---- MODULE S ----\nEXTENDS Resources CONSTANT Ids\n${algorithm}\n${units}\n====`,
+    ),
+    findModule: () => undefined,
+    config: new Source('S.cfg', `CONSTANT Ids = {one, two} CHECK_DEADLOCK FALSE ${config}`),
+    ...others,
+  });
+  if (value === undefined) throw new SpecProblem(diagnostics);
+  return (await checkModel(value, options)).report;
+}
+
+async function unreachedIn(given: Case, options?: CheckOptions): Promise<readonly string[] | undefined> {
+  const { unreached } = reportToJson(await reportOf(given, options));
+  return unreached?.map(({ text, bounds }) =>
+    [text, ...bounds.map(({ kind, name }) => `${kind} ${name}`).sort()].join(': '),
+  );
+}
+
+const using = (macro: string, initial: string, code: string): Case => ({
+  body: `archetype A(ref r) variables n = 0; { ${code} } variables v = ${initial};
+    fair process (P = 1) == instance A(ref v) mapping v via ${macro};`,
+});
+
+describe('the code that never ran', () => {
+  const code = `a: either { n := 1; } or { n := 2; } or { await n > 5; if (n = 6) { n := 0; }; };
+    b: if (n = 1) { n := 3; } else if (n = 2) { n := 4; } else { skip; };
+    c: if (n = 3) { n := 5; } else { n := 6; }; await n = 5;
+    d: await n = 0;`;
+  const plain = { body: tla`process (A \in Ids) variables n = 0; { ${code} }` };
+  const modular = {
+    body: tla`archetype A() variables n = 0; { ${code} } process (P \in Ids) == instance A();`,
+  };
+  const missed = ['branch 3 of the either in A.a', 'the else branch in A.b', 'the else branch in A.c', 'A.d'];
+  const beside = { units: tla`VARIABLE h I == Init /\ h = 0 N == Next /\ h' = 1`, config: 'INIT I NEXT N' };
+
+  it.each<[string, Case, CheckOptions?]>([
+    ['packed code', plain],
+    ['remembered steps', modular],
+    ['the generated code', { ...plain, optimize: false }],
+    ['a symmetry', { ...modular, units: 'Swaps == Permutations(Ids)', config: 'SYMMETRY Swaps' }],
+    ['merged steps', modular, { reduce: true }],
+    ['a variable beside the algorithm', { ...plain, ...beside }],
+    ['that variable, in the generated code', { ...plain, ...beside, optimize: false }],
+  ])('is the same with %s', async (_, given, options = {}) => {
+    expect(await unreachedIn(given, options)).toEqual(missed);
+  });
+
+  itInBulk('is the same with threads', async () => {
+    expect(await unreachedIn(plain, { workers: 2 })).toEqual(missed);
+  });
+
+  it('is the same after resuming', async () => {
+    const saved: Uint8Array[] = [];
+    const save: NonNullable<CheckOptions['checkpoint']>['save'] = async (pieces) => {
+      for await (const piece of pieces) saved.push(piece.slice());
+    };
+    // A liveness check is saved once it has all its states, so the second search runs no step.
+    const given = { ...plain, properties: [tla`<>(\A id \in Ids : n[id] = 0)`] };
+    await reportOf(given, { checkpoint: { save, resumed: undefined, intervalSeconds: 1000 } });
+    const resuming = (): CheckOptions => ({ checkpoint: { save: undefined, resumed: saved.values() } });
+    expect(await unreachedIn(given, resuming())).toEqual(missed);
+
+    saved[0] = new TextEncoder().encode(
+      new TextDecoder().decode(saved[0]).replace(/,"branches":\[.*?\]/, ''),
+    );
+    expect((await reportOf(given, resuming())).notes.join()).toMatch(
+      /^Never ran: A.d .*did not record them$/,
+    );
+  });
+
+  it('takes a few lines, and fails a check that requires coverage', async () => {
+    const { result, notes } = await reportOf({ ...plain, invariants: ['TRUE'] }, { requireCoverage: true });
+    expect(result).toBe('incomplete');
+    expect(notes.join('\n')).toMatch(
+      /^Never ran: branch 3 of the either in A\.a \(S\.tla:3:\d+\), .*, and 1 more that --coverage lists$/,
+    );
+  });
+
+  it('leaves out what has no code, must not run, or ran elsewhere', async () => {
+    const body = `variables n = 0; macro Set(up) { if (up) { n := 1; } else { n := 2; } }
+      { a: if (n = 0) { Set(TRUE); }; b: if (n = 1) { Set(FALSE); } else { assert FALSE; }; c: if (n = 7) { bad: assert FALSE; } }`;
+    expect(await reportOf({ body, invariants: ['TRUE'] }, { requireCoverage: true })).toMatchObject({
+      result: 'ok',
+      notes: [],
+      unreached: [],
+    });
+  });
+
+  it.each([true, false])('is found among many branches (optimize: %s)', async (optimize) => {
+    const branches = Array.from({ length: 70 }, (_, n) => `{ await ${n} # 65; }`).join(' or ');
+    expect(await unreachedIn({ body: `{ a: either ${branches}; }`, optimize })).toEqual([
+      'branch 66 of the either in S.a',
+    ]);
+  });
+
+  it('includes steps that the specification forbids, and processes without an id', async () => {
+    const body = tla`variables n = 0; process (P = 1) { a: either { n := 1; } or { n := 2; } } process (Q \in {}) { q: skip; }`;
+    const given = { body, units: tla`N == Next /\ n' # 2`, config: 'INIT Init NEXT N' };
+    expect(await unreachedIn(given)).toEqual(['branch 2 of the either in P.a', 'Q.q']);
+  });
+});
+
+describe('the bound that cut code off', () => {
+  const third = (access: string): string => `a: while (n < 3) { ${access}; n := n + 1; }; n := 0;`;
+  const exit = 'the exit of the loop in A.a';
+  const starts = using(
+    'Persistent',
+    '0',
+    'a: n := r + 1; r := n; if (n = 2) { skip; } else if (n = 3) { skip; }',
+  );
+
+  it.each<[Case, ...string[]]>([
+    [
+      using('Clock', 'NewClock(3)', 'a: either { skip; } or { await r >= 86400000; assert FALSE; }'),
+      'branch 2 of the either in A.a: clock v',
+    ],
+    [using('Clock', 'NewClock(3)', tla`a: n := r + 777; b: await r \in n..(n + 5);`), 'A.b: clock v'],
+    [
+      using('Clock', 'NewClock(3)', 'a: n := r; b: if (n > 500) { assert FALSE; }'),
+      'the then branch in A.b: clock v',
+    ],
+    [using('Clock', 'NewClock(3)', 'a: await r < 0;'), 'A.a'],
+    [using('Endpoint', 'NewEndpoint({1}, 2)', third('await r.request = 1')), `${exit}: calls v`],
+    [using('InputChannel', 'NewInputChannel({1}, 2)', third('await r = 1')), `${exit}: inputs v`],
+    [using('Channel', 'NewChannel(2)', third('r := 1')), `${exit}: capacity v`],
+    [{ ...starts, restarts: 1 }, 'the then branch in A.a: restarts null'],
+    [starts, 'the then branch in A.a: restarts null', 'the then branch in A.a: restarts null'],
+    [
+      {
+        ...using('Channel', 'NewChannel(1)', third('r := 1')),
+        units: 'Few == n < 2',
+        config: 'CONSTRAINT Few',
+      },
+      `${exit}: capacity v: constraint Few`,
+    ],
+    [
+      {
+        units: tla`VARIABLE x Init == x = 0 Wrap == x = 9 /\ x' = 0 Next == x' = x + 1 \/ Wrap Low == x' < 3 Natural == x >= 0`,
+        config: 'ACTION_CONSTRAINT Low CONSTRAINT Natural',
+      },
+      'Wrap: constraint Low',
+    ],
+  ])('is named if a wider model runs the code (%#)', async (given, ...expected) => {
+    expect(await unreachedIn(given)).toEqual(expected);
+  });
+
+  it.each([false, true])(
+    'is a constraint before a step that could be merged (reduce: %s)',
+    async (reduce) => {
+      const given = {
+        body: 'variables n = 0; process (P = 1) { a: n := 1; b: skip; }',
+        units: 'Zero == n = 0',
+        config: 'CONSTRAINT Zero',
+      };
+      expect(await unreachedIn(given, { reduce })).toEqual(['P.b: constraint Zero']);
+    },
+  );
+
+  it('is found without printing', async () => {
+    const onPrint = vi.fn();
+    expect(await unreachedIn(using('Clock', 'NewClock(1)', 'a: await r > 5; print 1;'), { onPrint })).toEqual(
+      ['A.a: clock v'],
+    );
+    expect(onPrint).not.toHaveBeenCalled();
+  });
+
+  it('is named for one call of a procedure, although another call ran the code', async () => {
+    const body = `archetype A(ref work, ref clock) variables result; {
+        a: call Retry(ref work, ref clock, 1, 2, 1, ref result); b: call Retry(ref work, ref clock, 2, 2, 500, ref result); }
+      variables task = NewTask({Ok(1), Failed("x")}), time = NewClock(2);
+      process (P = 1) == instance A(ref task, ref time) mapping task via Task mapping time via Clock;`;
+    const { notes } = await reportOf({ body, invariants: ['TRUE'] });
+    expect(notes.join('\n')).toMatch(
+      /^Never ran, cut off by the end of the clock time: Retry.retryPause in the call at S.tla:3:\d+ \(\S+\)$/,
+    );
+  });
+});
+
+describe('a property with an excuse', () => {
+  const units = tla`Ended == pc[1] = "Done" Over(clock) == Ended \/ TimeIsUp(clock)`;
+
+  it.each([
+    tla`<>(Ended \/ TimeIsUp(v))`,
+    tla`\A i \in {1} : pc[i] = "b" ~> Over(v)`,
+    tla`[]<>(pc[1] # "b" \/ TimeIsUp(v))`,
+  ])('gets a note if only the excuse comes true: %s', async (property) => {
+    const waiting = (pause: number): Promise<CheckReport> =>
+      reportOf({
+        ...using('Clock', 'NewClock(2)', `a: n := r + ${pause}; b: await r >= n;`),
+        units,
+        properties: [property],
+      });
+    expect(await waiting(1)).toMatchObject({ result: 'ok', notes: [] });
+    const { notes, coverage } = await waiting(9);
+    expect(notes.join()).toContain('holds only through TimeIsUp');
+    expect(coverage.at(-1)).toMatchObject({ label: 'b', taken: 0 });
+  });
+});
+
+describe('while an output is unsent', () => {
+  it('an invariant that reads it is skipped, and a note says so', async () => {
+    const given = { ...using('OutputChannel', '<<>>', 'a: r := 1; n := 1;'), restarts: 1 };
+    const { result, notes } = await reportOf({
+      ...given,
+      units: 'Sent == n <= Len(v)',
+      invariants: ['Sent', 'Len(v) < 3'],
+    });
+    expect(result).toBe('ok');
+    expect(notes.join('\n')).toMatch(
+      /^Sent was skipped in states where an output that it reads is unsent.*$/,
+    );
+  });
+
+  it.each([
+    ['invariant', { invariants: ['Exclusive'] }],
+    ['property', { properties: ['[]Exclusive'] }],
+  ])('any other %s is checked', async (result, claim) => {
+    const body = `archetype A(ref out) { a: out := 1; inside: await FALSE; } variables v = <<>>;
+      process (P = 1) == instance A(ref v) mapping v via OutputChannel;`;
+    const units = tla`Exclusive == pc[1] # "inside" Silent == Next /\ v' = <<>>`;
+    expect(
+      (await reportOf({ body, units, config: 'INIT Init NEXT Silent', restarts: 1, ...claim })).result,
+    ).toBe(result);
+  });
+});
