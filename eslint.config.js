@@ -42,6 +42,7 @@ const arrows = {
     'compiler/source',
   ],
   'compiler/pluscal': [
+    'compiler/lower',
     'compiler/print',
     'compiler/analyze',
     'compiler/resolve',

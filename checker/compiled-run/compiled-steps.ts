@@ -12,6 +12,7 @@ import type { MPCalArchetype, MPCalContextConfig } from '../../runtime/kernel/in
 import { sameValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { CheckerError } from '../errors.ts';
+import { DID_NOT_RUN } from '../model/branches.ts';
 import { Random, withHooks } from '../model/index.ts';
 import type { BuiltModel, ModelStep, State, SuccessorSink } from '../model/index.ts';
 import { SectionRunner, populationOf } from '../model/internals.ts';
@@ -86,7 +87,9 @@ export class CompiledSteps {
     if (before[process.pcSlot] !== label) return;
     // The model goes first, so that it reports a failing step.
     const allowed: SlotValues[] = [];
-    model.successorsOf(state, step, (next) => allowed.push([...model.valuesOf(next)]));
+    model.successorsOf(state, step, (next, _, branches) => {
+      if (branches !== DID_NOT_RUN) allowed.push([...model.valuesOf(next)]);
+    });
     const context = this.contexts.get(process) ?? this.start(process, state);
     const choices = context.step(before);
     if (choices === undefined && allowed.length === 0) return;

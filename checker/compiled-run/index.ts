@@ -5,6 +5,7 @@
 import { Frame } from '../../runtime/kernel/index.ts';
 import { linkFactory, withConstants } from '../../runtime/kernel/typed-bindings.ts';
 import * as schema from '../../runtime/schema/builders.ts';
+import { DID_NOT_RUN } from '../model/branches.ts';
 import type { BuiltModel } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import { findingOf } from '../report/report.ts';
@@ -50,7 +51,9 @@ export function runCompiled(
   if (last === undefined)
     return { path: undefined, message: 'The model has no initial state', isViolation: true };
   let isEnabled = false;
-  withHooks(model, { output: () => undefined }, () => model.successors(last, () => (isEnabled = true)));
+  withHooks(model, { output: () => undefined }, () =>
+    model.successors(last, (_next, _step, branches) => (isEnabled ||= branches !== DID_NOT_RUN)),
+  );
   const reason = model.isTerminated(last)
     ? 'Every process is done'
     : !isEnabled

@@ -82,7 +82,8 @@ function closingStep(end: TraceEnd | undefined): TraceStep | undefined {
 }
 
 /** The choices of a step, or the effects of a crash. */
-export function argumentsOf({ choices, fault, unsent }: TraceStep): readonly Detail[] {
+export function argumentsOf({ choices, fault, unsent, isWait }: TraceStep): readonly Detail[] {
+  if (isWait) return [['', 'waits']];
   if (fault !== undefined) return faultDetails(fault);
   const chosen = choices.map(({ kind, name, value, opening }): Detail =>
     kind === 'with'

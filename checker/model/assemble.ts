@@ -23,6 +23,7 @@ import type { FilledRole, NamedRole, Plan } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import { planRestarts } from './plan/restart-plan.ts';
+import { watchesTime } from './plan/time-uses.ts';
 import type { Problems } from './problems.ts';
 import { ProfiledModel } from './profiled-model.ts';
 import { Profiler } from './profiler.ts';
@@ -84,6 +85,10 @@ export function assemble(
       population,
       plan,
       restarts,
+      waiting: {
+        checksProgress: lowered.checksDeadlock || plan.properties.length > 0,
+        watchesTime: watchesTime(spec, plan, all),
+      },
       reads: (kind, index) => {
         const core = all[index]?.core;
         if (core === undefined || !purity.ofExpression(index)) return undefined;

@@ -29,6 +29,8 @@ export interface BuiltModel extends Model {
   readonly crashes: CrashSteps | undefined;
   /** True if it begins in the middle of a behaviour, so that earlier code does not run. */
   readonly isContinuation?: boolean;
+  /** See `WaitSettings`. */
+  readonly watchesTime: boolean;
   newValueModel(): ValueModel;
 }
 

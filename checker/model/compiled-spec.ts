@@ -35,12 +35,14 @@ import type { Runtime } from './machine/runtime.ts';
 import { runtimeIn } from './machine/runtime.ts';
 import { SectionRunner } from './machine/section-runner.ts';
 import { StepOracle } from './machine/step-oracle.ts';
+import type { WaitSettings } from './machine/waits.ts';
 import type { SlotValues } from './model.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
 import type { NotedActions } from './plan/noted-calls.ts';
 import { bodyOf } from './plan/plan.ts';
 import type { SafetyParts } from './plan/safety-parts.ts';
 import { safetyParts } from './plan/safety-parts.ts';
+import { constantsOfSteps } from './plan/time-uses.ts';
 import { tlcIntegers } from './plan/tlc-integers.ts';
 import { Unfolding } from './plan/unfold.ts';
 
@@ -83,6 +85,7 @@ export interface Processes {
   readonly program: Program;
   /** Only a check of temporal properties lets processes meet bounds, so that other checks count TLC's states. */
   readonly plan?: { readonly properties: readonly unknown[] };
+  readonly waiting?: WaitSettings;
 }
 
 type Evaluate = (before: SlotValues, after: SlotValues) => Value;
@@ -209,10 +212,15 @@ export class CompiledSpec implements MachineSpec {
     return machine;
   }
 
-  newRunner({ program, population, plan }: Processes, machine: Machine): SectionRunner {
+  newRunner(
+    { program, population, plan, waiting = { checksProgress: false, watchesTime: false } }: Processes,
+    machine: Machine,
+  ): SectionRunner {
     const hasBounds = program.mappings.some(({ 7: bound }) => bound !== undefined);
-    const Runner = hasBounds && (plan?.properties.length ?? 0) > 0 ? BoundedRunner : SectionRunner;
-    return new Runner(machine, program, this.layout, this.sections, population.places);
+    const parts = [machine, program, this.layout, this.sections, population.places, waiting] as const;
+    return hasBounds && (plan?.properties.length ?? 0) > 0
+      ? new BoundedRunner((label) => constantsOfSteps(this, label), ...parts)
+      : new SectionRunner(...parts);
   }
 
   /** An oracle runs sections on a machine of its own. Those may mention `Next` in turn, so that machine gets an oracle too. */

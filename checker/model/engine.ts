@@ -118,7 +118,7 @@ function rowEngineOf(
       const observed = observedMachine(spec);
       const runner =
         instances === undefined
-          ? new ObservedSections(observed, observedProgram(), layout, sections, places)
+          ? new ObservedSections(observed, observedProgram(), layout, sections, places, parts.waiting)
           : new ObservedTransitions(observed, observedProgram(), instances);
       return { machine: observed, runner };
     });

@@ -142,7 +142,7 @@ export class ExecutableModel implements Model {
     this.properties = plan.properties.map(({ name, span, formula }) => ({
       name,
       span,
-      formula: binder.formula(formula),
+      formula: predicates.property(formula),
     }));
     this.postconditions = plan.postconditions.map(({ name, span, index }) => ({
       name,
@@ -343,6 +343,10 @@ export class ExecutableModel implements Model {
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[] {
     if (step >= this.engine.stepping.steps.length) return [];
     return recordChoices(this.recording(), this.valuesOf(before), step, this.valuesOf(after));
+  }
+
+  get watchesTime(): boolean {
+    return this.parts.waiting.watchesTime;
   }
 
   get hasFairChoices(): boolean {

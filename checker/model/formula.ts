@@ -1,6 +1,6 @@
 import type { Span } from '../../compiler/internals.ts';
 import type { NamedValue } from './machine/explanation.ts';
-import type { State } from './model.ts';
+import type { SlotValues, State } from './model.ts';
 
 /**
  * A temporal formula over a model. Leaves are predicates of states and of steps; quantifiers over constant sets have been expanded, definitions
@@ -21,6 +21,10 @@ type FormulaNode =
       holds(state: State): boolean;
       /** The same with FALSE for `TimeIsUp`, if it uses that. */
       readonly unexcused?: Formula | undefined;
+      /** True if it has another value than its text, because TimeIsUp does not count. See excuses.ts. */
+      readonly isOverruled?: (state: State) => boolean;
+      /** The same, with the generated code. */
+      readonly holdsOnValues?: (values: SlotValues) => boolean;
       /** See StatePredicate. */
       readonly reads?: ReadonlySet<string> | undefined;
       readonly isUntouched?: (() => boolean) | undefined;

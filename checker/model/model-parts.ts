@@ -13,6 +13,7 @@ import type { CompiledSpec } from './compiled-spec.ts';
 import type { DrawnDefinition } from './drawn-constants.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
+import type { WaitSettings } from './machine/waits.ts';
 import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
@@ -57,6 +58,7 @@ export interface ModelParts {
   readonly population: Population;
   readonly plan: Plan;
   readonly restarts: RestartPlan | undefined;
+  readonly waiting: WaitSettings;
   readonly impurities: ModelImpurities;
   readonly purity: Purity;
   readonly tuning: Tuning;

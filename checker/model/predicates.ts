@@ -3,12 +3,15 @@ import { variablesBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { asBoolean } from '../../runtime/tla/index.ts';
 import type { Engine } from './engine.ts';
+import { Excuses } from './excuses.ts';
+import type { Formula } from './formula.ts';
 import { readsStatistics } from './tlc-statistics.ts';
 import { algorithmFairness } from './machine/fairness.ts';
 import { FormulaBinder } from './machine/formula-binder.ts';
 import { TERMINATED } from './machine/step-oracle.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { ActionPredicate, Slot, State, StatePredicate } from './model.ts';
+import type { FormulaPlan } from './plan/formula-plan.ts';
 import type { PlannedPredicate } from './plan/plan.ts';
 import { asRow } from './rows/index.ts';
 import { siteOf } from './sites.ts';
@@ -52,6 +55,11 @@ export class Predicates {
         takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0,
       asFormula: (fair) => engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', ')),
     });
+  }
+
+  property(plan: FormulaPlan): Formula {
+    const formula = this.binder.formula(plan);
+    return Excuses.of(this.parts, this.engine)?.narrowed(formula) ?? formula;
   }
 
   ofStates(predicate: PlannedPredicate): StatePredicate {

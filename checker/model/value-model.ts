@@ -1,6 +1,7 @@
 import type { NotedChoice, Span } from '../../compiler/internals.ts';
 import type { TlaTuple, Value } from '../../runtime/tla/index.ts';
 import { asBoolean } from '../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from './branches.ts';
 import type { CompiledSafety } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { recorderOf } from './engine.ts';
@@ -57,7 +58,9 @@ export class ValueModel {
   branchesOf(state: SlotValues, step: number, visit: (branch: Branch) => void): void {
     if (this.allowed?.[step] === false) return;
     const { stepFilters } = this.parts.plan.specification;
-    this.runner.successorsOf(state, step, (next) => {
+    this.runner.successorsOf(state, step, (next, _, branches) => {
+      // A program shows only the steps that ran, and those are possible without the waits between them.
+      if (branches === DID_NOT_RUN) return;
       if (!stepFilters.every((index) => asBoolean(this.engine.evaluator.evaluate(index, state, next))))
         return;
       const choices: ChoiceTaken[] = [];

@@ -31,7 +31,7 @@ export interface ProbeVariant {
 export const mapIndex = 2;
 
 const ownNames = ['resource', 'result', 'history', 'pace'];
-const operatorSuffixes = ['Commit', 'Restart', 'Unsent', 'Validate', 'Fair', 'Overrun'];
+const operatorSuffixes = ['Commit', 'Restart', 'Unsent', 'Validate', 'Fair', 'Overrun', 'Refused'];
 
 /**
  * The module `Probe`. Node n runs the archetype `ANode<n>`. Each step waits for `pace`, and adds its number and its

@@ -111,6 +111,9 @@ function sharedVariables({ nodes, outputs }: Crashes): readonly string[] {
 function otherKeys({ nodes, plan }: Crashes): readonly string[] {
   const { knownDifferences = [] } = plan.request.assumptions;
   const modelled = nodes.flatMap((node) => node.modelled.map(({ variable }) => variable));
+  const restored = rollsBack(plan)
+    ? nodes.flatMap(({ durable }) => durable.map(({ variable }) => variable))
+    : [];
   const replicated = nodes.flatMap((node) => node.modelled.filter(({ macro }) => macro === 'Replicated'));
   const timers = nodes
     .flatMap((node) => (node.resuming.length > 0 ? node.modelled : []))
@@ -123,7 +126,14 @@ function otherKeys({ nodes, plan }: Crashes): readonly string[] {
         'For a wait that survives restarts, keep a deadline in a variable and await a Clock.',
     ),
     ...sentence(
-      namesOf(modelled.filter((variable) => plan.durableVariables.has(variable))),
+      namesOf(modelled.filter((variable) => restored.includes(variable))),
+      (names) =>
+        `A backup takes back the changes to ${names}, as declared durable. Remove that entry unless it is a disk.`,
+    ),
+    ...sentence(
+      namesOf(
+        modelled.filter((variable) => plan.durableVariables.has(variable) && !restored.includes(variable)),
+      ),
       (names) => `Declaring ${names} durable has no effect on a crash, because a mapping macro defines that.`,
     ),
     ...sentence(

@@ -1,3 +1,4 @@
+import { isExcuseDenied } from '../model/excuses.ts';
 import type { Model, ModelProcess, ModelStep } from '../model/index.ts';
 import type { Path } from '../trace/index.ts';
 import { neglectedBy, starvedBy, stepName, stopsEarly } from '../trace/index.ts';
@@ -17,7 +18,20 @@ export function starvationNotes(model: Model, path: Path | undefined): readonly 
   }
   const remedy =
     'A process without fairness may stop at any time. To assume that it goes on, write `fair process`';
-  return [...(idle === '' ? [] : [`${idle}. ${remedy}`]), ...choiceNotes(model, path)];
+  return [
+    ...(idle === '' ? [] : [`${idle}. ${remedy}`]),
+    ...choiceNotes(model, path),
+    ...timeNotes(model, path),
+  ];
+}
+
+function timeNotes({ properties }: Model, { states }: Path): readonly string[] {
+  const last = states.at(-1);
+  const denied = last && properties.find(({ formula }) => isExcuseDenied(formula, last));
+  if (denied === undefined) return [];
+  return [
+    `The clock is at its end, but TimeIsUp does not excuse ${denied.name}: no process that it depends on waits for a later time`,
+  ];
 }
 
 const mostNamed = 4;

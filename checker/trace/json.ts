@@ -57,6 +57,8 @@ export interface JsonTraceStep {
   };
   /** Present if a coming crash loses the step's write to these variables or elements. */
   readonly unsent?: readonly string[];
+  /** Present if the label did not run, and only a resource has changed. */
+  readonly isWait?: true;
 }
 
 export type JsonTraceEnd =
@@ -119,7 +121,12 @@ function jsonStep(step: TraceStep): JsonTraceStep {
   };
 }
 
-export function jsonFault({ fault, unsent }: TraceStep): Pick<JsonTraceStep, 'fault' | 'unsent'> {
+export function jsonFault({
+  fault,
+  unsent,
+  isWait,
+}: TraceStep): Pick<JsonTraceStep, 'fault' | 'unsent' | 'isWait'> {
+  if (isWait) return { isWait };
   if (fault === undefined) return unsent === undefined ? {} : { unsent };
   const processes = fault.processes.map((each) => ({ ...each, self: toTlaString(each.self) }));
   return { fault: { ...fault, processes } };

@@ -62,7 +62,7 @@ function stepLine(step: TraceStep, painter: Painter, before: number): string {
   const place = `${file}:${line}:${column}`;
   // A plain TLA+ action belongs to no process.
   const isOwn = step.self === undefined && step.label === step.process;
-  const who = isOwn ? '' : `${stepName(step)} at `;
+  const who = isOwn ? '' : `${stepName(step)} ${step.isWait ? 'waits ' : ''}at `;
   const owner = isOwn || step.owner === step.process ? '' : ` of ${step.owner}`;
   const width = before + who.length + step.label.length + owner.length + 2 + place.length;
   const gap = width <= columns ? '  ' : '\n  ';

@@ -2,8 +2,9 @@ import type { Span } from '../../compiler/internals.ts';
 import { spanText } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, makeRecordFromObject, makeTupleFrom } from '../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from '../model/branches.ts';
 import type { Fault, Model, ModelStep, State } from '../model/index.ts';
-import { recordOfState, recordOfStep, retracing, withHooks } from '../model/index.ts';
+import { recordOfState, recordOfStep, retracing, unlessStepFails, withHooks } from '../model/index.ts';
 import type { ChoiceTaken } from '../model/model.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
@@ -42,6 +43,8 @@ export interface TraceStep {
   readonly fault?: TraceFault;
   /** The parts whose writes by this node do not leave it, from this step until it crashes. Absent if there are none. */
   readonly unsent?: readonly string[];
+  /** Set if the label did not run. A resource has changed while the process waits there. */
+  readonly isWait?: true;
 }
 
 /** A node crashes and restarts, takes a backup, or crashes and restarts from a backup. */
@@ -286,6 +289,7 @@ export function stepOf(model: Model, id: number, pair: StatePair | undefined): T
     place: placeOf(span),
     ...(fault === undefined ? { source: sourceFrom(span) } : { fault: faultOf(model, fault, pair) }),
     ...(unsent.length === 0 ? {} : { unsent }),
+    ...(pair !== undefined && choices.length === 0 && isWait(model, id, pair) && { isWait: true }),
     choices: choices.map((choice) => ({
       kind: choice.kind,
       name: choice.name,
@@ -294,6 +298,19 @@ export function stepOf(model: Model, id: number, pair: StatePair | undefined): T
       ...openingOf(choice),
     })),
   };
+}
+
+function isWait(model: Model, step: number, { before, after }: StatePair): boolean {
+  if (model.steps[step]?.isOfArchetype !== true) return false;
+  let found: boolean | undefined;
+  unlessStepFails(undefined, () =>
+    withHooks(model, { output: () => undefined }, () =>
+      model.successorsOf(before, step, (next, _, branches) => {
+        if (next.every((part, at) => part === after[at])) found ??= branches === DID_NOT_RUN;
+      }),
+    ),
+  );
+  return found === true;
 }
 
 const longestOpening = 60;

@@ -60,7 +60,7 @@ export const diagnosticTitles = {
   MP904: 'local of another body',
   MP905: 'missing module that pcal.trans needs',
   MP906: 'operator reads the old value of a variable',
-  MP907: 'name changes meaning in the PlusCal form',
+  MP907: 'meaning changes in the PlusCal form',
   MP908: 'not accepted by pcal.trans',
   MP909: 'ambiguous local name',
   MP910: 'parameters that TLC rejects',

@@ -218,6 +218,7 @@ class AlgorithmLowering {
       fair: yieldOf(operators?.fair),
       unsent: yieldOf(operators?.unsent),
       bound: yieldOf(operators?.bound),
+      refused: yieldOf(operators?.refused),
     };
   }
 

@@ -186,6 +186,7 @@ export interface LoweredMappingMacro {
   readonly fair: readonly Step[] | undefined;
   readonly unsent: readonly Step[] | undefined;
   readonly bound: readonly Step[] | undefined;
+  readonly refused: readonly Step[] | undefined;
 }
 export type LoweredInstanceArgument =
   | { readonly kind: 'value'; readonly value: Core; readonly span: Span }

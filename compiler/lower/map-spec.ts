@@ -87,7 +87,7 @@ class SpecMapper {
   }
 
   private mappingMacro(macro: LoweredMappingMacro): LoweredMappingMacro {
-    const { read, write, commit, restart, validate, fair, unsent, bound } = macro;
+    const { read, write, commit, restart, validate, fair, unsent, bound, refused } = macro;
     return {
       ...macro,
       read: this.steps(read),
@@ -98,6 +98,7 @@ class SpecMapper {
       fair: fair && this.steps(fair),
       unsent: unsent && this.steps(unsent),
       bound: bound && this.steps(bound),
+      refused: refused && this.steps(refused),
     };
   }
 

@@ -3,6 +3,7 @@ import { depthProblem } from '../depth.ts';
 import { checkArguments, rule } from '../diagnostics/arguments.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
+import { lower } from '../lower/index.ts';
 import { algorithmOf, algorithmText } from '../print/index.ts';
 import { resolveSpec, standardModules } from '../resolve/index.ts';
 import type { FindModule, ResolvedSpec, Symbol } from '../resolve/index.ts';
@@ -13,6 +14,7 @@ import type { Algorithm, Module, Name, ParsedModule, StringLiteral, Unit } from 
 import { withoutUnneededFormulas } from '../unneeded-formulas.ts';
 import { assemble } from './assembly.ts';
 import type { AssemblyNames } from './assembly-context.ts';
+import { guardedChoiceIn } from './guarded-choices.ts';
 import { withoutModular, withTranslation } from './markers.ts';
 import { extendedBy, extendedModules, neededModules } from './needed-modules.ts';
 import { extendsResources, helperWarnings, withResourcesCopied } from './resources.ts';
@@ -110,9 +112,20 @@ export function pluscalOf(
     diagnostics: inSourceOrder([
       ...diagnostics,
       ...warnings,
+      ...guardWarnings(spec),
       ...helperWarnings(parsed.value, options.findModule),
     ]),
   };
+}
+
+function guardWarnings(spec: ResolvedSpec): readonly Diagnostic[] {
+  const mayRefuse = [...spec.bindings.macroOperators.values()].some(({ refused }) => refused !== undefined);
+  const guarded = mayRefuse ? guardedChoiceIn(lower(spec)) : undefined;
+  if (guarded === undefined) return [];
+  const message = `In the PlusCal form, this statement chooses what ${guarded.macro} gives, so TLC can miss a hang.`;
+  return [
+    warningAt('MP907', guarded.span, message, { hint: 'Check deadlocks and liveness with mpcal-ts check.' }),
+  ];
 }
 
 /**

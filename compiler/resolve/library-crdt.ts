@@ -79,6 +79,12 @@ LOCAL Crdt_Validate(crdt, access) ==
   LET seen == UNION {crdt.changes[i].after :
                        i \in {j \in DOMAIN crdt.changes : crdt.changes[j].event \in access.seen}}
   IN  IF "seen" \in DOMAIN access THEN {[logged |-> [event |-> access.event, seen |-> seen]] @@ crdt} ELSE {crdt}
+\* A replica that lacks some changes gets them by itself.
+LOCAL Crdt_Refused(crdt, accesses) ==
+  LET all == DOMAIN crdt.changes \ crdt.lost
+      id == Last(accesses).self
+      seen == Last(accesses).after.seen[id] \cap DOMAIN crdt.changes
+  IN  IF all \subseteq seen THEN {[crdt EXCEPT !.seen = (id :> seen) @@ @]} ELSE {}
 LOCAL Crdt_Fair(crdt, access) ==
   {"merge change " \o ToString(i) \o " at " \o ToString(access.self) :
      i \in (${seenBy('access.after', 'access.self')} \cap DOMAIN crdt.changes) \ ${seenBy('crdt', 'access.self')}}`,

@@ -1,4 +1,6 @@
 /** The part of the module Resources that plays the sections of a nested archetype. See library-resources.ts. */
+import { taken } from './library-fields.ts';
+
 const tla = String.raw;
 
 const tags = ['READ', 'WRITE', 'PRECOMMIT', 'COMMIT', 'ABORT']
@@ -15,7 +17,10 @@ NewNested(values, most) ==
   [values |-> values, left |-> most, status |-> "idle", asked |-> <<>>, section |-> <<>>, committed |-> <<>>]`,
 
   operators: tla`LOCAL Nested_Restart(nested, crash) ==
-  Becomes(nested, [nested EXCEPT !.status = "idle", !.asked = <<>>, !.section = <<>>], crash)
+  Becomes(nested, [NoneArrived(nested) EXCEPT !.status = "idle", !.asked = <<>>, !.section = <<>>], crash)
+\* A request depends on the answers before it, so only one can wait.
+LOCAL Nested_Refused(nested, accesses) ==
+  IF accesses[1].kind = "read" THEN WithArrived(nested, <<accesses[1].value>>) ELSE {}
 LOCAL Nested_Validate(nested, access) ==
   IF access.kind = "write" THEN {nested}
   ELSE {[nested EXCEPT !.left = 1, !.values = IF "value" \in DOMAIN access.value THEN {access.value.value} ELSE {}]}`,
@@ -23,13 +28,14 @@ LOCAL Nested_Validate(nested, access) ==
   macros: tla`mapping macro Nested {
     read {
       await $variable.asked = <<>>;
-      with (request \in (IF $variable.status \in {"idle", "open"} /\ $variable.left > 0
+      with (request \in IF "arrived" \in DOMAIN $variable THEN {Head($variable.arrived)} ELSE
+                        (IF $variable.status \in {"idle", "open"} /\ $variable.left > 0
                          THEN {[tpe |-> "read_req"]} \cup [tpe : {"write_req"}, value : $variable.values] ELSE {})
                         \cup [tpe : CASE $variable.status = "idle" -> {}
                                       [] $variable.status = "open" -> {"precommit_req", "abort_req"}
                                       [] $variable.status = "prepared" -> {"commit_req", "abort_req"}
                                       [] $variable.status = "refused" -> {"abort_req"}]) {
-        $variable := [$variable EXCEPT !.asked = <<request>>,
+        $variable := [${taken} EXCEPT !.asked = <<request>>,
                                        !.left = IF request.tpe \in {"read_req", "write_req"} THEN @ - 1 ELSE @];
         yield request;
       }

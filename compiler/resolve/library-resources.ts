@@ -6,16 +6,17 @@
  * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
  */
 import { crdtModel } from './library-crdt.ts';
+import { offered, optional, taken, without } from './library-fields.ts';
 import { nestedModel } from './library-nested.ts';
 
 const tla = String.raw;
 
 /** Takes the oldest message of any sender. Empty queues are removed, so that equal mailboxes are equal values. */
 const receive = tla`read {
-      with (sender \in {one.from : one \in $variable.unread}) {
+      with (sender \in ${offered(tla`{one.from : one \in $variable.unread}`)}) {
         with (sent = (CHOOSE one \in $variable.unread : one.from = sender).messages) {
-          $variable.unread := {one \in $variable.unread : one.from # sender}
-            \cup (IF Len(sent) = 1 THEN {} ELSE {[from |-> sender, messages |-> Tail(sent)]});
+          $variable := [${taken} EXCEPT !.unread = {one \in $variable.unread : one.from # sender}
+            \cup (IF Len(sent) = 1 THEN {} ELSE {[from |-> sender, messages |-> Tail(sent)]})];
           yield Head(sent);
         }
       }
@@ -35,8 +36,8 @@ const timer = tla`read {
     }
     write { yield [expired |-> FALSE, held |-> TRUE]; }`;
 
-const takeOldest = tla`await $variable.values # <<>>;
-      with (oldest = Head($variable.values)) { $variable.values := Tail($variable.values); yield oldest; }`;
+/** By id, the process that has each open call, and whether it has read the call or only refused it. */
+const holders = optional('$variable', 'open');
 
 const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
 
@@ -133,12 +134,19 @@ LOCAL Same(a, b) == ToString(a) = ToString(b)
 LOCAL IsSpared(crash, owners) == owners \cap crash.ids = {}
 LOCAL IsCrashed(crash, owners) == owners # {} /\ owners \subseteq crash.ids
 LOCAL Becomes(before, after, crash) ==
-  IF crash.index = <<>> \/ IsCrashed(crash, crash.users) THEN {after}
+  IF (crash.index = <<>> /\ crash.users = {}) \/ IsCrashed(crash, crash.users) THEN {after}
   ELSE IF IsSpared(crash, crash.users) THEN {before} ELSE {before, after}
 \* The host's calls and inputs wait in the node, so a crash may lose some that no step has read. A log shows the rest.
 LOCAL WithFewer(source, crash) ==
   IF "needed" \in DOMAIN crash \/ IsSpared(crash, crash.users) THEN {source}
   ELSE {[source EXCEPT !.left = left] : left \in 0..source.left}
+
+LOCAL Last(accesses) == accesses[Len(accesses)]
+LOCAL Reads(accesses) == SelectSeq(accesses, LAMBDA access : access.kind = "read")
+LOCAL ValuesRead(accesses) == [i \in DOMAIN Reads(accesses) |-> Reads(accesses)[i].value]
+LOCAL Arrived(state) == ${optional('state', 'arrived')}
+LOCAL WithArrived(state, arrived) == IF Len(arrived) > Len(Arrived(state)) THEN {[arrived |-> arrived] @@ state} ELSE {}
+LOCAL NoneArrived(state) == IF "arrived" \in DOMAIN state THEN ${without('state', 'arrived')} ELSE state
 
 \* The messages first..last of a queue, as a set of at most one queue.
 LOCAL Part(queue, first, last) ==
@@ -162,11 +170,24 @@ LOCAL TcpMailbox_Restart(mailbox, crash) ==
         IF queues = {} THEN {{}}
         ELSE LET queue == CHOOSE one \in queues : TRUE
              IN  {own \cup rest : own \in Remnants(queue, crash), rest \in Combined(queues \ {queue})}
-  IN  {[mailbox EXCEPT !.unread = unread] : unread \in Combined(mailbox.unread)}
+  IN  {[NoneArrived(mailbox) EXCEPT !.unread = unread] : unread \in Combined(mailbox.unread)}
 LOCAL TcpMailbox_Validate(mailbox, access) == {[unread |-> mailbox.unread]}
 LOCAL TcpMailbox_Fair(mailbox, access) ==
   IF access.kind = "write" THEN {}
   ELSE {"give a message from " \o ToString(queue.from) : queue \in mailbox.unread \ access.after.unread}
+LOCAL WithSenders(mailbox, senders) ==
+  LET HasSent(sender) == \E queue \in mailbox.unread :
+        queue.from = sender /\ Len(queue.messages) >= Len(SelectSeq(senders, LAMBDA one : one = sender))
+  IN  IF \A i \in DOMAIN senders : HasSent(senders[i]) THEN WithArrived(mailbox, senders) ELSE {}
+LOCAL TcpMailbox_Refused(mailbox, accesses) ==
+  LET Sender(access) == (CHOOSE queue \in access.before.unread : queue \notin access.after.unread).from
+  IN  WithSenders(mailbox, [i \in DOMAIN Reads(accesses) |-> Sender(Reads(accesses)[i])])
+LOCAL RelaxedMailbox_Refused(mailbox, accesses) == TcpMailbox_Refused(mailbox, accesses)
+\* A count that is too low grows by itself.
+LOCAL MailboxLength_Refused(mailbox, accesses) ==
+  IF Last(accesses).value < UnreadCount(Last(accesses).after) THEN {}
+  ELSE UNION {WithSenders(mailbox, Append(Arrived(mailbox), queue.from)) : queue \in mailbox.unread}
+LOCAL FailureDetector_Refused(detector, accesses) == {IF Last(accesses).value THEN "dead" ELSE "alive"}
 LOCAL MailboxLength_Fair(mailbox, access) == IF access.value > 0 THEN {"count a message"} ELSE {}
 
 LOCAL RelaxedMailbox_Fair(mailbox, access) ==
@@ -189,11 +210,22 @@ LOCAL RelaxedMailbox_Validate(mailbox, access) ==
   IN  IF access.kind = "write" THEN {[unread |-> mailbox.unread, lossless |-> TRUE]}
       ELSE UNION {Skipping(queue) : queue \in mailbox.unread}
 
+LOCAL Holders(endpoint) == ${optional('endpoint', 'open')}
+\* Each node has its own callers, also if several map one variable.
 LOCAL Endpoint_Restart(endpoint, crash) ==
-  LET Lost(one) == IF one.status = "open" THEN [one EXCEPT !.status = "lost"] ELSE one
+  LET open == Holders(endpoint)
+      lost == {id \in DOMAIN open : \E crashed \in crash.ids : Same(crashed, open[id].by)}
       after == [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
-                calls |-> [id \in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]]
-  IN  UNION {WithFewer(one, crash) : one \in Becomes(endpoint, after, crash)}
+                calls |-> [id \in lost |-> [endpoint.calls[id] EXCEPT !.status = "lost"]] @@ endpoint.calls]
+  IN  IF lost = {} /\ crash.index # <<>> /\ IsSpared(crash, crash.users) THEN {endpoint}
+      ELSE WithFewer(IF lost = DOMAIN open THEN after
+                     ELSE [open |-> [id \in DOMAIN open \ lost |-> open[id]]] @@ after, crash)
+LOCAL Endpoint_Refused(endpoint, accesses) ==
+  LET after == Last(accesses).after
+      new == DOMAIN after.calls \ DOMAIN endpoint.calls
+  IN  IF new = {} THEN {}
+      ELSE {[calls |-> [id \in new |-> [request |-> after.calls[id].request, status |-> "open"]] @@ endpoint.calls,
+             open |-> [id \in new |-> [by |-> Last(accesses).self, isRead |-> FALSE]] @@ Holders(endpoint)] @@ after}
 LOCAL Endpoint_Unsent(endpoint, answer) == endpoint
 \* Real ids begin anywhere after each start, and skip calls that were given up. "counting" is set by the first read.
 LOCAL Endpoint_Validate(endpoint, access) ==
@@ -201,15 +233,16 @@ LOCAL Endpoint_Validate(endpoint, access) ==
                 /\ "counting" \in DOMAIN endpoint => access.value.id > endpoint.next
   IN  IF access.kind = "write" THEN {endpoint}
       ELSE {[requests |-> {access.value.request}, left |-> 1, calls |-> endpoint.calls, counting |-> TRUE,
-             next |-> IF isFree THEN access.value.id ELSE endpoint.next]}
+             next |-> IF isFree THEN access.value.id ELSE endpoint.next] @@ endpoint}
 
 LOCAL Task_Commit(task) == IF task.status = "starting" THEN [task EXCEPT !.status = "running"] ELSE task
 LOCAL Task_Restart(task, crash) ==
   LET stored == IF "backup" \in DOMAIN crash THEN crash.backup ELSE task
-      after == IF crash.durable /\ ~IsIdle(stored) THEN [stored EXCEPT !.status = "interrupted"]
+      after == IF crash.durable /\ ~IsIdle(stored) THEN [NoneArrived(stored) EXCEPT !.status = "interrupted"]
                ELSE NewTask(task.results)
   IN  Becomes(task, IF "effects" \in DOMAIN task THEN [effects |-> task.effects, key |-> task.key] @@ after ELSE after,
               crash)
+LOCAL Task_Refused(task, accesses) == WithArrived(task, ValuesRead(accesses))
 LOCAL Task_Validate(task, access) ==
   LET result == IF access.value.ok THEN Ok(access.value.value) ELSE Failed(access.value.error)
   IN  IF access.kind = "write" THEN {task} ELSE {[task EXCEPT !.results = {result}]}
@@ -217,6 +250,7 @@ LOCAL Task_Validate(task, access) ==
 LOCAL Clock_Commit(clock) == [now |-> clock.now, end |-> clock.end]
 LOCAL Clock_Overrun(clock) ==
   [reached |-> [clock EXCEPT !.now = clock.end], passed |-> [now |-> clock.end + 10^9, end |-> clock.end + 10^9]]
+LOCAL Clock_Refused(clock, accesses) == {[clock EXCEPT !.now = Last(accesses).value]}
 LOCAL Clock_Restart(clock, crash) == {clock}
 LOCAL Clock_Validate(clock, access) ==
   LET stays == "held" \in DOMAIN clock \/ (access.value < clock.now /\ "isSetBack" \notin DOMAIN access)
@@ -226,15 +260,20 @@ LOCAL Timer_Commit(timer) == [expired |-> timer.expired]
 LOCAL Timer_Restart(timer, crash) == Becomes(timer, NewTimer, crash)
 \* A timer that is restarted again and again need not expire, so a write counts as well.
 LOCAL Timer_Fair(timer, access) == IF access.kind = "write" \/ access.value THEN {"expire"} ELSE {}
+LOCAL Timer_Refused(timer, accesses) == IF Last(accesses).after.expired THEN {[expired |-> TRUE]} ELSE {}
+LOCAL ElectionTimer_Refused(timer, accesses) == Timer_Refused(timer, accesses)
 LOCAL ElectionTimer_Fair(timer, access) == Timer_Fair(timer, access)
 LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
 
-LOCAL Channel_Restart(channel, crash) == Becomes(channel, [channel EXCEPT !.values = <<>>], crash)
+LOCAL Channel_Restart(channel, crash) == Becomes(channel, [NoneArrived(channel) EXCEPT !.values = <<>>], crash)
 LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
 LOCAL IntervalChannel_Fair(channel, access) ==
   IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
-LOCAL InputChannel_Restart(channel, crash) == WithFewer(channel, crash)
+LOCAL IntervalChannel_Refused(channel, accesses) ==
+  IF Last(accesses).after = Last(accesses).before THEN {} ELSE WithArrived(channel, channel.values)
+LOCAL InputChannel_Refused(channel, accesses) == WithArrived(channel, ValuesRead(accesses))
+LOCAL InputChannel_Restart(channel, crash) == WithFewer(NoneArrived(channel), crash)
 LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
 LOCAL OutputChannel_Restart(outputs, crash) == {outputs}
 LOCAL OutputChannel_Unsent(outputs, output) == outputs
@@ -274,7 +313,8 @@ ${crdtModel.operators}
   }
   mapping macro MailboxLength {
     read {
-      with (arrived \in 0..(LET RECURSIVE Sum(_)
+      with (arrived \in Len(${optional('$variable', 'arrived')})..
+                           (LET RECURSIVE Sum(_)
                                 Sum(queues) ==
                                   IF queues = {} THEN 0
                                   ELSE LET queue == CHOOSE one \in queues : TRUE
@@ -290,17 +330,25 @@ ${crdtModel.operators}
 
   mapping macro Endpoint {
     read {
-      await $variable.left > 0;
-      with (request \in $variable.requests, id = $variable.next) {
-        $variable := [$variable EXCEPT !.left = @ - 1, !.next = id + 1,
-                                       !.calls = @ @@ (id :> [request |-> request, status |-> "open"])];
-        yield [id |-> id, request |-> request];
+      with (id = LET refused == {one \in DOMAIN ${holders} :
+                                   ~$variable.open[one].isRead /\ $variable.open[one].by = self}
+                 IN  IF refused = {} THEN $variable.next ELSE CHOOSE one \in refused : \A other \in refused : one <= other) {
+        await id = $variable.next => $variable.left > 0;
+        with (request \in IF id = $variable.next THEN $variable.requests ELSE {$variable.calls[id].request}) {
+          $variable := [open |-> (id :> [by |-> self, isRead |-> TRUE]) @@ ${holders}] @@
+            (IF id # $variable.next THEN $variable
+             ELSE [$variable EXCEPT !.left = @ - 1, !.next = id + 1,
+                                    !.calls = @ @@ (id :> [request |-> request, status |-> "open"])]);
+          yield [id |-> id, request |-> request];
+        }
       }
     }
     write {
       yield IF $value.id \in DOMAIN $variable.calls /\ $variable.calls[$value.id].status = "open"
-            THEN [$variable EXCEPT !.calls[$value.id] =
-                    [request |-> @.request, status |-> "answered", reply |-> $value.reply]]
+            THEN LET others == DOMAIN ${holders} \ {$value.id}
+                 IN  [(IF others = {} THEN ${without('$variable', 'open')}
+                       ELSE [$variable EXCEPT !.open = [one \in others |-> $variable.open[one]]])
+                        EXCEPT !.calls[$value.id] = [request |-> @.request, status |-> "answered", reply |-> $value.reply]]
             ELSE $variable;
     }
   }
@@ -308,7 +356,7 @@ ${crdtModel.operators}
     read {
       ${isStarted};
       await $variable.status # "idle";
-      with (result \in IF $variable.status = "running" THEN $variable.results
+      with (result \in IF $variable.status = "running" THEN (${offered('$variable.results')})
                        ELSE {[ok |-> FALSE, error |-> "interrupted"]}) {
         await ${keepsEffects} /\ result.ok =>
           \A own \in ${repeatedBy('$variable.input')} :
@@ -358,7 +406,8 @@ ${crdtModel.operators}
 
   mapping macro Channel {
     read {
-      ${takeOldest}
+      await $variable.values # <<>>;
+      with (oldest = Head($variable.values)) { $variable.values := Tail($variable.values); yield oldest; }
     }
     write {
       await Len($variable.values) < $variable.capacity;
@@ -368,16 +417,17 @@ ${crdtModel.operators}
   mapping macro IntervalChannel {
     read {
       either {
-      ${takeOldest}
-      } or { yield $variable.default; }
+        await $variable.values # <<>>;
+        with (oldest = Head($variable.values)) { $variable := [${taken} EXCEPT !.values = Tail(@)]; yield oldest; }
+      } or { await "arrived" \in DOMAIN $variable => $variable.values = <<>>; yield $variable.default; }
     }
     ${unwritable}
   }
   mapping macro InputChannel {
     read {
       await $variable.left > 0;
-      with (input \in $variable.inputs) {
-        $variable := [$variable EXCEPT !.left = @ - 1, !.taken = Append(@, input)];
+      with (input \in ${offered('$variable.inputs')}) {
+        $variable := [${taken} EXCEPT !.left = @ - 1, !.taken = Append(@, input)];
         yield input;
       }
     }

@@ -4,7 +4,7 @@ import type { Findings } from './naming.ts';
 import type { Entry } from './scope.ts';
 import type { MacroOperators, OperatorDefinitionSymbol, Symbol } from './symbols.ts';
 
-const suffixes = ['Commit', 'Restart', 'Validate', 'Fair', 'Unsent', 'Overrun'];
+const suffixes = ['Commit', 'Restart', 'Validate', 'Fair', 'Unsent', 'Overrun', 'Refused'];
 
 /** Binds the operators that complete a mapping macro M, such as `M_Commit` and `M_Restart`. */
 export function bindMacroOperators(
@@ -35,6 +35,7 @@ export function bindMacroOperators(
     fair: operator('Fair', 'value', 'access'),
     unsent: operator('Unsent', 'value', 'written'),
     bound: operator('Overrun', 'value'),
+    refused: operator('Refused', 'value', 'accesses'),
   };
   findings.macroOperators.set(macro, operators);
 }

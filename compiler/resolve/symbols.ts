@@ -111,7 +111,7 @@ export interface InstanceSubstitution {
 /** The operators that complete a mapping macro. docs/resources/your-own.md explains them. */
 export type MacroOperators = Readonly<
   Record<
-    'commit' | 'restart' | 'validate' | 'fair' | 'unsent' | 'bound',
+    'commit' | 'restart' | 'validate' | 'fair' | 'unsent' | 'bound' | 'refused',
     OperatorDefinitionSymbol | undefined
   >
 >;

@@ -84,6 +84,7 @@ export class FormulaBinder {
           kind: 'state',
           text: plan.text,
           holds: (state) => test(state, state),
+          holdsOnValues: (values) => this.evaluator.evaluate(plan.index, values, values, bound) === true,
           isUntouched: this.steps.untouched('state', plan.index),
           reads: this.steps.reads(plan.index),
           unexcused: plan.unexcused && this.node(plan.unexcused, bound),

@@ -32,6 +32,7 @@ import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
 import { TypeChecks } from './type-checks.ts';
 import type { TypeSets } from './type-checks.ts';
+import type { Waits } from './waits.ts';
 
 /** A per-process variable: its owners in canonical order, and their slots. */
 export interface OwnedVariable {
@@ -109,6 +110,8 @@ export class Machine {
   readonly commits = new Map<string, () => void>();
   /** If set, it collects the accessed variables and elements whose macro has a bound. Each function evaluates that. */
   bounds: Map<string, () => readonly [part: Target, bound: Value]> | undefined;
+  /** Follows the accesses of the step that is being taken, if it may have waits. */
+  waits: Waits | undefined;
   /** Values of constant definitions. Machines that run the same program may share it. */
   memo: (Value | undefined)[] = [];
   /** The identities of all processes. */

@@ -18,7 +18,7 @@ import type { ProcessPlace } from './machine.ts';
 import { ownersAmong } from './machine.ts';
 import type { Program } from './program.ts';
 import type { ElementUse, ModelledCrash, StatePart } from './restart.ts';
-import { restartsOf } from './references.ts';
+import { isOfResources, restartsOf } from './references.ts';
 import { modelledCrashes } from './restart.ts';
 
 /** The macros of the module Resources that model a disk. Their variables are durable, and a backup holds them. */
@@ -224,7 +224,9 @@ class NodeFinder {
       ...mapped.filter(({ macro }) => storageMacros.has(macro)).map(({ variable }) => variable),
     ];
     const isDurable = (variable: ModelVariable): boolean =>
-      stored.includes(variable) || durableVariables.has(variable);
+      stored.includes(variable) ||
+      (durableVariables.has(variable) &&
+        modelled.every((each) => each.variable !== variable || this.mayBeDisk(each.macro)));
     const isVolatile = ({ variable, slot }: Pick<OwnedPart, 'variable' | 'slot'>): boolean =>
       !isDurable(variable) && !inputs.has(variable) && modelled.every((each) => each.slot !== slot);
     const { owned, shared } = this.ownership(processes);
@@ -250,6 +252,12 @@ class NodeFinder {
       stored,
       shared: shared.filter(({ use, slot }) => isVolatile({ ...use, slot })).map(({ use }) => use),
     };
+  }
+
+  /** A backup cannot take back what has left the node. Only the user knows whether an own macro keeps its state there. */
+  private mayBeDisk(macro: string): boolean {
+    const { span, unsent } = this.spec.layout.mappingMacros.find(({ name }) => name === macro) ?? {};
+    return unsent === undefined && !isOfResources(span);
   }
 
   private mappedBy(process: number): ReturnType<typeof restartsOf> {

@@ -9,7 +9,7 @@ export class Odometer {
   private readonly chosen: number[] = [];
   private readonly ceilings: number[] = [];
   /** The number of choices made so far in this run. */
-  private depth = 0;
+  depth = 0;
   /** The number of choices that are preset for this run. The rest start at 0. */
   private fixed = 0;
   /** The costly values of this run, in order. The first `valid` were computed before the choice that changed. */
@@ -17,6 +17,11 @@ export class Odometer {
   private readonly keptBefore: number[] = [];
   private keptCount = 0;
   private valid = 0;
+
+  /** After `advance`: the position of the choice that it has changed, or -1. */
+  get changed(): number {
+    return this.fixed - 1;
+  }
 
   /** Call this before the first run. */
   reset(): void {

@@ -26,6 +26,7 @@ export type MappingBodies = readonly [
   fair: MacroOperator | undefined,
   unsent: MacroOperator | undefined,
   bound: MacroOperator | undefined,
+  refused: MacroOperator | undefined,
 ];
 
 /** The object that the source of a `ModelProgram` returns. */

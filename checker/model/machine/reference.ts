@@ -172,9 +172,19 @@ export class MappedReference implements Reference {
   private readonly name: string;
   /** The id of the process, if each process has a variable of this name. */
   private readonly owner: Value | undefined;
-  private readonly macro: string;
+  readonly macro: string;
+  /** The name of the macro, if it is from the module Resources and has `M_Refused`. */
+  readonly builtIn: string | undefined;
 
-  constructor(target: SlotTarget, bodies: MappingBodies, name: string, owner: Value | undefined, macro = '') {
+  constructor(
+    target: SlotTarget,
+    bodies: MappingBodies,
+    name: string,
+    owner: Value | undefined,
+    macro = '',
+    isBuiltIn = false,
+  ) {
+    this.builtIn = isBuiltIn ? macro : undefined;
     this.macro = macro;
     this.target = target;
     this.bodies = bodies;
@@ -185,10 +195,15 @@ export class MappedReference implements Reference {
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
     const part = this.part(machine, indices);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, false);
+    this.noteDeciding(machine, indices);
     const onEnd = this.announce(machine, indices, part, false);
     let value: Value | undefined;
     try {
-      value = this.bodies[0](machine, part);
+      const onRead = this.bodies[8] && machine.waits?.watch(this, indices, part, 'read');
+      if (this.builtIn === 'FailureDetector')
+        value = machine.waits?.detectors.reading(part.get(machine), indices);
+      value ??= this.bodies[0](machine, part);
+      if (value !== undefined) onRead?.(value);
     } catch (error) {
       this.rethrow(error, machine, indices);
     }
@@ -201,10 +216,14 @@ export class MappedReference implements Reference {
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
     const part = this.part(machine, indices, site);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, true);
+    // Reads of a built-in mailbox are never merged ahead of a write.
+    if (this.builtIn === undefined) this.noteDeciding(machine, indices);
     const onEnd = this.announce(machine, indices, part, true);
     let isWritten: boolean;
     try {
+      const onWritten = this.bodies[8] && machine.waits?.watch(this, indices, part, 'write');
       isWritten = this.send(machine, part, indices, value);
+      if (isWritten) onWritten?.(value);
     } catch (error) {
       this.rethrow(error, machine, indices);
     }
@@ -216,6 +235,30 @@ export class MappedReference implements Reference {
 
   whole(machine: Machine): Value {
     return this.target.get(machine);
+  }
+
+  get slot(): number {
+    return this.target.slot;
+  }
+
+  /** Evaluates `M_Refused`, which the macro must have. */
+  refused(machine: Machine, value: Value, accesses: Value): Value {
+    return this.bodies[8]?.(machine, { get: () => value }, accesses) as Value;
+  }
+
+  /** Uses `$variable` outside the macro. To a reduction, that is part of a read. */
+  asReader<T>(machine: Machine, indices: readonly Value[], use: (part: Target) => T): T {
+    const part = new PartTarget(this.target, indices, undefined);
+    const onEnd = this.announce(machine, indices, part, false);
+    const result = use(part);
+    onEnd?.(true);
+    return result;
+  }
+
+  /** An access that may end a wait does not commute with others. A touch outside the macro tells a reduction so. */
+  private noteDeciding(machine: Machine, indices: readonly Value[]): void {
+    if (machine.onTouch !== undefined && machine.waits?.isDeciding === true)
+      machine.onTouch(machine.base, this.slot, indices[0]);
   }
 
   /** True if the macro has a bound, and its variable is in one of `slots`. */
@@ -277,6 +320,7 @@ export class MappedReference implements Reference {
 
   /** Reports `$variable` to the listener, if any, when the macro blocks. */
   private noteBlocked(machine: Machine, indices: readonly Value[]): void {
+    machine.waits?.noteBlockedMacro();
     if (machine.onBlocked === undefined) return;
     machine.onBlocked({ name: this.nameAt(indices), value: this.target.getAt(machine, indices) });
   }

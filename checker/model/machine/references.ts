@@ -1,4 +1,4 @@
-import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
+import type { ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -41,20 +41,24 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
     if (variable === undefined) throw new Error(`model: ${parameter.name} has no place`);
     const target = new SlotTarget(slotOf(variable, place.base));
     const macro = instance?.mappings[position];
-    const bodies =
-      macro === undefined
-        ? undefined
-        : program.mappings[layout.mappingMacros.findIndex(({ name }) => name === macro)];
+    const number = layout.mappingMacros.findIndex(({ name }) => name === macro);
+    const bodies = program.mappings[number];
+    const isBuiltIn = isOfResources(layout.mappingMacros[number]?.refused?.[0]?.span);
     const owner = variable.place.kind === 'own' ? place.self : undefined;
     const reference =
       bodies === undefined
         ? new PlainReference(target)
-        : new MappedReference(target, bodies, variable.name, owner, macro);
+        : new MappedReference(target, bodies, variable.name, owner, macro, isBuiltIn);
     byName.set(parameter.name, reference);
     return reference;
   });
   for (const [name, reference] of byName) reference.parameter = `${body?.name}.${String(name)}`;
   return { references, referencesByName: byName };
+}
+
+/** Compares names, because a worker thread has only a copy of the source. */
+export function isOfResources(span: Span | undefined): boolean {
+  return span?.source.name === 'Resources.tla';
 }
 
 /** The record that a restart operator gets for one element, without its `index`. See docs/resources/your-own.md. */

@@ -18,6 +18,8 @@ import { StepFailure } from '../model.ts';
 import type { Program, SectionBody } from './program.ts';
 import type { Reference } from './reference.ts';
 import { referencesOf } from './references.ts';
+import type { Wait, WaitSettings } from './waits.ts';
+import { Waits } from './waits.ts';
 import { writtenSlots } from './write-sets.ts';
 
 /** Receives the values of a successor: the runner's own scratch array. */
@@ -62,16 +64,19 @@ export class SectionRunner implements Stepping {
   private readonly program: Program;
   private readonly layout: ModelLayout;
   private readonly labels: readonly string[];
-  private readonly processes: readonly RunnerProcess[];
+  protected readonly waits: Waits | undefined;
+  readonly processes: readonly RunnerProcess[];
   private readonly size: number;
   private readonly scratch: Value[];
 
+  /** Without `waiting`, a step does only what its code says. */
   constructor(
     machine: Machine,
     program: Program,
     layout: ModelLayout,
     sections: readonly ModelSection[],
     places: readonly ProcessPlace[],
+    waiting?: WaitSettings,
   ) {
     this.machine = machine;
     this.program = program;
@@ -93,7 +98,10 @@ export class SectionRunner implements Stepping {
         own.set(section.label, {
           number: steps.length,
           body: program.sections[number] as SectionBody,
-          writes: writtenSlots(candidate, place, layout) ?? everything,
+          writes:
+            waiting?.watchesTime === true
+              ? everything
+              : (writtenSlots(candidate, place, layout) ?? everything),
           firstBranches:
             callers.length === 0 ? undefined : new Map(callers.map((label, at) => [label, at * bits])),
         });
@@ -107,6 +115,8 @@ export class SectionRunner implements Stepping {
       return { ...place, pcSlot, ...referencesOf(place, layout, program), steps: own };
     });
     this.steps = steps;
+    const mayRefuse = program.mappings.some(({ 8: refused }) => refused !== undefined);
+    this.waits = waiting !== undefined && mayRefuse ? new Waits(machine, this.processes, waiting) : undefined;
   }
 
   // --- initial states ---
@@ -227,19 +237,38 @@ export class SectionRunner implements Stepping {
   }
 
   protected take(process: RunnerProcess, step: RunnerStep, state: SlotValues, sink: SlotValuesSink): void {
-    const { machine, scratch } = this;
+    const { machine, scratch, waits } = this;
     const { choices } = machine;
     const { writes } = step;
     this.enter(process);
     choices.reset();
+    waits?.begin();
+    let isComplete: boolean;
     do {
       if (machine.noted.length > 0) machine.noted = [];
-      if (this.run(process, step)) sink(scratch, step.number, machine.branches);
+      isComplete = this.run(process, step);
+      if (isComplete) sink(scratch, step.number, machine.branches);
       for (let position = 0; position < writes.length; position += 1) {
         const slot = writes[position] as number;
         scratch[slot] = state[slot] as Value;
       }
-    } while (choices.advance());
+    } while (waits?.advance(isComplete) ?? choices.advance());
+    if (waits === undefined) return;
+    for (const wait of this.waitsOf(process, step)) {
+      machine.noted = [];
+      wait();
+      sink(scratch, step.number, DID_NOT_RUN);
+      this.begin(state);
+    }
+  }
+
+  /** Call this after the last run of a step. */
+  protected waitsOf(process: RunnerProcess, step: RunnerStep): readonly Wait[] {
+    try {
+      return this.waits?.end(process) ?? [];
+    } catch (error) {
+      throw failureOf(step.number, error);
+    }
   }
 
   /** Runs a section under the current choices. Returns false if it blocks. */

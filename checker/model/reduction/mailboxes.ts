@@ -53,6 +53,7 @@ export function mailboxesOf(layout: ModelLayout): ReadonlyMap<ModelVariable, Mai
 function disciplineOf(macro: LoweredMappingMacro): Discipline | undefined {
   if ((macro.commit ?? macro.unsent ?? macro.bound) !== undefined) return undefined;
   if (isOfLibrary(macro.span.source) && Object.hasOwn(ofLibrary, macro.name)) return ofLibrary[macro.name];
+  if (macro.refused !== undefined) return undefined;
   const fields = stepsWithin([...macro.read, ...macro.write])
     .flatMap(stepExpressions)
     .flatMap((core) => coreNodes([core]))

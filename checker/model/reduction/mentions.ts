@@ -79,8 +79,9 @@ export class Mentions {
     fair,
     unsent,
     bound,
+    refused,
   }: LoweredMappingMacro): readonly Mention[] {
-    const bodies = [read, write, commit, restart, validate, fair, unsent, bound];
+    const bodies = [read, write, commit, restart, validate, fair, unsent, bound, refused];
     return this.inSteps(
       bodies.flatMap((steps = []) => steps),
       undefined,

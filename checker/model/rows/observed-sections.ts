@@ -1,7 +1,9 @@
 import type { ModelLayout, ModelSection } from '../../../compiler/internals.ts';
+import { DID_NOT_RUN } from '../branches.ts';
 import { SectionRunner, failureOf } from '../machine/section-runner.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import type { Program } from '../machine/program.ts';
+import type { WaitSettings } from '../machine/waits.ts';
 import type { ObservedMachine, Outcome } from './observed-machine.ts';
 
 /** Takes steps on a machine that observes them. */
@@ -20,26 +22,36 @@ export class ObservedSections extends SectionRunner implements ObservedStepping 
     layout: ModelLayout,
     sections: readonly ModelSection[],
     places: readonly ProcessPlace[],
+    waiting: WaitSettings,
   ) {
-    super(machine, program, layout, sections, places);
+    super(machine, program, layout, sections, places, waiting);
     this.observed = machine;
   }
 
   observe(step: number, visit: (outcome: Outcome) => void): void {
-    const { observed } = this;
+    const { observed, waits } = this;
     const { process, own } = this.parts(step);
     if (process === undefined || own === undefined) return;
     this.enter(process);
     observed.choices.reset();
+    waits?.begin();
+    let outcome: Outcome | undefined;
     do {
       observed.beginRun();
-      let outcome: Outcome | undefined;
+      outcome = undefined;
       try {
         if (this.runBody(process, own)) outcome = observed.outcome();
       } catch (error) {
         throw failureOf(step, error);
       }
       if (outcome !== undefined) visit(outcome);
-    } while (observed.choices.advance());
+    } while (waits?.advance(outcome !== undefined) ?? observed.choices.advance());
+    if (waits === undefined) return;
+    observed.beginRun();
+    for (const wait of this.waitsOf(process, own)) {
+      wait();
+      visit({ ...observed.outcome(), branches: DID_NOT_RUN });
+      observed.beginRun();
+    }
   }
 }

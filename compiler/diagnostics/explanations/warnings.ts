@@ -67,7 +67,7 @@ export const warningExplanations = {
   },
   MP907: {
     meaning:
-      'Instances of one archetype share the names of their variables and labels. So do the copies of a procedure that is called with different references. The PlusCal form disambiguates them as pcal.trans does: `x_`, `x`. A name used after the algorithm refers to all of them in Modular PlusCal, but to only one in the PlusCal form.',
+      'Instances of one archetype share the names of their variables and labels. So do the copies of a procedure that is called with different references. The PlusCal form disambiguates them as pcal.trans does: `x_`, `x`. A name used after the algorithm refers to all of them in Modular PlusCal, but to only one in the PlusCal form. A guard after a read changes too: there it chooses the request, message or time that it likes, while a program waits in front of the one that has come.',
     // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },

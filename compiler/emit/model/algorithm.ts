@@ -94,9 +94,16 @@ export class AlgorithmEmitter {
         [
           emitMappingBody(macro.read, 'read', context, this.emitter),
           emitMappingBody(macro.write, 'write', context, this.emitter),
-          ...[macro.commit, macro.restart, macro.validate, macro.fair, macro.unsent, macro.bound].map(
-            (steps) =>
-              steps === undefined ? 'undefined' : emitMappingBody(steps, 'read', context, this.emitter),
+          ...[
+            macro.commit,
+            macro.restart,
+            macro.validate,
+            macro.fair,
+            macro.unsent,
+            macro.bound,
+            macro.refused,
+          ].map((steps) =>
+            steps === undefined ? 'undefined' : emitMappingBody(steps, 'read', context, this.emitter),
           ),
         ],
         ']',

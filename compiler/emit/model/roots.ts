@@ -44,8 +44,12 @@ export function stepRoots(layout: ModelLayout): readonly Core[] {
       body.paramInitials.flatMap((initial) => (initial === undefined ? [] : [initial.value])),
     ),
     ...layout.mappingMacros.flatMap(
-      ({ read, write, commit = [], restart = [], validate = [], fair = [], unsent = [], bound = [] }) =>
-        expressionsIn([...read, ...write, ...commit, ...restart, ...validate, ...fair, ...unsent, ...bound]),
+      ({ read, write, commit, restart, validate, fair, unsent, bound, refused }) =>
+        expressionsIn(
+          [read, write, commit, restart, validate, fair, unsent, bound, refused].flatMap(
+            (steps = []) => steps,
+          ),
+        ),
     ),
   ];
 }

@@ -69,6 +69,19 @@ describe('mpcal-ts check --engine tlc', () => {
     expect([code, error]).toEqual([1, expect.stringContaining('TLC cannot assume the fairness of @fair')]);
   });
 
+  it.each([
+    ['await t >= 2', [], 'TLC found nothing wrong\n'],
+    ['await t <= 2', [], 'Wait.tla:3 choose what Clock gives'],
+    ['with (now = t) { if (now > 2) { await FALSE } }', [], 'choose what Clock gives'],
+    ['await t >= 2', ['--prop', 'Ends'], 'lets TimeIsUp excuse'],
+    ['await t >= 2', ['--inv', 'Early'], 'time stands still'],
+  ])('says what TLC has left out for %s %j', async (body, flags, expected) => {
+    const block = `archetype A(ref t) { l: ${body} } variables v = NewClock(3); fair process (P = 1) == instance A(ref v) mapping v via Clock;`;
+    const text = `EXTENDS Resources\n(* --mpcal Wait { ${block} } *)\nEnds == <>TimeIsUp(v)\nEarly == v.now < 9`;
+    const folder = folderWithRecording({ 'Wait.tla': moduleOf('Wait', text) }, ok);
+    expect((await runIn(folder, 'check', 'Wait.tla', '--engine', 'tlc', ...flags)).out).toContain(expected);
+  });
+
   it('gives TLC the modules beside the spec and those of --module-path', async () => {
     const folder = folderWithRecording(counter, ok);
     for (const [place, text] of [

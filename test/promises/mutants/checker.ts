@@ -2,6 +2,34 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const checkerMutants: readonly CodeMutant[] = [
   {
+    name: 'refusal-forgotten',
+    promise: 'A guard does not choose what a resource gives.',
+    file: 'checker/model/machine/waits.ts',
+    edit: ['if (fork.isAccepted) for', 'if (false) for'],
+    caughtBy: [['checker/model/waits.test.ts', 'what %s gives from %s: %s']],
+  },
+  {
+    name: 'refused-call-unseen',
+    promise: 'A call that a guard refuses is open.',
+    file: 'checker/model/machine/waits.ts',
+    edit: ['&& access.isGuarded', '&& false'],
+    caughtBy: [['checker/model/waits.test.ts', 'is open, even if the guard accepts no request']],
+  },
+  {
+    name: 'time-excuses-all',
+    promise: 'The end of time excuses only a process that waits for it.',
+    file: 'checker/model/excuses.ts',
+    edit: ['this.observed(test, excused, read)', 'this.observed(test, values, read)'],
+    caughtBy: [['checker/model/waits.test.ts', 'excuses only a process that waits for its end: %s']],
+  },
+  {
+    name: 'backup-takes-outputs-back',
+    promise: 'A backup holds nothing that has left its node.',
+    file: 'checker/model/machine/nodes.ts',
+    edit: ['unsent === undefined && !isOfResources(span)', 'true'],
+    caughtBy: [['checker/model/waits.test.ts', 'a backup does not take back what has left through %s']],
+  },
+  {
     name: 'every-either-fair',
     promise: 'Only an either with @fair is assumed to be fair.',
     file: 'checker/liveness/fair-choices.ts',

@@ -17,7 +17,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'channel-survives-crash',
     promise: 'In the model, a crash empties a channel.',
     file: 'compiler/resolve/library-resources.ts',
-    edit: ['Becomes(channel, [channel EXCEPT !.values = <<>>], crash)', '{channel}'],
+    edit: ['Becomes(channel, [NoneArrived(channel) EXCEPT !.values = <<>>], crash)', '{channel}'],
     caughtBy: [['compiler/library/resources.test.ts', 'a crash loses the contents of a %s']],
   },
   {

@@ -8,6 +8,7 @@ import { randomnessErrors, qualifyVerdict } from '../../../../checker/report/lim
 import { withPossible } from '../../../../checker/report/postcondition.ts';
 import { findingOf, hasPassed } from '../../../../checker/report/report.ts';
 import type { Finding } from '../../../../checker/report/report.ts';
+import { omissionOfTlc } from './omissions.ts';
 import type { TlcOutput } from './output.ts';
 import { agreementsWith } from './trace.ts';
 
@@ -30,7 +31,7 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
       : replayReport(model, followed.trace, { kind: 'reproduced', path: outcome.path }, expressions);
   const report = shown?.kind === 'reproduced' ? shown.report : undefined;
   const reproduced = outcome?.kind === 'reproduced' ? report : undefined;
-  const { finding, notes } = qualifyVerdict(model, findingIn(model, output, reproduced), output);
+  const { finding, notes } = qualifyVerdict(model, findingIn(prepared, output, reproduced), output);
   const { distinct, generated, depth, initial } = output;
   const hasTypes = prepared.recipe.lowered.bound.spec.annotations.length > 0;
   const untested = hasTypes
@@ -88,7 +89,8 @@ function readingsOf({ invariants, properties }: Model, trace: RecordedTrace): re
 }
 
 /** Words the result as our engine would. TLC's own words refer to the output of pcal.trans. */
-function findingIn(model: Model, output: TlcOutput, reproduced: CheckReport | undefined): Finding {
+function findingIn(prepared: PreparedModel, output: TlcOutput, reproduced: CheckReport | undefined): Finding {
+  const { model } = prepared;
   const { result, violated } = reproduced ?? output;
   const end = reproduced?.path?.end;
   const base = { violated, isLiveness: output.isLiveness, place: undefined, path: undefined };
@@ -100,14 +102,16 @@ function findingIn(model: Model, output: TlcOutput, reproduced: CheckReport | un
         result: 'incomplete',
         message: 'TLC was interrupted; it had found no violation so far',
       };
-    case 'ok':
-      return randomnessErrors(model).length === 0
+    case 'ok': {
+      const omission = omissionOfTlc(prepared);
+      const doubt =
+        randomnessErrors(model).length > 0
+          ? 'the spec draws values at random'
+          : omission && `${omission}. Check without --engine tlc`;
+      return doubt === undefined
         ? { ...base, result, message: 'TLC found nothing wrong' }
-        : {
-            ...base,
-            result: 'incomplete',
-            message: 'TLC found nothing wrong, but the spec draws values at random',
-          };
+        : { ...base, result: 'incomplete', message: `TLC found nothing wrong, but ${doubt}` };
+    }
     case 'incomplete':
       return findingOf(model, {
         kind: result,

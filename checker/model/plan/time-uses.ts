@@ -1,0 +1,92 @@
+/** What the formulas and steps of a spec say about time. */
+import type {
+  Core,
+  CoreArgument,
+  ModelExpression,
+  ModelLayout,
+  ModelSection,
+} from '../../../compiler/internals.ts';
+import type { LoweredOperator } from '../../../compiler/internals.ts';
+import {
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  stepExpressions,
+  stepsWithin,
+} from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { FormulaPlan } from './formula-plan.ts';
+import type { BoundSpec } from './front-end.ts';
+import type { NamedRole, Plan } from './plan.ts';
+import { bodyOf } from './plan.ts';
+
+interface Spec {
+  readonly bound: BoundSpec;
+  readonly layout: ModelLayout;
+  readonly sections: readonly ModelSection[];
+}
+
+/** True if an invariant, or a property `[]P`, reads the field `now` in a spec with a clock. TimeIsUp does not count. */
+export function watchesTime(spec: Spec, plan: Plan, expressions: readonly ModelExpression[]): boolean {
+  if (spec.layout.mappingMacros.every(({ name }) => name !== 'Clock')) return false;
+  const indices = [
+    ...plan.invariants.map(({ index }) => index),
+    ...plan.properties.flatMap(({ formula }) => invariantsIn(formula)),
+  ];
+  const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
+  return nodesBehind(spec, cores).some(
+    (node) => node.kind === 'field' && node.name === 'now' && node.span.source.name !== 'Resources.tla',
+  );
+}
+
+/** True if a property mentions TimeIsUp. */
+export function hasExcuse(spec: Spec, roles: readonly NamedRole[]): boolean {
+  const cores = spec.bound.added.filter((_, at) => roles[at]?.role === 'property').map(bodyOf);
+  return nodesBehind(spec, cores).some((node) => definitionUsedBy(node)?.name === 'TimeIsUp');
+}
+
+function invariantsIn(plan: FormulaPlan): readonly number[] {
+  if (plan.kind === 'and') return plan.operands.flatMap(invariantsIn);
+  if (plan.kind === 'forAll') return invariantsIn(plan.body);
+  return plan.kind === 'always' && plan.operand.kind === 'state' ? [plan.operand.index] : [];
+}
+
+/** The constants that the code at a label mentions, and the results of its arithmetic on them. */
+export function constantsOfSteps(spec: Spec, label: string): readonly Value[] {
+  const cores = spec.sections
+    .filter(({ section }) => section.label === label)
+    .flatMap(({ section }) => stepsWithin(section.body).flatMap(stepExpressions));
+  const valueOf = (node: CoreArgument, around: readonly CoreArgument[]): Value | undefined => {
+    if (node.kind === 'integer') return Number(node.value);
+    if (node.kind === 'name' && node.symbol.kind === 'constant') return spec.bound.values.get(node.symbol);
+    if (node.kind !== 'apply' || around.includes(node)) return undefined;
+    const [body] = node.args.length === 0 ? bodyUsedBy(spec, node) : [];
+    if (body !== undefined) return valueOf(body, [...around, node]);
+    const operate = arithmetic.get(node.operator.name);
+    const [a, b] = operate === undefined ? [] : node.args.map((each) => valueOf(each, around));
+    return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
+  };
+  return nodesBehind(spec, cores).flatMap((node) => valueOf(node, []) ?? []);
+}
+
+const arithmetic = new Map<string, (a: number, b: number) => number>([
+  ['+', (a, b) => a + b],
+  ['-', (a, b) => a - b],
+  ['*', (a, b) => a * b],
+  ['\\div', (a, b) => Math.floor(a / b)],
+]);
+
+/** The nodes of some expressions, and of the definitions that they use. */
+function nodesBehind(spec: Spec, cores: readonly Core[]): readonly CoreArgument[] {
+  const nodes = new Set<CoreArgument>(cores);
+  for (const node of nodes)
+    for (const child of [...coreChildren(node), ...bodyUsedBy(spec, node)]) nodes.add(child);
+  return [...nodes];
+}
+
+function bodyUsedBy({ bound }: Spec, node: CoreArgument): readonly CoreArgument[] {
+  const used = definitionUsedBy(node);
+  const isUsed = ({ symbol }: LoweredOperator): boolean => symbol === used;
+  const operator = used && (bound.spec.operators.find(isUsed) ?? bound.added.find(isUsed));
+  return operator === undefined ? [] : definitionChildren(operator.definition);
+}

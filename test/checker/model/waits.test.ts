@@ -1,0 +1,173 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckReport } from '../../../checker/index.ts';
+import { spec } from '../../compiler/emit/harness.ts';
+import { checked } from '../checked.ts';
+
+const tla = String.raw;
+type Options = Parameters<typeof checked>[2];
+
+const done = 'pc[1] = "Done"';
+const check = (block: string, options: Options = {}, config = 'CHECK_DEADLOCK FALSE'): Promise<CheckReport> =>
+  checked(spec(block, { extends: 'Resources' }), `SPECIFICATION Spec ${config}`, options);
+const resultOf = async (block: string, property: string, options: Options = {}): Promise<string> =>
+  (await check(block, { ...options, properties: [property] })).result;
+
+/** Process 1 runs `body`, and the `others` run `other`. All map `v` as `r`. */
+function system(macro: string, initial: string, body: string, other = 'skip', others = '{2}'): string {
+  const index = body.includes('r[') ? '[_]' : '';
+  const [own, theirs = own] = macro.split(' ');
+  return tla`archetype A(ref r${index}) variables x = 0; { a: ${body} }
+    archetype B(ref r${index}) variables y = 0; { o: ${other} }
+    variables v = ${initial};
+    fair process (P = 1) == instance A(ref v${index}) mapping v${index} via ${own};
+    fair process (Q \in ${others}) == instance B(ref v${index}) mapping v${index} via ${theirs};`;
+}
+
+const boxes = 'NewMailboxes({1})';
+const senders = ['r[1] := self', '{2, 3}'] as const;
+const detector = 'NewFailureDetector({2, 9})';
+
+describe('a guard does not choose', () => {
+  const hanging: readonly Parameters<typeof system>[] = [
+    ['Endpoint', 'NewEndpoint({1, 2}, 2)', 'await r.request = 1'],
+    ['Endpoint', 'NewEndpoint({1, 2}, 2)', 'await r.request # r.request'],
+    ['Task', 'NewTask({Ok(1), Failed("no")})', 'r := 1; b: await r.ok'],
+    ['InputChannel', 'NewInputChannel({0, 1}, 2)', tla`with (i \in 1..r) { skip }`],
+    ['InputChannel', 'NewInputChannel({0, 1}, 2)', 'await r = r'],
+    ['Nested', 'NewNested({1}, 1)', 'await r.tpe = READ_REQ'],
+    ['Clock', 'NewClock(3)', tla`await r \in 1..2`],
+    ['Timer', 'NewTimer', 'await ~r'],
+    ['ElectionTimer', 'NewTimer', 'await ~r'],
+    ['TcpMailbox', boxes, 'await r[1] = 2', ...senders],
+    ['RelaxedMailbox', '<<[unread |-> {}, lossless |-> TRUE]>>', 'await r[1] = 2', ...senders],
+    ['MailboxLength TcpMailbox', boxes, 'await r[1] = 1', ...senders],
+    ['IntervalChannel Channel', 'NewIntervalChannel(1, 0)', 'await r = 0', 'r := 1'],
+    ['Crdt', 'NewGrowOnlyCounter', 'await r = 1', 'r := 1', '{2, 3}'],
+    ['Crdt', 'NewGrowOnlyCounter', 'r := 1; await r = 1', 'r := 1'],
+    ['FailureDetector', detector, 'await ~r[2]'],
+    ['FailureDetector', detector, 'await r[9]'],
+  ];
+
+  it.each(hanging)('what %s gives from %s: %s', async (...parts) => {
+    const block = system(...parts);
+    expect(await resultOf(block, `<>(${done})`, { optimize: false })).toBe('property');
+    expect((await check(block, { reduce: true }, '')).result).toBe('deadlock');
+  });
+
+  const ending: readonly Parameters<typeof system>[] = [
+    ['Endpoint', 'NewEndpoint({1, 2}, 1)', 'either { await r.request = 1 } or { await r.request = 2 }'],
+    ['Task', 'NewTask({Ok(1), Failed("no")})', 'r := 1; b: either { await r.ok } or { await ~r.ok }'],
+    [
+      'TcpMailbox',
+      boxes,
+      'while (x < 2) { either { await r[1] = 2 } or { await r[1] = 3 }; x := x + 1 }',
+      ...senders,
+    ],
+    ['MailboxLength TcpMailbox', boxes, 'await r[1] = 2', ...senders],
+    ['Crdt', 'NewGrowOnlyCounter', 'await r = 2', 'r := 1', '{2, 3}'],
+    ['FailureDetector', detector, 'await r[2]'],
+  ];
+
+  it.each(ending)('and need not for %s from %s: %s', async (...parts) => {
+    expect((await check(system(...parts), { properties: [`<>(${done})`] }, '')).result).toBe('ok');
+  });
+
+  it('a result, through the fairness of a branch', async () => {
+    const body = 'r := 1; b:\n\\* @fair\neither { await r.ok } or { await ~r.ok; goto a }';
+    expect(await resultOf(system('Task', 'NewTask({Ok(1), Failed("no")})', body), `<>(${done})`)).toBe(
+      'property',
+    );
+  });
+
+  it('a suspicion, unless the peer is unfair and so may die', async () => {
+    const block = system('FailureDetector', detector, 'await r[2]', 'await FALSE');
+    expect(await resultOf(block, `<>(${done})`)).toBe('property');
+    expect(await resultOf(block.replace('fair process (Q', 'process (Q'), `<>(${done})`)).toBe('ok');
+  });
+
+  it("the outcome of a user's macro with M_Refused", async () => {
+    const own = tla`define { Die_Refused(faces, accesses) == {{accesses[1].value}} }
+      mapping macro Die { read { with (face \in $variable) { yield face } } write { skip } }`;
+    expect(await resultOf(own + system('Die', '1..6', 'await r = 6'), `<>(${done})`)).toBe('property');
+  });
+});
+
+describe('a refused call', () => {
+  const refusing = system('Endpoint', 'NewEndpoint({1}, 1)', 'await r.request = 2');
+
+  it('is open, even if the guard accepts no request', async () => {
+    const report = await check(refusing, { properties: ['[]<>(OpenCalls(v) = {})'] });
+    expect(report.result).toBe('property');
+    expect(JSON.stringify(report)).toContain('"isWait":true');
+    expect(report.coverage?.find(({ label }) => label === 'a')?.taken).toBe(0);
+  });
+
+  it('is lost in a crash', async () => {
+    const invariants = [tla`\A id \in DOMAIN v.calls : v.calls[id].status = "open"`];
+    expect((await check(refusing, { invariants, restarts: 1 })).result).toBe('invariant');
+  });
+});
+
+it('a crash loses only the calls of its own node', async () => {
+  const block = system('Endpoint', 'NewEndpoint({1}, 2)', 'x := r.id', 'y := r.id');
+  const assumptions = { restarts: { mayCrash: '{2}' } };
+  const invariants = [tla`{c.id : c \in OpenCalls(v)} = {x, y[2]} \ {0}`];
+  expect((await check(block, { invariants, restarts: 1, assumptions })).result).toBe('ok');
+});
+
+it.each([
+  ['OutputChannel', '<<>>', 'Len(v) <= 1'],
+  ['Task', 'NewTaskWithEffects({Ok(1)})', 'Len(Effects(v)) <= 1'],
+])('a backup does not take back what has left through %s', async (macro, initial, once) => {
+  const assumptions = { restarts: { rollback: true, durable: ['A', 'v'] } };
+  const report = await check(system(macro, initial, 'r := 1'), {
+    invariants: [once],
+    restarts: 1,
+    assumptions,
+  });
+  expect(report.result).toBe('invariant');
+});
+
+describe('time', () => {
+  const ends = tla`<>(${done} \/ TimeIsUp(v))`;
+  const sweep = 'while (TRUE) { await r >= y; y := r + 1 }';
+  const timed = (body: string, other?: string): string => system('Clock', 'NewClock(3)', body, other);
+
+  it('passes between steps for an invariant that reads it', async () => {
+    const invariants = ['pc[1] = "b" => v.now < x'];
+    for (const reduce of [false, true])
+      expect((await check(timed('x := r + 2; b: skip'), { invariants, reduce })).result).toBe('invariant');
+  });
+
+  it.each([
+    ends,
+    tla`<>(${done}) \/ <>TimeIsUp(v)`,
+    tla`pc[1] = "a" ~> (${done} \/ TimeIsUp(v))`,
+    tla`[]~TimeIsUp(v) => <>(${done})`,
+    tla`<>[](${done} \/ v.now = v.end)`,
+  ])('excuses only a process that waits for its end: %s', async (property) => {
+    expect(await resultOf(timed('await x > 0', sweep), property)).toBe('property');
+    expect(await resultOf(timed('await r > 9', sweep), property)).toBe('ok');
+  });
+
+  it('does not excuse a span that was missed at the very end', async () => {
+    expect(await resultOf(timed(tla`await r \in 1..2`), ends)).toBe('property');
+  });
+
+  it.each([
+    tla`x := r + 500; b: await r \in x..(x + 5)`,
+    tla`x := r; b: await r - x \in (24 * 60 * 60)..(25 * 60 * 60)`,
+    tla`await (r \div 3600) % 24 = 9`,
+  ])('excuses a span after its end: %s', async (body) => {
+    expect(await resultOf(timed(body), ends)).toBe('ok');
+  });
+
+  it('excuses a process that waits for one that waits for its end', async () => {
+    const block = tla`archetype A(ref ready) { a: await ready }
+      archetype B(ref ready, ref clock) { b: await clock > 9; c: ready := TRUE }
+      variables flag = FALSE, v = NewClock(1);
+      fair process (P = 1) == instance A(ref flag);
+      fair process (Q = 2) == instance B(ref flag, ref v) mapping v via Clock;`;
+    expect(await resultOf(block, ends)).toBe('ok');
+  });
+});
