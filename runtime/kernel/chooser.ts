@@ -20,6 +20,8 @@ export interface Chooser {
   committed(): void;
   /** The section has been vetoed again and again, so the next evaluation should prefer other choices. */
   passOver?(): void;
+  /** True if the last attempt has passed a fair `either`. */
+  wasFair?(): boolean;
 }
 
 /** A branch of a fair `either`, with the digits of the choices that follow it. */
@@ -34,10 +36,14 @@ interface Digit {
   starts: number[];
   /** The alternative that is being tried. For a fair `either`, this is an index into `turns`. */
   chosen: number;
+  site: number;
   ceiling: number;
   tried: number;
   turns: Turn[] | undefined;
 }
+
+/** A choice that differs at each attempt must not keep an evaluation from ending. */
+const mostRevisions = 8;
 
 /**
  * The default chooser. A section counts as blocked only after every combination of its choices has been tried.
@@ -62,6 +68,7 @@ export class FairChooser implements Chooser {
   /** The number of leading digits that are fixed for the current attempt. */
   private fixedDepth = 0;
   private depth = 0;
+  private revisions = 0;
 
   constructor(random: () => number) {
     this.random = random;
@@ -69,7 +76,7 @@ export class FairChooser implements Chooser {
 
   beginEvaluation(label: number): void {
     this.label = label;
-    this.fixedDepth = 0;
+    this.fixedDepth = this.revisions = 0;
   }
 
   beginAttempt(): void {
@@ -80,16 +87,17 @@ export class FairChooser implements Chooser {
   choose(site: number, ceiling: number, isFair = false): number {
     const { depth, starts } = this;
     this.depth = depth + 1;
-    const digit = (this.digits[depth] ??= { starts, chosen: 0, ceiling, tried: 1, turns: undefined });
+    const digit = (this.digits[depth] ??= { starts, chosen: 0, site, ceiling, tried: 1, turns: undefined });
     if (depth >= this.fixedDepth) {
       const start = (starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
       digit.starts = starts;
       digit.chosen = isFair ? 0 : start;
+      digit.site = site;
       digit.ceiling = ceiling;
       digit.tried = 1;
       digit.turns = isFair ? this.turnsAt(site, ceiling) : undefined;
       this.fixedDepth = depth + 1;
-    }
+    } else if (digit.ceiling !== ceiling || digit.site !== site) this.revise(digit, site, ceiling, isFair);
     if (digit.turns === undefined) return digit.chosen;
     const turn = digit.turns[digit.chosen] as Turn;
     this.starts = turn.starts;
@@ -103,13 +111,27 @@ export class FairChooser implements Chooser {
     return (digit.chosen = (digit.chosen + steps) % digit.ceiling);
   }
 
+  wasFair(): boolean {
+    return this.digits.some(({ turns }, depth) => depth < this.depth && turns !== undefined);
+  }
+
+  /** A read has given another value than in the last attempt, as a timer may. The choice is therefore a new one. */
+  private revise(digit: Digit, site: number, ceiling: number, isFair: boolean): void {
+    const isAfresh = (this.revisions += 1) <= mostRevisions;
+    digit.tried = isAfresh ? 1 : Math.max(1, ceiling - (digit.ceiling - digit.tried));
+    digit.chosen = isAfresh && isFair ? 0 : digit.chosen % ceiling;
+    digit.site = site;
+    digit.ceiling = ceiling;
+    digit.turns = isFair ? this.turnsAt(site, ceiling) : undefined;
+    if (isAfresh) this.fixedDepth = this.depth;
+  }
+
   private turnsAt(site: number, ceiling: number): Turn[] {
     const sites = (this.turnsByLabel[this.label] ??= []);
     return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({ branch, starts: [] })));
   }
 
   advance(): boolean {
-    // The state cannot change between attempts, so a blocked attempt has reached all its fixed choices.
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
       const digit = this.digits[depth] as Digit;
       if (digit.tried < digit.ceiling) {

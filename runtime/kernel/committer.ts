@@ -4,6 +4,7 @@ import { copyOf } from './activations.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './binding.ts';
 import { clear } from './clear.ts';
+import type { StepObserver } from './config.ts';
 import { deciderAmong } from './decider.ts';
 import type { Decider } from './decider.ts';
 import { DurabilityError } from './durable-store.ts';
@@ -11,7 +12,7 @@ import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError } from './errors.ts';
 import type { Phase } from './inspection.ts';
 import { PendingEffects } from './pending-effects.ts';
-import type { Attempt, CommitScope, DurableParticipant, Outlet, Resource } from './resource.ts';
+import type { Attempt, CommitScope, DurableParticipant, Outlet, Resource, Verdict } from './resource.ts';
 import type { Run } from './run.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
@@ -30,8 +31,13 @@ interface Effect {
   readonly lost: ((cause: Error) => void) | undefined;
 }
 
+/** The end of a commit: the next label, a failure, or undefined after a veto. */
+type Outcome = number | ArchetypeError | undefined;
+
 /**
  * The commit protocol of a context: the resources that an attempt has touched vote, and then all commit or all abort.
+ * Every path from `commitAttempt` and `failAttempt` ends in `leave`.
+ *
  * It is a base class and not a member, so that a commit costs no object and no further calls.
  */
 export abstract class Committer implements Attempt, CommitScope, Runnable {
@@ -44,12 +50,24 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected underWay: Run | undefined = undefined;
   /** The store of the context's durable changes. */
   protected store: DurableStore | undefined = undefined;
-  protected readonly pending = new PendingEffects((error) => this.failOutside(error));
+  protected readonly pending = new PendingEffects((error) => {
+    if (!this.isDeciding || error instanceof DurabilityError) this.failOutside(error);
+    else {
+      this.postponed ??= error;
+      this.requestStop();
+    }
+  });
+  protected observer: StepObserver | undefined = undefined;
   protected readonly touched: Resource[] = [];
+  /** Set during an asynchronous commit. */
+  private locked: readonly Resource[] | undefined = undefined;
   private touchMark = 0;
   /** The frame before the current attempt, if a resource may veto it. */
   private saved: Frame | undefined = undefined;
   private readonly effects: Effect[] = [];
+  /** A decider's approval is final, so the other resources must follow it before the context may fail. */
+  private isDeciding = false;
+  private postponed: Error | undefined = undefined;
   private vetoes = 0;
   private vetoesOfChoice = 0;
 
@@ -72,9 +90,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.scheduler.makeReady(this);
   }
 
+  protected requestStop(): void {
+    this.stopRequested = true;
+    if (this.phase === 'committing') for (const resource of this.touched) resource.onStopping();
+  }
+
   /** Handles the failure of a store or outlet outside any section. */
   protected failOutside(error: Error, explained?: Error): void {
     const failure = explained ?? (error instanceof DurabilityError ? error : this.failureFrom(error));
+    this.requestStop();
     if (this.isEnded()) this.underWay?.fail(failure);
     else this.end(failure);
   }
@@ -107,17 +131,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (resource.mayVeto) this.saved ??= copyOf(this.frame);
   }
 
-  /** An attempt that has read a stale value may fail where the spec does not. It then runs again. */
-  protected failAttempt(failure: ArchetypeError): void {
-    const doubtful = this.touched.filter((resource) => resource.doubtsReads());
-    this.abortTouched();
-    if (doubtful.length === 0) this.end(failure);
-    else {
-      this.touched.push(...doubtful);
-      this.commitAttempt(failure);
-    }
-  }
-
+  /** Undoes a blocked attempt. Its only effects are prints. */
   protected abortTouched(): void {
     for (let i = 0; i < this.touched.length; i++) {
       const resource = this.touched[i] as Resource;
@@ -129,112 +143,221 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   // --- commit ---
 
-  /** @param next The next label, or the failure that ends the context if all resources agree. */
-  protected commitAttempt(next: number | ArchetypeError): void {
+  protected commitAttempt(next: number): void {
+    this.vote(this.touched, next);
+  }
+
+  /**
+   * An attempt may fail where the spec does not, after a stale read or a write that will be refused. So the resources in
+   * doubt vote on the failure, while all others keep what it has read.
+   */
+  protected failAttempt(failure: ArchetypeError): void {
+    const held = this.touched.filter((resource) => this.holds(resource));
+    const doubtful = this.stopRequested ? [] : held.filter((resource) => resource.doubtsReads());
+    if (doubtful.length === 0) return this.leave(failure);
+    for (const resource of held) resource.abort();
+    this.vote(doubtful, failure);
+  }
+
+  /** An attempt may go on after a locked resource has blocked a read, if a wrapper has a default. */
+  private holds({ owner }: Resource): boolean {
+    return owner === undefined || owner === this;
+  }
+
+  /** @param proposal The outcome if all agree. */
+  private vote(voters: readonly Resource[], proposal: number | ArchetypeError): void {
     let agreed = true;
     let pending: Promise<boolean>[] | undefined;
+    let decider: Decider | undefined;
     try {
-      const decider = this.saved === undefined ? undefined : deciderAmong(this.touched);
       // Every section runs this loop and the one in commitTouched, so they avoid iterators.
-      for (let i = 0; i < this.touched.length; i++) {
-        const resource = this.touched[i] as Resource;
+      for (let i = 0; i < voters.length; i++) {
+        const resource = voters[i] as Resource;
+        if (!this.holds(resource)) {
+          this.touched.splice(i--, 1);
+          continue;
+        }
         const stores = resource.dependsOnStores;
         if (stores !== undefined && stores !== this.pending.stores) this.meet(resource, stores);
         const verdict = resource.preCommit(this);
         if (verdict === false) agreed = false;
         else if (verdict !== true) (pending ??= []).push(verdict);
       }
-      if (decider !== undefined && agreed) pending = [this.decideAfter(pending ?? [], decider)];
+      if (this.saved !== undefined) decider = deciderAmong(voters);
     } catch (error) {
-      this.failCommit(error);
-      return;
+      void Promise.allSettled(pending ?? []);
+      return this.failVote(error, proposal);
     }
-    if (pending === undefined) {
-      if (agreed) this.conclude(next);
-      else this.veto(next);
-      return;
-    }
-    this.lockTouched();
-    Promise.all(pending)
-      .then(
-        (verdicts) => {
-          const locked = this.touched.slice();
-          for (const resource of locked) resource.owner = undefined;
-          if (this.isEnded()) this.abortTouched();
-          else if (agreed && verdicts.every(Boolean)) {
-            for (const resource of locked.splice(0)) resource.wake();
-            this.conclude(next);
-          } else this.veto(next);
-          // A vetoed section runs before those that waited for it. They could otherwise overtake it for ever.
-          for (const resource of locked) resource.wake();
-        },
-        (error: unknown) => this.failCommit(error),
-      )
-      .catch((error: unknown) => this.breakOff(error));
+    if (pending === undefined && (decider === undefined || !agreed)) this.conclude(agreed, proposal);
+    else this.whileLocked(this.finishVote([agreed, ...(pending ?? [])], decider, proposal));
   }
 
-  private async decideAfter(verdicts: readonly Promise<boolean>[], decider: Decider): Promise<boolean> {
-    if (!(await Promise.all(verdicts)).every(Boolean)) return false;
-    await this.pending.released();
-    // A decider paces its vetoes, and keeps the turn for the next attempt. A pause would give that turn to others.
-    this.vetoes = 0;
-    return !this.stopRequested && this.decide(decider);
+  private async finishVote(
+    verdicts: readonly Verdict[],
+    decider: Decider | undefined,
+    proposal: number | ArchetypeError,
+  ): Promise<void> {
+    let agreed: boolean;
+    try {
+      agreed = (await Promise.all(verdicts)).every(Boolean);
+    } catch (error) {
+      return this.failVote(error, proposal);
+    }
+    if (agreed && decider !== undefined) {
+      await this.pending.released();
+      // A decider paces its vetoes, and keeps the turn for the next attempt. A pause would give that turn to others.
+      this.vetoes = 0;
+      this.isDeciding = !this.stopRequested;
+      agreed = this.isDeciding && (await this.decide(decider));
+    }
+    this.conclude(agreed, proposal);
   }
 
   protected decide(decider: Decider): Promise<boolean> {
     return decider.decide();
   }
 
-  private conclude(next: number | ArchetypeError): void {
-    if (typeof next === 'number') this.commitTouched(next);
+  /** A value that `preCommit` rejects may stem from a stale read too. */
+  private failVote(error: unknown, proposal: number | ArchetypeError): void {
+    if (typeof proposal === 'number') this.failAttempt(this.failureFrom(error));
+    else this.breakOff(error);
+  }
+
+  private conclude(agreed: boolean, proposal: number | ArchetypeError): void {
+    if (this.isEnded()) this.leave(undefined);
+    else if (typeof proposal !== 'number') this.leave(agreed ? proposal : undefined);
+    else if (agreed) this.commitTouched(proposal);
+    else if (this.saved !== undefined) this.leave(undefined);
     else {
-      this.abortTouched();
-      this.end(next);
+      const problem = 'a resource has vetoed although its mayVeto is false, so the section cannot be undone';
+      this.breakOff(new ContextConfigError(`${problem}. Make that getter return true.`));
     }
   }
 
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
+    this.observer?.committing(this, this.touched);
     try {
       for (let i = 0; i < this.touched.length; i++) {
-        const resource = this.touched[i] as Resource;
-        const answer = resource.commit(this);
+        const answer = (this.touched[i] as Resource).commit(this);
         if (answer !== undefined) (pending ??= []).push(answer);
       }
       this.saveState(next);
     } catch (error) {
-      this.failCommit(error);
-      return;
+      void Promise.allSettled(pending ?? []);
+      return this.breakOff(error);
+    } finally {
+      this.observer?.committed();
     }
-    if (pending === undefined) {
-      this.finishCommit(next);
-      return;
+    if (pending === undefined) this.leave(next);
+    else this.whileLocked(this.leaveAfter(pending, next));
+  }
+
+  private async leaveAfter(commits: readonly Promise<void>[], next: number): Promise<void> {
+    await Promise.all(commits);
+    this.leave(next);
+  }
+
+  /** Locks all touched resources at once, so commits cannot deadlock. */
+  private whileLocked(rest: Promise<void>): void {
+    rest.catch((error: unknown) => this.breakOff(error));
+    if (this.locked !== undefined) return;
+    if (!this.isEnded()) this.phase = 'committing';
+    const held = this.touched.splice(0).filter((resource) => this.holds(resource));
+    this.locked = held.flatMap((resource) => resource.toLock() ?? []);
+    for (const resource of this.locked) {
+      resource.owner = this;
+      this.touched.push(resource);
+      if (this.stopRequested) resource.onStopping();
     }
-    this.lockTouched();
-    Promise.all(pending)
-      .then(
-        () => {
-          this.unlockTouched();
-          if (!this.isEnded()) this.finishCommit(next);
-        },
-        (error: unknown) => this.failCommit(error),
-      )
-      .catch((error: unknown) => this.breakOff(error));
+  }
+
+  /** Ends the attempt and the context, because a resource has thrown. */
+  protected breakOff(error: unknown): void {
+    this.leave(this.failureFrom(error));
+  }
+
+  /** The one exit. Afterwards nothing is locked, and each effect is released or lost, even if the context has ended. */
+  private leave(given: Outcome): void {
+    const { locked } = this;
+    if (locked !== undefined) this.unlock(locked);
+    const outcome = typeof given === 'number' ? given : this.undo(given);
+    clear(this.touched);
+    // A vetoed section runs before those that waited for it, and a committed one after them. So none is overtaken for ever.
+    if (outcome === undefined && !this.isEnded()) this.retry();
+    if (locked !== undefined) for (const resource of locked) resource.wake();
+    if (this.effects.length > 0) this.releaseEffects();
+    if (this.touched.length + this.effects.length > 0)
+      throw broken('a resource has used a commit after its end');
+    if (typeof outcome === 'object') this.end(outcome);
+    else if (this.postponed !== undefined) this.failOutside(this.postponed);
+    else if (outcome !== undefined && !this.isEnded()) this.finishCommit(outcome);
+  }
+
+  private unlock(locked: readonly Resource[]): void {
+    const own = locked.filter(({ owner }) => owner === this);
+    for (const resource of own) resource.owner = undefined;
+    this.locked = undefined;
+    this.isDeciding = false;
+    if (own.length < locked.length) throw broken('a resource has lost its lock during a commit');
+  }
+
+  /** Aborts every resource, even if one throws. Returns the failure of the section, if it has one by then. */
+  private undo(given: ArchetypeError | undefined): ArchetypeError | undefined {
+    let failure = given;
+    for (const resource of this.touched) {
+      try {
+        if (resource.owner === undefined) resource.abort();
+      } catch (error) {
+        failure ??= this.failureFrom(error);
+      }
+    }
+    // No resource has committed before a veto, so the effects are only prints.
+    if (failure === undefined) clear(this.effects);
+    else this.loseEffects(failure);
+    return failure;
+  }
+
+  /** Runs after all resources have committed, so that effects wait for every durable change of their section. */
+  protected releaseEffects(): void {
+    for (const { run, lost } of this.effects) this.pending.release(run, lost);
+    clear(this.effects);
+  }
+
+  protected loseEffects(cause: Error): void {
+    for (const { lost } of this.effects.splice(0)) {
+      try {
+        lost?.(cause);
+      } catch (error) {
+        this.scheduler.environment.warn?.(this.failureFrom(error));
+      }
+    }
   }
 
   protected finishCommit(next: number): void {
-    clear(this.touched);
-    if (this.effects.length > 0) this.releaseEffects();
-    // An effect of the section may have failed already.
-    if (this.isEnded()) return;
     this.vetoes = this.vetoesOfChoice = 0;
     this.advanceTo(next);
   }
 
-  /** Runs after all resources have committed, so that effects wait for every durable change of their section. */
-  private releaseEffects(): void {
-    for (const { run, lost } of this.effects) this.pending.release(run, lost);
-    clear(this.effects);
+  /** Runs a vetoed section again. */
+  protected retry(): void {
+    Object.assign(this.frame, this.saved);
+    if (this.stopRequested) {
+      if (this.postponed === undefined) this.end(undefined);
+      return;
+    }
+    this.vetoesOfChoice += 1;
+    if (this.vetoesOfChoice % vetoesPerChoice === 0) this.passOver();
+    this.vetoes += 1;
+    if (this.vetoes <= vetoesBeforeBackoff) return this.makeReady();
+    const { environment } = this.scheduler;
+    const limit = Math.min(2 ** (this.vetoes - vetoesBeforeBackoff), longestBackoffMilliseconds);
+    this.phase = 'backoff';
+    environment.clock.setTimer(environment.random() * limit, () => this.endBackoff());
+  }
+
+  protected endBackoff(): void {
+    if (this.phase === 'backoff') this.makeReady();
   }
 
   /** Takes on the store dependencies of a touched resource, which another context may have written. */
@@ -243,64 +366,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.pending.dependOn(stores);
   }
 
-  /** @param next As for `commitAttempt`. A body that has thrown has stored no variables. */
-  protected veto(next: number | ArchetypeError): void {
-    if (this.saved === undefined && typeof next === 'number') {
-      const problem = 'a resource has vetoed although its mayVeto is false, so the section cannot be undone';
-      this.failCommit(new ContextConfigError(`${problem}. Make that getter return true.`));
-      return;
-    }
-    this.abortTouched();
-    Object.assign(this.frame, this.saved);
-    if (this.stopRequested) {
-      this.end(undefined);
-      return;
-    }
-    this.vetoesOfChoice += 1;
-    if (this.vetoesOfChoice % vetoesPerChoice === 0) this.passOver();
-    this.vetoes += 1;
-    if (this.vetoes <= vetoesBeforeBackoff) {
-      this.makeReady();
-      return;
-    }
-    const { environment } = this.scheduler;
-    const limit = Math.min(2 ** (this.vetoes - vetoesBeforeBackoff), longestBackoffMilliseconds);
-    this.phase = 'backoff';
-    environment.clock.setTimer(environment.random() * limit, () => {
-      if (this.phase === 'backoff') this.makeReady();
-    });
-  }
-
-  private failCommit(error: unknown): void {
-    const failure = this.failureFrom(error);
-    this.unlockTouched();
-    for (const { lost } of this.effects) lost?.(failure);
-    this.abortTouched();
-    this.end(failure);
-  }
-
-  /** Fails `run()` when a resource throws where its contract forbids it, such as in `abort`. */
-  protected breakOff(error: unknown): void {
-    clear(this.touched);
-    clear(this.effects);
-    this.end(this.failureFrom(error));
-  }
-
   private failureFrom(error: unknown): ArchetypeError {
     return new ArchetypeError(this.currentLabel ?? this.archetype.name, this.self, error);
-  }
-
-  private lockTouched(): void {
-    this.phase = 'committing';
-    for (const resource of this.touched) resource.owner = this;
-  }
-
-  private unlockTouched(): void {
-    for (const resource of this.touched) {
-      if (resource.owner !== this) continue;
-      resource.owner = undefined;
-      resource.wake();
-    }
   }
 
   // --- called by resources while they commit ---
@@ -325,4 +392,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   get dependsOnStores(): readonly DurableStore[] | undefined {
     return this.pending.stores;
   }
+}
+
+function broken(invariant: string): ContextConfigError {
+  return new ContextConfigError(
+    `${invariant}. A resource must not keep an attempt or a scope, or set its owner.`,
+  );
 }

@@ -3,12 +3,11 @@ import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
 import type { Chooser } from './chooser.ts';
-import type { MPCalContext } from './context.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
 import { checkContextOptions } from './options.ts';
-import type { Resource } from './resource.ts';
+import type { Attempt, Resource } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The implementation of a constant with parameters. */
@@ -19,8 +18,8 @@ export type PlainOperator = (...args: Value[]) => Plain;
 
 /** Follows the steps of the archetypes inside a resource. */
 export interface StepObserver {
-  /** Called before the resources of a section commit. It has read those in `inputs`. */
-  committing(context: MPCalContext, touched: readonly Resource[], inputs: ReadonlySet<Resource>): void;
+  /** Called before the resources of a section commit. */
+  committing(context: Attempt, touched: readonly Resource[]): void;
   /** Called once each resource has committed, or has begun to. */
   committed(): void;
 }

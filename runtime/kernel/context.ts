@@ -21,6 +21,8 @@ import type { Inspection } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
+import { Patience } from './patience.ts';
+import type { Delay } from './patience.ts';
 import type { Resource, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
@@ -51,6 +53,13 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   readonly choices = new KeptValues();
   /** Kernel only: set while a section that may wait for a deadline is evaluated. */
   forecast: Forecast | undefined = undefined;
+  /** Kernel only. */
+  evaluation = 0;
+  /** Kernel only. */
+  delay: Delay | undefined = undefined;
+  /** Kernel only. */
+  hasBlockedRead = false;
+  private patience: Patience | undefined = undefined;
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. */
   protected readonly keeper: StateKeeper | undefined;
@@ -94,6 +103,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.memo = new Array<Value | undefined>(archetype.module.memoSize).fill(undefined);
     this.scheduler = settings.scheduler ?? defaultScheduler();
     this.store = settings.durableStore;
+    this.observer = settings.observer;
     this.chooser = settings.chooser ?? new FairChooser(() => this.scheduler.environment.random());
     this.sections = archetype.jumpTable;
     this.activity = activityOfSections(this.scheduler, this.sections);
@@ -139,9 +149,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
    * its messages are on their way, or once it has failed.
    */
   async stop(): Promise<void> {
-    this.stopRequested = true;
-    if (this.phase === 'committing') for (const resource of this.touched) resource.onStopping();
-    else if (this.phase !== 'running') this.end(undefined);
+    this.requestStop();
+    if (this.phase !== 'committing' && this.phase !== 'running') this.end(undefined);
     await this.underWay?.left;
   }
 
@@ -156,6 +165,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /** Node only: fails `run()` without waiting any longer for a commit or a sync. */
   abandon(error: Error): void {
+    this.loseEffects(error);
     this.failOutside(error);
   }
 
@@ -192,6 +202,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (this.keeper !== undefined) this.joinStore([['the state of the archetype', this.keeper.variable]]);
       this.joinStore(this.refParams);
       if (this.store !== undefined) for (const resource of this.refParams.values()) resource.onStarting(this);
+      this.releaseEffects();
     } catch (error) {
       this.end(error);
       return;
@@ -224,6 +235,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   protected end(error: unknown): void {
     if (this.phase === 'ended') return;
     this.unparkAll();
+    this.patience?.release();
     this.endWait();
     this.phase = 'ended';
     this.owned.giveUp();
@@ -259,37 +271,63 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private evaluate(): void {
     const section = this.sections[this.label] as MPCalCriticalSection;
     this.chooser.beginEvaluation(this.label);
-    if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame);
     const parkMark = this.nextMark;
-    for (;;) {
+    if (this.patience?.keepsTime !== true) this.evaluation = parkMark;
+    this.patience?.release();
+    if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
+    for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
-      if (next === undefined) return;
       if (next !== BLOCKED) {
         clear(this.parkedOn);
-        this.commitAttempt(next);
+        this.patience?.evaluated(this.label, position);
+        if (next !== undefined) this.commitAttempt(next);
         return;
       }
       for (const resource of this.touched) {
+        if (resource.owner !== undefined) this.noteLock(resource);
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
-      this.abortTouched();
+      if (this.delay === undefined) this.abortTouched();
+      else if (this.waitsFor(this.delay, position)) return;
       if (!this.chooser.advance()) {
+        this.patience?.evaluated(this.label, undefined);
         this.park();
         return;
       }
     }
   }
 
-  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw and ended the context. */
+  /** A fair branch waits for another section's commit, unless it is nested: that commit may need its answer. */
+  private noteLock(resource: Resource): void {
+    if (this.observer === undefined && this.chooser.wasFair?.() === true)
+      this.delay ??= { resource, work: resource.owner?.evaluation };
+  }
+
+  /** Aborts a delayed attempt. True if the other choices must wait. */
+  private waitsFor(delay: Delay, position: number): boolean {
+    const touched = [...this.touched];
+    this.abortTouched();
+    if (this.stopRequested) return false;
+    this.patience ??= new Patience(this, this.scheduler.environment.clock, () => this.endBackoff());
+    const choice = { label: this.label, position, isFair: this.chooser.wasFair?.() === true };
+    this.phase = 'backoff';
+    const waits = this.patience.waitsFor(delay, choice, touched);
+    if (waits) clear(this.parkedOn);
+    else this.phase = 'running';
+    return waits;
+  }
+
+  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw. */
   protected attempt(section: MPCalCriticalSection): number | undefined {
     this.beginAttempt(this.savesFrame);
-    this.nextFrame = undefined;
+    this.nextFrame = this.delay = undefined;
+    this.hasBlockedRead = false;
     this.chooser.beginAttempt();
     this.choices.beginAttempt();
     try {
       const next = section.body(this, this.frame as never);
-      if (next !== BLOCKED) this.keeper?.requireStorable(this.nextFrame ?? this.frame);
+      if (next !== BLOCKED) this.keeper?.requireStorable(this.nextFrame ?? this.frame, this.touched);
       return next;
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
@@ -391,21 +429,25 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   read(resource: Resource): Value | undefined {
     const value = this.forecast === undefined ? resource.read(this) : this.forecast.read(this, resource);
-    if (value === undefined) return undefined;
+    if (value === undefined) return this.blockRead();
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [], value);
   }
 
   readAt(resource: Resource, index: Value): Value | undefined {
     const value =
       this.forecast === undefined ? resource.readAt(this, index) : this.forecast.read(this, resource, index);
-    if (value === undefined) return undefined;
+    if (value === undefined) return this.blockRead();
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [index], value);
   }
 
   readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
     const value = resource.readPath(this, indices);
-    if (value === undefined) return undefined;
+    if (value === undefined) return this.blockRead();
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
+  }
+
+  private blockRead(): undefined {
+    this.hasBlockedRead = true;
   }
 
   private refuseRead(resource: Resource, indices: readonly Value[], given: unknown): never {
@@ -436,7 +478,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         : indices.length === 1
           ? resource.readAt(this, indices[0] as Value)
           : resource.readPath(this, indices);
-    if (value === undefined) throw blockedSignal;
+    if (value === undefined) {
+      this.blockRead();
+      throw blockedSignal;
+    }
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
   }
 

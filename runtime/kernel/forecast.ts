@@ -9,7 +9,7 @@ import type { Attempt, Resource } from './resource.ts';
 /** A resource whose value is the time in milliseconds. */
 export interface TimeSource {
   readonly tickMilliseconds: number;
-  now(): number;
+  readingIn(evaluation: number): number;
 }
 
 /**
@@ -72,6 +72,7 @@ export class Forecast {
   candidates: Candidates | undefined = undefined;
   private readonly timed: readonly string[];
   private readonly frame: Frame;
+  private readonly evaluation: number;
   private clock: TimeSource | undefined = undefined;
   /** The resource of `source`: the clock, or a map that contains it. */
   private reference: Resource | undefined = undefined;
@@ -80,7 +81,8 @@ export class Forecast {
   /** Of the quotients so far, by number. */
   private paces: Pace[] | undefined = undefined;
 
-  constructor(timed: readonly string[], frame: Frame) {
+  constructor(timed: readonly string[], frame: Frame, evaluation: number) {
+    this.evaluation = evaluation;
     this.timed = timed;
     this.frame = frame;
   }
@@ -183,7 +185,7 @@ export class Forecast {
   private follow(clock: TimeSource): boolean {
     if (this.clock === undefined) {
       this.clock = clock;
-      this.reading = clock.now();
+      this.reading = clock.readingIn(this.evaluation);
     }
     return this.clock === clock;
   }

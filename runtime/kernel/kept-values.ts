@@ -4,7 +4,7 @@ import { clear } from './clear.ts';
 
 /**
  * Keeps the set of a `with` from one attempt at a section to the next. A section is a function of its reads and choices,
- * so a kept value is valid as long as the attempt repeats those of the previous one. A clock or a random resource may
+ * so a kept value is valid as long as the attempt repeats those of the previous one. A timer or a random resource may
  * not. Most sections need only one attempt, so nothing is noted before the second.
  */
 export class KeptValues {

@@ -10,8 +10,6 @@ import { MPCalContext } from './context.ts';
 import { ContextConfigError } from './errors.ts';
 import { stampOf } from './durable-state/stored-state.ts';
 import { nodeEnvironment } from './node-environment.ts';
-import { observed } from './observed-context.ts';
-import type { ContextClass } from './observed-context.ts';
 import { RecordedContext } from './recorded-context.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -45,9 +43,9 @@ export function newMPCalContext(
   settings.scheduler ??= nesting?.scheduler;
   settings.observer = nesting?.observer;
   const tracing = tracingOf(settings);
-  const Base: ContextClass = tracing === undefined ? MPCalContext : RecordedContext;
-  const Context = nesting === undefined ? Base : observed(Base);
-  return new Context(id, archetype, settings, tracing ?? { directory: '' });
+  return tracing === undefined
+    ? new MPCalContext(id, archetype, settings)
+    : new RecordedContext(id, archetype, settings, tracing);
 }
 
 /** Unwinds a factory as soon as it has named its archetype. */

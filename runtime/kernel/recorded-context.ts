@@ -14,7 +14,6 @@ import type { StateHome } from './durable-state/keeper.ts';
 import { stampOf } from './durable-state/stored-state.ts';
 import { hasElements } from './durable-state/tasks.ts';
 import { ContextConfigError } from './errors.ts';
-import type { ArchetypeError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
 import type { Resource } from './resource.ts';
@@ -151,9 +150,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return super.refuse(section, error);
   }
 
-  protected override veto(next: number | ArchetypeError): void {
+  protected override retry(): void {
     this.recorder.abort();
-    super.veto(next);
+    super.retry();
   }
 
   protected override decide(decider: Decider): Promise<boolean> {

@@ -2,6 +2,7 @@ import type { Value } from '../tla/index.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { Storage } from './environment.ts';
 import type { Forecast } from './forecast.ts';
+import type { Delay } from './patience.ts';
 
 /** A blocked section, parked on resources. */
 export interface Waiter {
@@ -26,6 +27,12 @@ export interface Attempt {
   readonly dependsOnStores?: readonly DurableStore[] | undefined;
   /** Kernel only. */
   readonly forecast?: Forecast | undefined;
+  /** Kernel only: the same number for all attempts that share one time. */
+  readonly evaluation?: number;
+  /** Kernel only: a read has blocked the attempt, and not a condition. */
+  readonly hasBlockedRead?: boolean;
+  /** Set it when an access blocks only until its I/O ends. Other choices then cannot overtake this one for ever. */
+  delay?: Delay | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
   /** Calls `listener` once, when the section has committed or the context has ended, whichever resources it used. */
@@ -270,8 +277,8 @@ export abstract class Resource {
   }
 
   /**
-   * Called before `abort` if the attempt has thrown. Return true if a read may have been stale. `preCommit` then follows
-   * the abort, and its veto makes the section run again instead of failing.
+   * Called before `abort` if the attempt has failed. Return true if a read may have been stale, or a write may yet be
+   * refused. `preCommit` then follows the abort, and its veto makes the section run again instead of failing.
    */
   doubtsReads(): boolean {
     return false;
@@ -280,6 +287,14 @@ export abstract class Resource {
   /** Called when a context with a store starts, even one that has finished before. Complete here what a crash cut off. */
   onStarting(scope: CommitScope): void {
     for (const inner of this.innerResources()) inner.onStarting(scope);
+  }
+
+  /**
+   * Kernel only: what a section locks, and later commits or aborts, if it has to wait. A resource that must stay readable
+   * gives up the section's state here. It returns a stand-in that has the section's changes, or nothing.
+   */
+  toLock(): Resource | undefined {
+    return this;
   }
 
   /** Called when the context stops during an asynchronous commit. A slow `preCommit` should then veto. */

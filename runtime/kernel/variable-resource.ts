@@ -80,6 +80,11 @@ export class FrameVariable extends VariableResource {
     this.field = field;
   }
 
+  /** The value that it will have once the section has committed. */
+  get current(): Value {
+    return this.readValue();
+  }
+
   protected override load(): Value {
     return valuesIn(this.frame)[this.field] as Value;
   }

@@ -41,6 +41,7 @@ interface Touched {
 interface Use {
   clock: Clock | undefined;
   group: string;
+  commits: number;
   isWritten: boolean;
   /** The resource has a clock for each message, so its users do not depend on each other. */
   readonly carriesClocks: boolean;
@@ -124,6 +125,8 @@ export class Recorder {
   private choices = '';
   private causes: Clock[] = [];
   private used: Use[] = [];
+  /** Each read, with the commits that its resource had had by then. */
+  private reads: (readonly [name: string, use: Use, commits: number])[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
   /** The events that the current access sees, as JSON. */
@@ -237,6 +240,7 @@ export class Recorder {
     this.causes = [];
     this.seen = undefined;
     this.used = [];
+    this.reads = [];
     this.replicated = undefined;
   }
 
@@ -247,6 +251,7 @@ export class Recorder {
       use = {
         clock: undefined,
         group: '',
+        commits: 0,
         isWritten: isReplicated,
         carriesClocks,
         readsFromHost,
@@ -273,6 +278,7 @@ export class Recorder {
     const isComputed = this.lastUse?.isWritten === true && !this.lastUse.readsFromHost;
     const kind = this.isReceiving ? 'receive' : isComputed ? 'read' : 'input';
     this.isReceiving = false;
+    if (this.lastUse !== undefined) this.reads.push([variable.name, this.lastUse, this.lastUse.commits]);
     if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
     this.accesses.push({ kind, variable, indices, value, seen: this.seen });
     this.seen = undefined;
@@ -308,7 +314,9 @@ export class Recorder {
    */
   commit(next: string, isHeld = false): Clock {
     this.aborts.commits += 1;
-    return this.log(`],"next":"${next}"${isHeld ? ',"held":true' : ''}`);
+    const clock = this.log(`],"next":"${next}"${isHeld ? ',"held":true' : ''}`);
+    for (const use of this.used) use.commits += 1;
+    return clock;
   }
 
   /** Logs that the messages and outputs of an event are leaving. So all that it depends on is on disk. */
@@ -346,7 +354,9 @@ export class Recorder {
       line = line + separator + (access.seen === undefined ? text : `${text.slice(0, -1)},${access.seen}]`);
       separator = ',';
     }
-    line += `${ending}${this.clockPrefix}${this.count}`;
+    const overtaken = this.reads.filter(([, use, commits]) => use.commits !== commits).map(([name]) => name);
+    line += overtaken.length === 0 ? ending : `${ending},"overtaken":${JSON.stringify(overtaken)}`;
+    line += `${this.clockPrefix}${this.count}`;
     for (const { prefix, count } of this.raisedEntries()) line += `${prefix}${count}`;
     return `${line}},"start":${this.startMicroseconds},"end":${this.target.nowMicroseconds()}}\n`;
   }

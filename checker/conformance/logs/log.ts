@@ -93,6 +93,8 @@ export interface LoggedEvent {
   readonly locals?: readonly LoggedAccess[] | undefined;
   /** Its messages and outputs wait for a disk. See `LoggedStart.released`. */
   readonly isHeld?: boolean;
+  /** The variables that another section has used between this one's read and its commit. */
+  readonly overtaken?: readonly unknown[] | undefined;
   readonly accesses: readonly LoggedAccess[];
   /** May omit entries that follow from earlier events. */
   readonly clock: readonly ClockEntry[];

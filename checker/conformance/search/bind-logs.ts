@@ -47,6 +47,9 @@ interface Draft {
   readonly shared: { readonly access: LoggedAccess; readonly target: SharedVariable }[];
 }
 
+/** Others use these during a slow commit, so the section's read may be older than the state in which it commits. */
+const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
+
 const otherSpecHint = 'Check that the program was built from this version of the spec.';
 
 /** Resolves the processes, labels and variables of logs. Throws LogProblem for names that the spec lacks. */
@@ -242,7 +245,9 @@ class Binder {
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
         const { kind, indices, isMessage, replica } = access;
         const part = this.parts.numberOf(slot, indices);
-        const isInput = kind === 'read' && this.exemptions.isInput(names);
+        const isOvertaken =
+          logged.overtaken?.includes(access.variable) === true && neverLocked.has(macro?.name);
+        const isInput = kind === 'read' && (this.exemptions.isInput(names) || isOvertaken);
         const changes = (!logged.isAborted || slot === slotInDoubt) && (kind === 'write' || isChangedByReads);
         if (!isInput) touched.set(part, changes || touched.get(part) === true);
         const isModelled = kind === 'read' && isMessage !== true && macro?.validate !== undefined;

@@ -14,7 +14,7 @@ import { shortName } from '../binding.ts';
 import { ContextConfigError, reasonOf } from '../errors.ts';
 import { resourceBehind } from '../named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
-import type { FrameVariable } from '../variable-resource.ts';
+import { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
@@ -182,23 +182,27 @@ export class StateKeeper {
       const isMain = routine === this.routines.main;
       for (const name of isMain ? this.variableNames : routine.variables) {
         const value = valuesIn(frame)[routine.fieldOf(name)] as Value;
-        try {
-          if (typeof value === 'object' && !known.includes(value)) encodeValue(enclosed(value));
-        } catch (cause) {
-          const message = `the variable ${name} cannot be stored: ${reasonOf(cause)}. Give it a finite value, or make it a definition.`;
-          const label =
-            (isMain ? this.changedAt[this.variableNames.indexOf(name)] : undefined) ?? routine.name;
-          return { label, problem: new ContextConfigError(message, { cause }) };
-        }
+        const problem = known.includes(value) ? undefined : problemOfStoring(name, value);
+        if (problem === undefined) continue;
+        const label = (isMain ? this.changedAt[this.variableNames.indexOf(name)] : undefined) ?? routine.name;
+        return { label, problem };
       }
     }
     return undefined;
   }
 
-  /** Throws if an instance could not store the frames that end in `top`. */
-  requireStorable(top: Frame): void {
-    const found = this.instance && this.variableWithoutEncoding(top, this.lastValues);
-    if (found !== undefined) throw found.problem;
+  /** Throws if an instance could not store the frames that end in `top`, once the `touched` resources have committed. */
+  requireStorable(top: Frame, touched: readonly Resource[] = []): void {
+    if (this.instance === undefined) return;
+    let problem = this.variableWithoutEncoding(top, this.lastValues)?.problem;
+    // After a tail call, only a reference leads to a variable of the caller.
+    const fields: unknown[] = top.caller === undefined ? [] : Object.values(top);
+    for (const field of [...touched, ...fields]) {
+      const variable = resourceBehind(field as Resource);
+      if (variable instanceof FrameVariable && !this.lastValues.includes(variable.current))
+        problem ??= problemOfStoring(variable.field, variable.current);
+    }
+    if (problem !== undefined) throw problem;
   }
 
   private restored(
@@ -238,6 +242,16 @@ export class StateKeeper {
 
   private labelName(label: number): string {
     return shortName(this.sections[label]?.name ?? 'Done');
+  }
+}
+
+function problemOfStoring(name: string, value: Value): Error | undefined {
+  try {
+    if (typeof value === 'object') encodeValue(enclosed(value));
+    return undefined;
+  } catch (cause) {
+    const message = `the variable ${name} cannot be stored: ${reasonOf(cause)}. Give it a finite value, or make it a definition.`;
+    return new ContextConfigError(message, { cause });
   }
 }
 

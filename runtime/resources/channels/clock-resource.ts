@@ -38,6 +38,7 @@ export class ClockResource extends Resource {
   /** The largest lead that the time of day has had over the monotonic clock, since it was last set far back. */
   private offsetMilliseconds = -Infinity;
   private reading: number | undefined = undefined;
+  private evaluation: number | undefined = undefined;
   private closed = false;
 
   constructor(options: ClockOptions) {
@@ -94,8 +95,7 @@ export class ClockResource extends Resource {
   }
 
   override park(waiter: Waiter): void {
-    // While another section's commit has locked the clock, reads block.
-    const deadline = this.owner === undefined ? waiter.forecast?.deadlineOn(this) : undefined;
+    const deadline = waiter.forecast?.deadlineOn(this);
     if (deadline === undefined || waiter.forecast?.isFleeting === true)
       warnOfPoorWait(waiter, this.environment);
     if (deadline === undefined) super.park(waiter);
@@ -111,12 +111,21 @@ export class ClockResource extends Resource {
     if (!this.sleepers.delete(waiter)) super.unpark(waiter);
   }
 
+  /** Kernel only: the time of all attempts of an evaluation. An attempt that belongs to none has its own. */
+  readingIn(evaluation: number | undefined): number {
+    if (evaluation !== this.evaluation) this.reading = undefined;
+    this.evaluation = evaluation;
+    return (this.reading ??= this.now());
+  }
+
+  override toLock(): undefined {}
+
   override commit(): void {
-    this.reading = undefined;
+    this.abort();
   }
 
   override abort(): void {
-    this.reading = undefined;
+    if (this.evaluation === undefined) this.reading = undefined;
   }
 
   override close(): Promise<void> {
@@ -129,7 +138,7 @@ export class ClockResource extends Resource {
 
   protected override readValue(attempt: Attempt): number {
     if (this.closed) throw closedError('clock');
-    return attempt.forecast?.readingOf(this) ?? (this.reading ??= this.now());
+    return attempt.forecast?.readingOf(this) ?? this.readingIn(attempt.evaluation);
   }
 
   protected override onParked(): void {

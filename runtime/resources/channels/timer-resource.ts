@@ -11,6 +11,18 @@ const shortestWarnedMilliseconds = 1000;
 /** The durable archetypes whose timers have caused a warning. */
 const warned = new WeakMap<Environment, Set<string>>();
 
+/** The write of a section whose commit is under way. */
+class PendingRestart extends Resource {
+  override readonly commit: () => void;
+
+  constructor(restart: () => void) {
+    super();
+    this.commit = restart;
+  }
+
+  override abort(): void {}
+}
+
 /**
  * A randomised timer. Each reset draws a delay from [timeout, timeout + offset). A read
  * returns TRUE once that delay has passed, and repeated reads in a section agree. Writing any value resets the timer on
@@ -68,6 +80,19 @@ export class TimerResource extends Resource {
     this.readFalse = false;
     if (!restarts) return;
     this.resetWritten = false;
+    this.restart();
+  }
+
+  /** Only a section that uses up an expiry keeps others out. A subclass with its own `commit` may have more state. */
+  override toLock(): Resource | undefined {
+    const { resetWritten } = this;
+    const usesExpiry = this.reading === true && (resetWritten || this.restartsOnRead);
+    if (usesExpiry || this.commit !== TimerResource.prototype.commit) return this;
+    this.abort();
+    return resetWritten ? new PendingRestart(() => this.restart()) : undefined;
+  }
+
+  private restart(): void {
     const now = this.environment.clock.nowMilliseconds();
     const wasDue = now >= this.dueMilliseconds;
     this.reset(now);

@@ -22,7 +22,7 @@ export class FileResource extends Resource implements Outlet {
   private readonly recovery: Recovery;
   /** The content read from disk. Cached until a section that read it commits, or the file changes. */
   private content: string | undefined = undefined;
-  private loading = false;
+  private loading: Promise<unknown> | undefined = undefined;
   /** The error of the last load, to be thrown in the section that started it. */
   private loadFailure: ResourceError | undefined = undefined;
   private stopWatching: (() => void) | undefined = undefined;
@@ -66,7 +66,14 @@ export class FileResource extends Resource implements Outlet {
     scope.follow?.(this);
     const store = scope.dependsOnStores?.[0];
     const onPublished = store && RedoLog.of(store).add(this.recovery.home, this.path, written);
-    scope.release(() => this.publish(staged, onPublished));
+    scope.release(
+      () => this.publish(staged, onPublished),
+      () => {
+        this.discard(staged);
+        this.endPublishing();
+        this.wake();
+      },
+    );
     this.wake();
   }
 
@@ -104,7 +111,7 @@ export class FileResource extends Resource implements Outlet {
       this.loadFailure = undefined;
       throw failure;
     }
-    this.load();
+    attempt.delay = { resource: this, work: (this.loading ??= this.load()) };
     return undefined;
   }
 
@@ -159,17 +166,15 @@ export class FileResource extends Resource implements Outlet {
     return this.recovery.isDone(attempt.dependsOnStores);
   }
 
-  private load(): void {
-    if (this.loading) return;
-    this.loading = true;
-    this.files
+  private load(): Promise<unknown> {
+    return this.files
       .read(this.path)
       .then(
         (content) => (this.content = content),
         (error: unknown) => (this.loadFailure = fileError(this.path, 'read', error)),
       )
       .finally(() => {
-        this.loading = false;
+        this.loading = undefined;
         this.wake();
       })
       .catch(() => undefined);
@@ -201,6 +206,10 @@ export class FileResource extends Resource implements Outlet {
       this.broken.fail(fileError(this.path, 'written', error));
       this.wake();
     }
+    this.endPublishing();
+  }
+
+  private endPublishing(): void {
     this.publishing -= 1;
     if (this.publishing === 0) this.unpublished = undefined;
   }

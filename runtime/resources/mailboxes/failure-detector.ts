@@ -145,6 +145,8 @@ class Suspicion extends Resource {
     this.wake();
   }
 
+  override toLock(): undefined {}
+
   override commit(): void {
     // Sections only read it.
   }

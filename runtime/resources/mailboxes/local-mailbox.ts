@@ -157,15 +157,22 @@ export class LocalMailbox extends Resource implements Inbox {
   private sendOwn(own: readonly Received[], scope: CommitScope & Witness): void {
     const { clock } = scope;
     const sent = clock === undefined ? own : own.map((message) => ({ ...message, clock }));
+    const sentBytes = sent.reduce((sum, { bytes }) => sum + bytes, 0);
     this.unreleased += sent.length;
-    this.unreleasedBytes += sent.reduce((sum, { bytes }) => sum + bytes, 0);
-    scope.release(() => this.deliver(sent));
+    this.unreleasedBytes += sentBytes;
+    const arrive = (messages: readonly Received[]): void => {
+      this.unreleased -= sent.length;
+      this.unreleasedBytes -= sentBytes;
+      this.deliver(messages);
+    };
+    scope.release(
+      () => arrive(sent),
+      () => arrive([]),
+    );
   }
 
   private deliver(messages: readonly Received[]): void {
-    this.unreleased -= messages.length;
     for (const message of messages) {
-      this.unreleasedBytes -= message.bytes;
       if (this.dropsOverflow && this.isFull) this.registration.noteDropped();
       else this.push(message);
     }

@@ -1,23 +1,31 @@
 import type { Clock, Timer } from '../../kernel/environment.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { setLongTimer } from '../../timers.ts';
+import { Alarm } from '../channels/alarm.ts';
 import type { InnerArchetypes } from './inner-archetypes.ts';
+import { nextMoment } from './section.ts';
 import type { Party, Section } from './section.ts';
 import { Transaction } from './transaction.ts';
-import type { Access, Outcome } from './transaction.ts';
+import type { Access, Outcome, Remembered } from './transaction.ts';
 
 const immediateRetries = 3;
+const shortestRetryMilliseconds = 2;
 const longestRetryMilliseconds = 1_000;
+/** A section that leaves this many answers in a row unused is restless. */
+const mostUnusedAnswers = 2;
 
 /**
  * Gives the one transaction of a nested resource to one section at a time, the *holder*, and runs its exchanges in order.
  * A section holds it from its first request until it commits, takes another branch, blocks on something else, or lets its
  * lease end.
+ *
+ * The protocol has no message for a change. So an answer on which a section blocks always expires after a delay. A sign of
+ * a change only makes that sooner.
  */
 export class Arbiter implements Party {
   readonly transaction: Transaction;
-  /** The last attempt that has blocked on answers from before its section. */
-  guess: { readonly section: Section; readonly accesses: readonly Access[] } | undefined = undefined;
+  /** Grows whenever the sections that were turned away may try again. */
+  round = 0;
   private readonly inner: InnerArchetypes;
   private readonly clock: Clock;
   private readonly wakeSections: () => void;
@@ -29,19 +37,29 @@ export class Arbiter implements Party {
   private hasVoted = false;
   private readonly waiting = new Set<Section>();
   private work: Promise<unknown> = Promise.resolve();
-  /** Other answers than the remembered ones are possible by now. */
-  private isStale = false;
-  private retries = 0;
-  private readonly timers: { lease?: Timer; retry?: Timer } = {};
+  /** Answers from before this moment have expired. */
+  private expiry = 0;
+  /** Its value when the holder came. The holder keeps its answers until it has tried all its choices. */
+  private expiryOfHolder = 0;
+  private readonly alarm: Alarm;
+  /** The requests may themselves cause the signs of a change, so only a few count between two alarms. */
+  private signs = 0;
+  private unusedAnswers = 0;
+  private lease: Timer | undefined = undefined;
 
   constructor(inner: InnerArchetypes, clock: Clock, wakeSections: () => void) {
     this.inner = inner;
     this.clock = clock;
     this.wakeSections = wakeSections;
     this.transaction = new Transaction(inner);
+    this.alarm = new Alarm(clock, () => {
+      this.signs = 0;
+      this.expire();
+    });
     inner.ending.onFailure(() => {
-      for (const timer of Object.values(this.timers)) timer.cancel();
-      this.wake();
+      this.lease?.cancel();
+      this.alarm.disarm();
+      wakeSections();
     });
   }
 
@@ -64,12 +82,33 @@ export class Arbiter implements Party {
     return this.turnAway(section);
   }
 
+  /** The answer, if it was given while the section ran and has not expired. */
+  validFor(section: Section, known: Remembered | undefined): Remembered | undefined {
+    const expiry = section === this.holder ? this.expiryOfHolder : this.expiry;
+    if (known === undefined || known.askedAt < Math.max(section.began, expiry)) return undefined;
+    if (known.askedAt === this.transaction.lastAskedAt) this.unusedAnswers = 0;
+    return known;
+  }
+
+  /**
+   * An attempt has used an answer and not committed. The delay is the time that the section has waited so far.
+   * @param isDelayed It waits for a further read, which the answer must sooner or later outlast.
+   */
+  askAgainLater(section: Section, isDelayed: boolean): void {
+    if (this.inner.ending.failure !== undefined) return;
+    const now = this.clock.nowMilliseconds();
+    const waited = now - (section.blockedSinceMilliseconds ??= now);
+    const delay = isDelayed ? Math.max(waited, section.lease) : Math.min(waited, longestRetryMilliseconds);
+    this.alarm.arm(now + Math.max(delay, shortestRetryMilliseconds));
+  }
+
   /** Sends the accesses, and wakes the section when the answers are there. */
   read(section: Section, accesses: readonly Access[]): void {
     this.claim(section);
     this.turnAway(section);
     if (this.reader !== undefined) return;
     this.reader = section;
+    if (this.unusedAnswers++ >= mostUnusedAnswers && accesses.length > 1) section.isRestless = true;
     this.inBackground(async () => {
       await this.send(section, accesses);
       this.reader = undefined;
@@ -101,8 +140,8 @@ export class Arbiter implements Party {
       await this.transaction.commit();
       this.holder = undefined;
       this.isDeciding = false;
-      this.retries = 0;
-      this.refresh();
+      this.signs = 0;
+      this.expire();
     });
   }
 
@@ -117,39 +156,27 @@ export class Arbiter implements Party {
     });
   }
 
-  /** @param isCertain A variable has another value. Otherwise the archetypes have only taken a step of their own. */
+  /** See `ChangeDetector`. During a transaction, most signs are its own. */
   changed(isCertain: boolean): void {
-    this.isStale = true;
-    this.transaction.isOutdated ||= isCertain;
-    if (this.refresh()) this.retries = 0;
+    const { transaction } = this;
+    transaction.isOutdated ||= isCertain;
+    if (transaction.lastAskedAt < this.expiry || (transaction.isOpen && !isCertain)) return;
+    if ((isCertain && !transaction.isOpen) || (this.signs += 1) <= immediateRetries) this.expire();
   }
 
   isAwaitedBy(section: Section): boolean {
     return this.waiting.has(section);
   }
 
-  checkGuesses(section: Section): void {
-    const { guess } = this;
-    this.guess = undefined;
-    if (guess?.section === section && !this.isTakenFrom(section)) this.read(section, guess.accesses);
-  }
-
-  dropGuesses(section: Section): void {
-    if (this.guess?.section !== section) return;
-    this.guess = undefined;
-    if (this.reader === undefined && (this.holder ?? section) === section) this.transaction.forget();
-  }
-
   letGo(section: Section): void {
     this.waiting.delete(section);
     if (this.holder !== section || this.isDeciding) return;
     this.holder = undefined;
-    this.timers.lease?.cancel();
+    this.lease?.cancel();
     this.inBackground(async () => {
       if (this.holder === undefined) await this.transaction.abort();
-      if (this.isStale && this.isFree()) this.retry();
     });
-    if (this.waiting.size > 0) this.wake();
+    if (this.waiting.size > 0 || this.expiry > this.expiryOfHolder) this.wake();
   }
 
   private async replay(section: Section, accesses: readonly Access[], attempt: Attempt): Promise<boolean> {
@@ -180,7 +207,7 @@ export class Arbiter implements Party {
   private async send(section: Section, accesses: readonly Access[]): Promise<Outcome> {
     const outcome = await this.transaction.send(section, accesses);
     // Only another try can show how long a refusal lasts.
-    if (outcome === 'refused') this.isStale = true;
+    if (outcome === 'refused' && (section.refusals += 1) <= immediateRetries) this.expire();
     return outcome;
   }
 
@@ -193,8 +220,13 @@ export class Arbiter implements Party {
   }
 
   private claim(section: Section): void {
+    if (this.holder !== section) {
+      this.expiryOfHolder = this.expiry;
+      this.unusedAnswers = 0;
+      this.transaction.disown();
+    }
     this.holder = section;
-    this.timers.lease?.cancel();
+    this.lease?.cancel();
   }
 
   private turnAway(section: Section): false {
@@ -205,40 +237,27 @@ export class Arbiter implements Party {
   private startLease(): void {
     const { holder } = this;
     if (holder === undefined || this.isDeciding || this.reader !== undefined) return;
-    this.after('lease', holder.lease, () => holder.leaseEnded(this));
+    this.lease?.cancel();
+    if (this.inner.ending.failure === undefined)
+      this.lease = setLongTimer(this.clock, holder.lease, () => holder.leaseEnded(this));
   }
 
-  private isFree(): boolean {
-    return this.holder === undefined && this.reader === undefined && !this.transaction.isOpen;
-  }
-
-  /** The requests may themselves have caused the change, so these retries slow down. */
-  private retry(): void {
-    const slowRetries = (this.retries += 1) - immediateRetries;
-    if (slowRetries <= 0) this.refresh();
-    else this.after('retry', Math.min(2 ** slowRetries, longestRetryMilliseconds), () => this.refresh());
-  }
-
-  /** Forgets the answers and wakes the sections that saw them, unless a transaction depends on them. */
-  private refresh(): boolean {
-    if (!this.isFree()) return false;
-    this.timers.retry?.cancel();
-    this.isStale = false;
-    this.transaction.forget();
-    this.inner.changes.reset();
+  private expire(): void {
+    this.expiry = nextMoment();
+    this.alarm.disarm();
+    if (this.holder === undefined && this.reader === undefined && !this.transaction.isOpen) {
+      this.transaction.forget();
+      this.inner.changes.reset();
+    }
     this.wake();
-    return true;
   }
 
+  /** The end of a read wakes the sections, and so does the kernel after a vote. */
   private wake(): void {
+    if (this.reader !== undefined || this.isDeciding) return;
+    this.round += 1;
     this.waiting.clear();
     this.wakeSections();
-  }
-
-  private after(timer: 'lease' | 'retry', delayMilliseconds: number, action: () => void): void {
-    this.timers[timer]?.cancel();
-    if (this.inner.ending.failure === undefined)
-      this.timers[timer] = setLongTimer(this.clock, delayMilliseconds, action);
   }
 
   /** The next access reports a failure of the archetypes. */

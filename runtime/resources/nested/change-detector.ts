@@ -1,56 +1,39 @@
-import type { MPCalContext } from '../../kernel/context.ts';
+import type { StepObserver } from '../../kernel/config.ts';
 import type { Attempt, Resource, Waiter } from '../../kernel/resource.ts';
-import type { AnswerChannel, RequestChannel } from './protocol.ts';
+import { AnswerChannel, RequestChannel } from './protocol.ts';
 
 /**
- * Notices when the answers of nested archetypes may have changed, because the protocol has no message for that. A change
- * is a step that they take on their own, or a wake-up from a resource that they read for an answer.
- *
- * The steps that serve a request must not count. Otherwise each read would cause the next one.
+ * Reports each step of nested archetypes, and each wake-up of a resource that they have used during a request. The change
+ * is *certain* if one of them has used a variable for the answers so far, and another archetype has changed it since.
  */
-export class ChangeDetector {
+export class ChangeDetector implements StepObserver {
   private readonly requests: RequestChannel;
-  private readonly answers: AnswerChannel;
   private readonly onChange: (isCertain: boolean) => void;
-  /** The contexts whose last step served a request. */
-  private readonly serving = new Set<MPCalContext>();
-  /** The labels at which requests are taken or taken over. A context that is back at one has finished serving. */
-  private readonly restingLabels = new Set<string | undefined>();
-  /** The resources that serving steps have used. */
-  private readonly watched = new Map<Resource, Waiter>();
-  private readonly read = new Set<Resource>();
-  /** Those that they have changed, such as a channel to another nested archetype. */
-  private readonly handedOn = new Set<Resource>();
-  private isServingStep = false;
+  private readonly watched = new Map<Resource, Waiter & { readonly users: Set<Attempt> }>();
+  private readonly everUsed = new WeakSet<Resource>();
+  /** The nested context whose resources are committing. */
+  private writer: Attempt | undefined = undefined;
 
-  constructor(requests: RequestChannel, answers: AnswerChannel, onChange: (isCertain: boolean) => void) {
+  constructor(requests: RequestChannel, onChange: (isCertain: boolean) => void) {
     this.requests = requests;
-    this.answers = answers;
     this.onChange = onChange;
   }
 
-  /** Classifies a step before its resources commit. */
-  committing(context: MPCalContext, touched: readonly Resource[], inputs: ReadonlySet<Resource>): void {
-    const others = touched.filter((resource) => resource !== this.requests && resource !== this.answers);
-    const continues =
-      this.serving.has(context) &&
-      !this.restingLabels.has(context.currentLabel) &&
-      (this.requests.open?.isTaken === true || inputs.size === 0);
-    const takesOver = inputs.size > 0 && [...inputs].every((resource) => this.handedOn.has(resource));
-    if (inputs.has(this.requests) || (takesOver && !continues)) this.restingLabels.add(context.currentLabel);
-    this.isServingStep = others.length < touched.length || continues || takesOver;
-    if (this.isServingStep) {
-      this.serving.add(context);
-      for (const resource of others) this.watch(resource);
-      for (const resource of inputs) this.read.add(resource);
-    } else {
-      this.serving.delete(context);
-      this.onChange(false);
-    }
+  committing(context: Attempt, touched: readonly Resource[]): void {
+    this.writer = context;
+    if (this.requests.open === undefined) return;
+    for (const resource of touched)
+      if (!(resource instanceof RequestChannel || resource instanceof AnswerChannel))
+        this.usersOf(resource).add(context);
   }
 
   committed(): void {
-    this.isServingStep = false;
+    this.writer = undefined;
+    this.onChange(false);
+  }
+
+  mayNeed(resource: Resource): boolean {
+    return this.everUsed.has(resource);
   }
 
   /** True if the attempt has locked a resource that served the answers so far. */
@@ -62,22 +45,24 @@ export class ChangeDetector {
   reset(): void {
     for (const [resource, waiter] of this.watched) resource.unpark(waiter);
     this.watched.clear();
-    this.read.clear();
-    this.handedOn.clear();
   }
 
-  private watch(resource: Resource): void {
-    if (this.watched.has(resource)) return;
+  private usersOf(resource: Resource): Set<Attempt> {
+    const known = this.watched.get(resource);
+    if (known !== undefined) return known.users;
+    const users = new Set<Attempt>();
     const valueNow = (): unknown => ('value' in resource ? resource.value : undefined);
     let value = valueNow();
     const wake = (): void => {
       const before = value;
       value = valueNow();
-      if (this.isServingStep) this.handedOn.add(resource);
-      else if (this.read.has(resource)) this.onChange(value !== before);
+      this.onChange(value !== before && [...users].some((user) => user !== this.writer));
     };
-    const waiter = { wake };
+    const waiter = { wake, users };
     this.watched.set(resource, waiter);
-    resource.park(waiter);
+    this.everUsed.add(resource);
+    // A clock would report every tick.
+    if (resource.deadlineOf === undefined) resource.park(waiter);
+    return users;
   }
 }

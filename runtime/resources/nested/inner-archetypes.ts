@@ -31,7 +31,7 @@ export class InnerArchetypes {
     onChange: (isCertain: boolean) => void,
   ) {
     const answers = new AnswerChannel(this.requests);
-    this.changes = new ChangeDetector(this.requests, answers, onChange);
+    this.changes = new ChangeDetector(this.requests, onChange);
     const created = createNested({ scheduler, observer: this.changes }, () =>
       factory(this.requests, answers),
     );

@@ -42,7 +42,7 @@ const commitPatienceMilliseconds = 5_000;
 /**
  * A resource that archetypes implement. Sections are synchronous, so a read blocks until its answer is there, and the
  * next attempt replays the answers so far. A write is sent with the next read or with the commit. Before a section
- * commits, all its accesses have been answered in one transaction of its own, exactly as it saw them.
+ * commits or fails, all its accesses have been answered in one transaction of its own, exactly as it saw them.
  */
 export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   declare readonly '~read'?: Supplies<Read>;
@@ -58,7 +58,8 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private section = this.outsider;
   private accesses: Access[] = [];
   private position: Remembered | undefined = undefined;
-  private hasGuessed = false;
+  /** The running attempt, once it has used an answer. */
+  private answered: Attempt | undefined = undefined;
   /** The accesses of an attempt that has thrown, until `preCommit` checks them. */
   private doubted: readonly Access[] | undefined = undefined;
   /** Set from the vote until the section has committed or aborted. Ends the wait for the archetypes. */
@@ -91,22 +92,22 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   }
 
   override doubtsReads(): boolean {
-    if (this.accesses.some(({ request }) => request === readRequest)) this.doubted = this.accesses;
+    if (this.accesses.length > 0) this.doubted = this.accesses;
     return this.doubted !== undefined;
   }
 
   override preCommit(attempt: Attempt): Verdict {
-    const { arbiter, doubted } = this;
-    const accesses = doubted ?? this.accesses;
+    const { arbiter } = this;
+    const accesses = this.doubted ?? this.accesses;
     if (accesses.length === 0) return true;
-    this.doubted = undefined;
-    this.hasGuessed = this.isStopping = false;
+    this.doubted = this.answered = undefined;
+    this.isStopping = false;
     return new Promise((resolve, reject) => {
       const giveUp = (this.giveUp = () => resolve(false));
       const isWanted = (): boolean => this.giveUp === giveUp;
       arbiter
         .confirm(this.section, accesses, attempt)
-        .then((isConfirmed) => isConfirmed && isWanted() && (doubted !== undefined || arbiter.vote()))
+        .then((isConfirmed) => isConfirmed && isWanted() && arbiter.vote())
         .then(resolve, reject);
     });
   }
@@ -137,12 +138,12 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   }
 
   override abort(): void {
-    const { arbiter, section, accesses } = this;
-    if (this.hasGuessed) arbiter.guess = { section, accesses };
+    const { arbiter, section, answered } = this;
+    if (answered !== undefined && section !== this.outsider)
+      arbiter.askAgainLater(section, answered.hasBlockedRead === true);
     if (this.giveUp !== undefined) arbiter.vetoed();
     this.accesses = [];
-    this.hasGuessed = false;
-    this.giveUp = undefined;
+    this.answered = this.giveUp = undefined;
   }
 
   override park(waiter: Waiter): void {
@@ -159,24 +160,25 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   }
 
   protected override readValue(attempt: Attempt): Value | undefined {
-    if (!this.admits(attempt)) return undefined;
+    if (!this.admits(attempt)) return this.delay(attempt);
     const { section, accesses } = this;
-    const known = this.lookUp(readRequest);
-    if (known === undefined)
+    const known = this.lookUp(readRequest, attempt);
+    if (known === undefined) {
       this.arbiter.read(section, [...accesses, { request: readRequest, answer: undefined }]);
-    if (known?.answer === undefined) return undefined;
+      return this.delay(attempt);
+    }
+    if (known.answer === undefined) return undefined;
+    requireType(this.options.reads, known.answer, 'the answer of a nested archetype');
     accesses.push({ request: readRequest, answer: known.answer });
     this.position = known;
-    this.hasGuessed ||= known.askedAt < section.began;
-    requireType(this.options.reads, known.answer, 'the answer of a nested archetype');
     return known.answer;
   }
 
   protected override writeValue(value: Value, attempt: Attempt): boolean {
     requireType(this.options.writes, value, 'a write to a nested archetype');
-    if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section)) return false;
+    if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section)) return this.delay(attempt) ?? false;
     const request = writeRequest(value);
-    const known = this.lookUp(request);
+    const known = this.lookUp(request, attempt);
     if (known !== undefined && known.answer === undefined) return false;
     this.accesses.push({ request, answer: true });
     this.position = known;
@@ -196,13 +198,28 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private admits(attempt: Attempt): boolean {
     this.inner.requireRunning();
     if (this.accesses.length > 0) return true;
+    this.doubted = undefined;
     this.section = Section.of(attempt) ?? this.outsider;
     return this.arbiter.admits(this.section);
   }
 
-  private lookUp(request: Value): Remembered | undefined {
-    const { remembered } = this.arbiter.transaction;
-    return (this.accesses.length === 0 ? remembered : this.position?.next)?.get(request);
+  private lookUp(request: Value, attempt: Attempt): Remembered | undefined {
+    const { arbiter } = this;
+    const answers = this.accesses.length === 0 ? arbiter.transaction.remembered : this.position?.next;
+    const known = arbiter.validFor(this.section, answers?.get(request));
+    if (known?.answer !== undefined) this.answered = attempt;
+    else if (known !== undefined) arbiter.askAgainLater(this.section, false);
+    return known;
+  }
+
+  /** Blocks an access that has no answer yet. */
+  private delay(attempt: Attempt): undefined {
+    const keeps = (other: Resource): boolean => !this.inner.changes.mayNeed(other);
+    attempt.delay = {
+      resource: this,
+      work: this.arbiter.round,
+      keeps: this.section.isRestless ? keeps : undefined,
+    };
   }
 }
 

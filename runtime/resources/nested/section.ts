@@ -4,10 +4,6 @@ import type { Attempt } from '../../kernel/resource.ts';
 export interface Party {
   /** The section is blocked until this resource has an answer, or is free. */
   isAwaitedBy(section: Section): boolean;
-  /** Asks again for the answers on which the section has just blocked, if they are older than the section. */
-  checkGuesses(section: Section): void;
-  /** Forgets such answers. Otherwise a branch could block on them for ever, while another always commits. */
-  dropGuesses(section: Section): void;
   /** Aborts the section's transaction, if it has one. */
   letGo(section: Section): void;
 }
@@ -37,6 +33,11 @@ export class Section {
   replays: Promise<boolean>[] = [];
   /** The commits that failed since the last lease ended, because an answer had changed. */
   surprises = 0;
+  refusals = 0;
+  /** The time at which it first blocked on an answer. */
+  blockedSinceMilliseconds: number | undefined = undefined;
+  /** It writes another value at each attempt, such as the time, and then reads. */
+  isRestless = false;
   private readonly parties = new Set<Party>();
   private leaseMilliseconds = firstLeaseMilliseconds;
   private restarts = 0;
@@ -54,7 +55,6 @@ export class Section {
     sections.set(attempt, section);
     attempt.afterSection(() => {
       sections.delete(attempt);
-      if (!section.isWaiting()) for (const party of section.parties) party.dropGuesses(section);
       section.letGo();
     });
     return section;
@@ -84,7 +84,6 @@ export class Section {
 
   /** All choices have blocked. The transactions end, unless the section is likely to continue them. */
   parked(): void {
-    for (const party of this.parties) party.checkGuesses(this);
     // Answers that differ each time must be kept while the section waits for a slow read, such as of a file.
     if (!this.isWaiting() && this.surprises < 2) this.letGo();
   }

@@ -9,7 +9,7 @@ import type { Section } from './section.ts';
 /** The last answer to a sequence of reads and writes, and to each of its continuations that has been sent. */
 export interface Remembered {
   readonly answer: Answer;
-  /** The moment of the request. To a section that began later, the answer is only a guess. */
+  /** The moment of the request. A section that began later never sees the answer. */
   readonly askedAt: number;
   readonly next: ValueMap<Remembered>;
 }
@@ -35,6 +35,8 @@ export class Transaction {
   isOutdated = false;
   /** It was refused or asked to vote, so it takes no more reads and writes. */
   isEnding = false;
+  /** The moment of the last read or write. */
+  lastAskedAt = 0;
   private readonly inner: InnerArchetypes;
   /** The only section that may continue the transaction. */
   private section: Section | undefined = undefined;
@@ -62,6 +64,11 @@ export class Transaction {
   forget(): void {
     this.remembered = new ValueMap();
     this.answers = 0;
+    this.disown();
+  }
+
+  /** Lets no section continue the open transaction. */
+  disown(): void {
     this.section = undefined;
   }
 
@@ -82,7 +89,7 @@ export class Transaction {
       if (known === undefined || index === this.sent.length) {
         this.sent.push(request);
         if (known === undefined) this.answers += 1;
-        const askedAt = nextMoment();
+        const askedAt = (this.lastAskedAt = nextMoment());
         const answer = await this.inner.ask(request);
         // The continuations stay. Otherwise, two branches that begin with a changing answer would erase each other.
         next.set(request, (known = { answer, askedAt, next: known?.next ?? new ValueMap() }));

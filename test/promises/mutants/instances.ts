@@ -76,7 +76,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-value-fails-store',
     promise: 'A failure ends only its own instance.',
     file: 'runtime/kernel/durable-state/keeper.ts',
-    edit: ['if (found !== undefined) throw found.problem;', 'void found;'],
+    edit: ['if (problem !== undefined) throw problem;', ''],
     caughtBy: [[requests, 'by %s parks that instance at its last commit']],
   },
   {

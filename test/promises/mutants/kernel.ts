@@ -226,17 +226,14 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'decides-despite-late-veto',
     promise: 'If another resource vetoes, the other replicas never hear of the section.',
     file: 'runtime/kernel/committer.ts',
-    edit: [
-      'if (!(await Promise.all(verdicts)).every(Boolean)) return false;',
-      'await Promise.all(verdicts);',
-    ],
+    edit: ['if (agreed && decider !== undefined) {', 'if (decider !== undefined) {'],
     caughtBy: [['runtime/kernel/context.test.ts', 'asks no decider if %s']],
   },
   {
     name: 'late-yes-overrules-veto',
     promise: 'A section commits only if no resource vetoes.',
     file: 'runtime/kernel/committer.ts',
-    edit: ['else if (agreed && verdicts.every(Boolean))', 'else if (verdicts.every(Boolean))'],
+    edit: ['[agreed, ...(pending ?? [])]', 'pending ?? []'],
     caughtBy: [
       ['runtime/kernel/context.test.ts', "does not let one resource's late approval overrule another's veto"],
     ],
@@ -305,6 +302,60 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/node/interference.test.ts',
         'inspect keeps the write of a commit that another section waits for',
+      ],
+    ],
+  },
+  {
+    name: 'clock-locked',
+    promise: 'Reading a clock never blocks.',
+    file: 'runtime/resources/channels/clock-resource.ts',
+    edit: ['override toLock(): undefined {}', ''],
+    caughtBy: [['runtime/kernel/slow-sections.test.ts', 'keeps no other section from %s']],
+  },
+  {
+    name: 'time-per-attempt',
+    promise: 'All attempts at a section read one time.',
+    file: 'runtime/resources/channels/clock-resource.ts',
+    edit: ['if (this.evaluation === undefined) this.reading', 'this.reading'],
+    caughtBy: [['runtime/kernel/slow-sections.test.ts', 'reads one time in all its attempts']],
+  },
+  {
+    name: 'effects-dropped-at-end',
+    promise: 'Each effect of a commit is released or lost.',
+    file: 'runtime/kernel/committer.ts',
+    edit: [
+      'if (this.effects.length > 0) this.releaseEffects();',
+      'if (this.isEnded()) return;\n    this.releaseEffects();',
+    ],
+    caughtBy: [
+      ['runtime/kernel/slow-sections.test.ts', 'answers its call although the context fails during %s'],
+    ],
+  },
+  {
+    name: 'patience-never-grows',
+    promise: 'A fair branch gets its turn, however slow its answers are.',
+    file: 'runtime/kernel/patience.ts',
+    edit: ['if (mayGrow) terms.limitMilliseconds *= 2;', ''],
+    caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
+  },
+  {
+    name: 'patience-with-the-silent',
+    promise: 'An answer that never comes delays other branches only once.',
+    file: 'runtime/kernel/patience.ts',
+    edit: ['this.overdue.set(resource, work);', ''],
+    caughtBy: [
+      ['runtime/kernel/slow-sections.test.ts', 'delays the others only once if its answer never comes'],
+    ],
+  },
+  {
+    name: 'ref-local-untested',
+    promise: 'A value that cannot be stored fails only its instance.',
+    file: 'runtime/kernel/durable-state/keeper.ts',
+    edit: ['[...touched, ...fields]', 'fields'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-sections.test.ts',
+        'a value that cannot be stored fails only its instance, also %s',
       ],
     ],
   },

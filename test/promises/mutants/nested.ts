@@ -73,4 +73,28 @@ export const nestedMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'nested-fails-unconfirmed',
+    promise: 'A section fails only after its writes are accepted.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['if (this.accesses.length > 0) this.doubted = this.accesses;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/nested-archetype.test.ts',
+        'random sections see what plain variables would give (seed %i)',
+      ],
+    ],
+  },
+  {
+    name: 'nested-never-asks-again',
+    promise: 'A section that awaits a value asks again.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['this.answered = attempt;', 'this.answered = undefined;'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/nested-archetype.test.ts',
+        'asks once a second, and at once when a resource behind the answer changes',
+      ],
+    ],
+  },
 ];

@@ -17,7 +17,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'own-message-before-sync',
     promise: 'Messages are sent only after the earlier durable changes are on disk.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',
-    edit: ['scope.release(() => this.deliver(sent));', 'this.deliver(sent);'],
+    edit: ['scope.release(', '((run: () => void) => run())('],
     caughtBy: [
       [
         'runtime/resources/mailboxes/delivery.test.ts',

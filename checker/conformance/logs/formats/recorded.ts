@@ -117,6 +117,7 @@ export class RecordedLines {
       isUnconfirmed: unconfirmed === true,
       proposes: proposes === undefined ? undefined : interner.name(proposes, 'proposes', place),
       isHeld: held === true,
+      overtaken: fields.overtaken === undefined ? undefined : listIn(fields.overtaken, 'overtaken', place),
       locals,
       accesses: listIn(accesses, 'accesses', place).map((access) =>
         this.access(access, place, clock[this.key]),

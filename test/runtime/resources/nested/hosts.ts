@@ -13,6 +13,7 @@ type Other =
   | 'Store'
   | 'Balance'
   | 'Checked'
+  | 'Shut'
   | 'Ids'
   | 'SilentCommit'
   | 'Pair'

@@ -146,7 +146,7 @@ describe('a nested archetype', () => {
 });
 
 describe('a section that awaits a nested archetype', () => {
-  it('sends nothing while it waits, and wakes when a resource behind the answer changes', async () => {
+  it('asks once a second, and at once when a resource behind the answer changes', async () => {
     const { node, x, stored, heard, outputs, out, pass } = await setUp();
     const running = node.run(spec.newAAwait, { params: { x, least: 5, out } });
     await pass(5_000);
@@ -154,13 +154,15 @@ describe('a section that awaits a nested archetype', () => {
       ['AAwait.wait', 'x'],
       ['ARegister.take', 'in'],
     ]);
+    heard.length = 0;
+    await pass(1_000);
     expect(short(heard)).toBe('read abort');
     await node.run(spec.newASet, { self: 2, params: { x: stored, value: 5 } });
     await running;
     expect([short(heard), outputs]).toEqual(['read abort read precommit commit', [5]]);
   });
 
-  it('sends nothing while it waits for archetypes that pass requests on', async () => {
+  it('asks no more often if the archetypes pass requests on', async () => {
     const { node, stored, heard, out, pass } = await setUp();
     const [inward, outward, inputs] = [rt.newChannel(1), rt.newChannel(1), rt.newInputChannel()];
     const x = node.nested((requests, answers) => [
@@ -171,6 +173,8 @@ describe('a section that awaits a nested archetype', () => {
     ]);
     const running = node.run(spec.newAAwait, { params: { x, least: 5, out } });
     await pass(5_000);
+    heard.length = 0;
+    await pass(1_000);
     expect(short(heard)).toBe('read abort');
     inputs.push(5);
     await running;
@@ -224,11 +228,11 @@ describe('the transactions of nested archetypes', () => {
     const { node, outputs, out, pass } = await setUp();
     const table = rt.newIncrementalMap((id) => {
       const entry = rt.newInputChannel();
-      void node.sleep(700).then(() => entry.push(id));
+      void node.sleep(1_700).then(() => entry.push(id));
       return entry;
     });
     void node.run(spec.newALookUp, { params: { x: node.nested(ids), table, out } });
-    await pass(15_000);
+    await pass(40_000);
     expect(outputs).toHaveLength(1);
   });
 

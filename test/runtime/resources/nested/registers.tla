@@ -67,6 +67,9 @@ Answer(request, value) == IF request.tpe = READ_REQ THEN [tpe |-> READ_ACK, valu
       };
     };
   }
+  archetype AShut(ref in, ref out, refused) {
+    serve: while (TRUE) { with (request = in) { out := IF request.tpe = refused THEN [tpe |-> ABORTED] ELSE Ack(request); }; };
+  }
   archetype AIds(ref in, ref out) variables last = 0; {
     serve: while (TRUE) { with (request = in) { last := last + 1; out := Answer(request, last); }; };
   }

@@ -1,0 +1,247 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import * as rt from 'mpcal-ts/runtime';
+import { simulate } from 'mpcal-ts/testing';
+import { describe, expect, it } from 'vitest';
+import { ManualClock } from '../../../runtime/testing/index.ts';
+import { loadCompiled } from '../../specs/compiled-spec.ts';
+import { settle, testNode } from '../node/fixtures.ts';
+import { register, registers } from '../resources/nested/hosts.ts';
+import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
+import type { Body } from './archetypes.ts';
+
+type Name = 'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo';
+type Factory = typeof registers.newASet;
+
+const path = fileURLToPath(new URL('slow.tla', import.meta.url));
+const spec = (await loadCompiled('slow', readFileSync(path, 'utf8'))) as Record<`newA${Name}`, Factory>;
+
+/** Contexts in manual time. `start` returns a record of how the run has ended. */
+function setUp() {
+  const time = new ManualClock();
+  const environment = { ...rt.nodeEnvironment(), clock: time };
+  const scheduler = new rt.Scheduler(environment);
+  const sleep = (milliseconds: number) =>
+    new Promise<void>((resolve) => time.setTimer(milliseconds, resolve));
+  const follow = (promise: Promise<unknown>) => {
+    const run = { outcome: 'open' };
+    promise.then(
+      () => (run.outcome = 'done'),
+      (error: unknown) => (run.outcome = String(error)),
+    );
+    return run;
+  };
+  return {
+    time,
+    environment,
+    sleep,
+    follow,
+    start: (factory: Factory, params: object) =>
+      follow(factory({ self: 1, params }, rt.withScheduler(scheduler)).run()),
+    startBody: (body: Body) =>
+      follow(rt.newMPCalContext(1, archetypeOf('A', { body }), rt.withScheduler(scheduler)).run()),
+    async pass(milliseconds: number): Promise<void> {
+      await settle();
+      for (let left = milliseconds; left > 0; left -= 10) {
+        time.advance(10);
+        await settle();
+      }
+    },
+    slowVariable: (milliseconds: number, verdict = true) =>
+      Object.assign(new Shared(true), { preCommit: () => sleep(milliseconds).then(() => verdict) }),
+    slowRegister(milliseconds: number): rt.Resource {
+      const late = rt.newInputChannel();
+      const consumer = (answer: rt.Value) => sleep(milliseconds).then(() => void late.push(answer));
+      return rt.newNestedArchetype(
+        (requests, to) => [
+          register(new Shared(0))(requests, rt.newOutputChannel({ consumer })),
+          registers.newAForward({ self: 1, params: { from: late, to } }),
+        ],
+        { scheduler },
+      );
+    },
+  };
+}
+
+describe('a section', () => {
+  it('reads one time in all its attempts', async () => {
+    const { time, environment, startBody } = setUp();
+    const [clock, readings] = [rt.newClock({ environment }), [] as unknown[]];
+    startBody((iface) => {
+      iface.choose(0, 3);
+      readings.push(iface.read(clock));
+      time.advance(1);
+      return BLOCKED;
+    });
+    await settle();
+    expect(readings).toEqual([0, 0, 0]);
+  });
+
+  it.each([
+    ['shrinks', (attempt: number) => Math.max(1, 50 - 10 * attempt)],
+    ['grows', (attempt: number) => 2 + attempt],
+  ])('chooses within a set that %s at each attempt, and comes to rest', async (_, sizeAt) => {
+    let attempts = 0;
+    const run = setUp().startBody((iface) => {
+      const size = sizeAt(attempts++);
+      return iface.choose(0, size) < size && attempts < 100 ? BLOCKED : DONE;
+    });
+    await settle();
+    expect(run.outcome).toBe('open');
+  });
+
+  it.each(['the time', 'a busy variable'])('reads back %s from a slow nested archetype', async (source) => {
+    const { environment, start, pass, slowRegister } = setUp();
+    const n = new Shared(0);
+    start(spec.newACount, { n, pace: rt.newElectionTimer(10, 0, environment) });
+    const run = start(spec.newAEcho, {
+      from: source === 'the time' ? rt.newClock({ environment }) : n,
+      x: slowRegister(50),
+    });
+    await pass(3_000);
+    expect([run.outcome, n.owner]).toEqual(['done', undefined]);
+  });
+
+  it.each(['throws', 'rejects'])('runs again if a preCommit %s because of a stale read', async (way) => {
+    const { start, pass } = setUp();
+    const from = Object.assign(new Answering(), { doubtsReads: () => true });
+    from.verdicts.push(true, false);
+    let votes = 0;
+    const preCommit = (): rt.Verdict => {
+      if (votes++ > 0) return true;
+      if (way === 'throws') throw new Error('stale');
+      return Promise.reject(new Error('stale'));
+    };
+    const run = start(spec.newACopy, { from, to: Object.assign(new Shared(0), { preCommit }) });
+    await pass(0);
+    expect(run.outcome).toBe('done');
+  });
+});
+
+describe('a slow commit', () => {
+  it.each([
+    ['a clock', 'newACopy', 50],
+    ['a timer that it has read', 'newACopy', true],
+    ['a timer that it restarts', 'newAWrite', true],
+  ] as const)('keeps no other section from %s', async (name, factory, value) => {
+    const { environment, start, pass, slowVariable } = setUp();
+    const from = name === 'a clock' ? rt.newClock({ environment }) : rt.newTimerResource(30, 0, environment);
+    const to = new Shared(0);
+    const read = async (): Promise<rt.Value> => {
+      start(spec.newACopy, { from, to });
+      await settle();
+      return to.value;
+    };
+    start(spec[factory], { from, to: slowVariable(100) });
+    await pass(50);
+    expect(await read()).toBe(value);
+    await pass(50);
+    expect((await read()) === false).toBe(factory === 'newAWrite');
+  });
+
+  it('passes validation although a later time has overtaken it', async () => {
+    await simulate({ spec: path, seeds: [1], faults: [] }, async (world) => {
+      const machine = world.start('a', async () => {
+        const node = await rt.openNode({ self: 1 });
+        const to = Object.assign(rt.newLocalSharedVariable(0), {
+          preCommit: () => node.sleep(5_000).then(() => true),
+        });
+        const renewing = node.run(spec.newARenew, { params: { from: node.clock, to } });
+        await node.run(spec.newAWatch, { self: 2, params: { clock: node.clock } });
+        const lease = to.value;
+        await renewing;
+        return lease;
+      });
+      expect(await machine.result()).toBe(0);
+    });
+  });
+
+  it('is not committed by a section that reads a default in place of its locked channel', async () => {
+    const { environment, start, pass, slowVariable } = setUp();
+    const channel = new Shared(0);
+    start(spec.newAWrite, { from: channel, to: slowVariable(100, false) });
+    const run = start(spec.newACopy, {
+      from: rt.newCustomInChan(channel, 20, { environment }),
+      to: new Shared(0),
+    });
+    await pass(50);
+    expect([run.outcome, channel.value]).toEqual(['done', 0]);
+  });
+
+  it.each(['commit', 'decide'])('answers its call although the context fails during %s', async (stage) => {
+    const { start, follow, pass, sleep } = setUp();
+    class Ledger extends rt.Decider {
+      protected load = (): number => 0;
+      protected store(): void {}
+      decide = (): Promise<boolean> => sleep(50).then(() => true);
+    }
+    const ledger =
+      stage === 'decide' ? new Ledger() : Object.assign(new Answering(), { commitAnswer: sleep(50) });
+    const log = rt.newOutputChannel({
+      consumer: () => sleep(20).then(() => Promise.reject(new Error('away'))),
+    });
+    const api = rt.newEndpoint();
+    const [run, call] = [start(spec.newATill, { api, ledger, log }), follow(api.call(1))];
+    await pass(50);
+    expect([run.outcome, call.outcome, api.owner]).toEqual([
+      expect.stringContaining('away'),
+      'done',
+      undefined,
+    ]);
+  });
+
+  it('undoes and unlocks all resources although one throws in abort', async () => {
+    const { start, pass, slowVariable } = setUp();
+    const abort = (): never => {
+      throw new Error('stuck');
+    };
+    const to = new Shared(0);
+    const run = start(spec.newAWrite, { from: Object.assign(slowVariable(10, false), { abort }), to });
+    await pass(10);
+    expect([run.outcome, to.aborts, to.owner]).toEqual([expect.stringContaining('stuck'), 1, undefined]);
+  });
+});
+
+describe('a fair branch', () => {
+  it.each(['a slow read', 'a slow write', 'a variable that is always locked'])(
+    'gets its turn although it needs %s',
+    async (need) => {
+      const { environment, start, pass, slowRegister, slowVariable } = setUp();
+      const x = need.includes('slow') ? slowRegister(250) : new Shared(0);
+      if (x instanceof Shared) start(spec.newACount, { n: x, pace: slowVariable(250) });
+      const timer = rt.newElectionTimer(10, 0, environment);
+      // The other branch commits slowly, so the section is never parked when its answer comes.
+      const ticks = Object.assign(slowVariable(30), { value: 0 });
+      await pass(10);
+      const run = start(spec.newATurns, { x, timer, ticks, writes: need === 'a slow write' });
+      await pass(8_000);
+      expect(run.outcome).toBe('done');
+    },
+  );
+
+  it('delays the others only once if its answer never comes', async () => {
+    const { environment, start, pass, slowRegister } = setUp();
+    const [ticks, timer] = [new Shared(0), rt.newElectionTimer(10, 0, environment)];
+    start(spec.newATurns, { x: slowRegister(1e9), timer, ticks, writes: false });
+    await pass(1_000);
+    expect(ticks.value).toBe(91);
+  });
+});
+
+it.each(['through a ref', 'on return', 'after a tail call'])(
+  'a value that cannot be stored fails only its instance, also %s',
+  async (way) => {
+    const node = await testNode({ storage: rt.newMemoryStorage() });
+    const failures: unknown[] = [];
+    const all = await node.instances('spoiler', spec.newASpoiler, {
+      params: () => ({}),
+      onFailure: (failure) => void failures.push(failure),
+    });
+    await all.start('bad', { way }).catch(() => undefined);
+    await settle();
+    await expect(all.start('good', { way: 'not' }).then(() => all.wait('good'))).resolves.toMatchObject({
+      status: 'finished',
+    });
+    expect(failures).toHaveLength(1);
+  },
+);
