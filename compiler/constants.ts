@@ -10,6 +10,7 @@ import { arityOf, countOf, standardModules } from './resolve/index.ts';
 import type { ConstantSymbol, Symbol as SpecSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { canonicalSpelling } from './syntax/index.ts';
+import { isTranslatedFormula } from './translation-overrides.ts';
 
 /** A name and its position in a configuration. */
 export interface NameAt {
@@ -399,5 +400,6 @@ class ConstantBinder<V> {
 }
 
 function isOverridable(symbol: SpecSymbol | undefined): symbol is OperatorSymbol {
+  if (symbol?.kind === 'translation') return isTranslatedFormula(symbol.name);
   return ['constant', 'operator', 'function', 'standard'].includes(symbol?.kind ?? '');
 }

@@ -24,6 +24,7 @@ import type { Overridden } from './override-rules.ts';
 import { arityOf } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { isSamePlace, startsIn } from './source/index.ts';
+import { Translation, isTranslatedFormula } from './translation-overrides.ts';
 
 export interface Override extends Overridden {
   /** An operator, or the expression for given arguments. */
@@ -56,6 +57,9 @@ export function applyOverrides(
   for (const { name, target } of overrides)
     if (namedElsewhere?.includes(name.text) === true && arityOf(target) === 0)
       overridden.set(name.text, mapArgument(applied(target, [], name.span), replace) as Core);
+  const ofTranslation = overrides.find(({ target }) => target.kind === 'translation');
+  if (ofTranslation !== undefined)
+    overridden.set('Spec', replacer.translated('Spec', [], ofTranslation.name.span));
   return {
     spec: { ...mapped, operators },
     added: added.map((operator) => ({
@@ -76,6 +80,7 @@ class Replacer {
   /** A use of its very target that an override does not cover. */
   private readonly missed = new Map<Override, Span>();
   private readonly circular = new Set<Override>();
+  private withIds: LoweredSpec | undefined;
 
   constructor(spec: LoweredSpec, overrides: readonly Override[]) {
     this.spec = spec;
@@ -84,19 +89,16 @@ class Replacer {
   }
 
   readonly replace: Replace = (core) => {
-    const symbol = operatorOf(core);
+    const symbol =
+      core.kind === 'name' && core.symbol.kind === 'translation' ? core.symbol : operatorOf(core);
+    if (symbol?.kind === 'translation') return this.ofTranslation(symbol, core);
     const override = symbol && this.overrideOf(symbol, core.span);
     if (symbol === undefined || override === undefined) return undefined;
     const by = this.last(override, new Set());
     const { span } = core;
     if (core.kind === 'operatorReference') {
       if (typeof by !== 'function') return { ...core, operator: by };
-      const params = Array.from(
-        { length: arityOf(symbol) },
-        () => ({ kind: 'parameter', name: 'a', span, arity: 0 }) as const,
-      );
-      const names = params.map((parameter): Core => ({ kind: 'name', symbol: parameter, span }));
-      return { kind: 'lambda', params, body: by(names, span), span };
+      return lambdaFor(symbol, (names) => by(names, span), span);
     }
     const args = core.kind === 'apply' ? core.args : [];
     // A parameterised instance passes its arguments before a definition's own.
@@ -104,6 +106,34 @@ class Replacer {
     const mapped = own.map((argument) => mapArgument(argument, this.replace));
     return typeof by === 'function' ? by(mapped, span) : applied(by, mapped, span);
   };
+
+  private ofTranslation(symbol: OperatorSymbol, core: CoreArgument): CoreArgument | undefined {
+    if (
+      !isTranslatedFormula(symbol.name) ||
+      this.overrides.every(({ target }) => target.kind !== 'translation')
+    )
+      return undefined;
+    const formula = (args: readonly CoreArgument[]): Core => this.translated(symbol.name, args, core.span);
+    if (core.kind === 'operatorReference') return lambdaFor(symbol, formula, core.span);
+    return formula(core.kind === 'apply' ? core.args.map((each) => mapArgument(each, this.replace)) : []);
+  }
+
+  /** A formula of pcal.trans, with the overrides of its parts. */
+  translated(name: string, args: readonly CoreArgument[], span: Span): Core {
+    const replacement = (part: string, self: readonly CoreArgument[]): Core | undefined => {
+      const override = this.overrides.find(
+        ({ target }) => target.kind === 'translation' && target.name === part,
+      );
+      if (override === undefined) return undefined;
+      this.replaced.set(override, new Set([override.target]));
+      const by = this.last(override, new Set());
+      const own = self.slice(0, arityOf(override.target));
+      return typeof by === 'function' ? by(own, span) : applied(by, own, span);
+    };
+    // The ids of processes may be overridden too. The algorithm itself cannot name these formulas.
+    this.withIds ??= mapSpec({ ...this.spec, operators: [], assumptions: [], annotations: [] }, this.replace);
+    return new Translation(this.withIds, replacement, span).formula(name, args);
+  }
 
   private overrideOf(symbol: OperatorSymbol, at: Span | undefined): Override | undefined {
     let [best, lowest]: [Override | undefined, number] = [undefined, Infinity];
@@ -150,7 +180,7 @@ class Replacer {
     const isRecursive = by.kind === 'function' || (by.kind === 'operator' && by.recursive);
     if (this.circular.has(override) || (!isRecursive && used.some(({ symbol }) => symbol === by)))
       return errorAt('MP110', name.span, `${by.name} uses ${name.text}, so it would be defined by itself.`, {
-        hint: `Define ${by.name} without ${name.text}, or reach the original through a named INSTANCE.`,
+        hint: `Define ${by.name} without ${name.text}, or ${target.kind === 'translation' ? 'use it in a SPECIFICATION of your own' : 'reach the original through a named INSTANCE'}.`,
       });
     const copies = [...(this.replaced.get(override) ?? [])].filter((copy) => copy !== target);
     const rebound = this.spec.outline.rebindings.filter(({ prefix }) =>
@@ -205,8 +235,21 @@ export function operatorOf(core: CoreArgument): OperatorSymbol | undefined {
   return operatorUsedBy(core);
 }
 
+function lambdaFor(
+  symbol: OperatorSymbol,
+  bodyOf: (args: readonly Core[]) => Core,
+  span: Span,
+): CoreArgument {
+  const params = Array.from(
+    { length: arityOf(symbol) },
+    () => ({ kind: 'parameter', name: 'a', span, arity: 0 }) as const,
+  );
+  const names = params.map((parameter): Core => ({ kind: 'name', symbol: parameter, span }));
+  return { kind: 'lambda', params, body: bodyOf(names), span };
+}
+
 function applied(by: OperatorSymbol, args: readonly CoreArgument[], span: Span): Core {
-  return by.kind === 'constant' && by.arity === 0
+  return (by.kind === 'constant' || by.kind === 'translation') && by.arity === 0
     ? { kind: 'name', symbol: by, span }
     : { kind: 'apply', operator: by, args, span };
 }

@@ -1,5 +1,6 @@
 /** Turns the samples of a check into a report in the spec's terms. */
 import type { Span } from '../../compiler/internals.ts';
+import { coreNodes, levelOf, startsIn } from '../../compiler/internals.ts';
 import type { Activity, Model, ProfileMemory, SlowCause, SlowReason } from '../model/index.ts';
 import { Phase, ProfiledModel, formulaActivity, ownStepCount, stepActivity } from '../model/index.ts';
 import type { FormulaPlan } from '../model/plan/formula-plan.ts';
@@ -95,6 +96,11 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
   unoptimized: ['Optimisations are switched off.', 'Leave out --no-optimize.'],
 };
 
+const ofRecursiveAction = [
+  'This recursive action is too deep, or passes on an argument that is itself recursive.',
+  "Write it with \\A or \\E, or compute the new value in an operator without primes, and then write x' = value.",
+] as const;
+
 type Subject = Pick<SpecCost, 'kind' | 'name'> & { readonly span: Span | undefined };
 
 /**
@@ -128,7 +134,7 @@ export function profileOf(
       place: span === undefined ? null : placeOf(span),
       calls: count(memory.calls),
       slowCalls,
-      slowPath: cause === undefined || slowCalls === 0 ? null : slowPathOf(cause),
+      slowPath: cause === undefined || slowCalls === 0 ? null : slowPathOf(cause, model),
     };
   });
   const checker = [...phaseNames].map(([phase, name]) => cost(name, [phase]));
@@ -207,11 +213,27 @@ function leavesOf(formula: FormulaPlan): readonly number[] {
   return 'formula' in formula ? leavesOf(formula.formula) : [];
 }
 
-function slowPathOf({ reason, span }: SlowCause): SpecCost['slowPath'] {
-  const [message, hint = null] = explanations[reason];
+function slowPathOf({ reason, span }: SlowCause, model: ProfiledModel): SpecCost['slowPath'] {
+  const [message, hint = null] =
+    reason === 'recursion' && isInRecursiveAction(span, model) ? ofRecursiveAction : explanations[reason];
   const where =
     span === undefined ? { place: null, text: null } : { place: placeOf(span), text: excerpt(span) };
   return { reason, message, hint, ...where };
+}
+
+/** A full stack has no place, so then any recursive action of the spec counts. */
+function isInRecursiveAction(span: Span | undefined, { spec }: ProfiledModel): boolean {
+  const outer = spec.bound.spec.operators.map(({ definition }) => definition);
+  const inner = coreNodes(outer.map(({ body }) => body)).flatMap((node) =>
+    node.kind === 'let' ? node.definitions : [],
+  );
+  return [...outer, ...inner].some(
+    ({ symbol, body }) =>
+      symbol.kind === 'operator' &&
+      symbol.recursive &&
+      (span === undefined || startsIn(span, body.span)) &&
+      spec.levels.of(body) === levelOf.action,
+  );
 }
 
 const LONGEST_EXCERPT = 40;

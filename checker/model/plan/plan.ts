@@ -278,7 +278,8 @@ export class Planner {
       return planner.ofPredicates(bodyOf(init.definition), bodyOf(next.definition));
     const { algorithm } = this.spec;
     const span = algorithm?.processes[0]?.span ?? algorithm?.instances[0]?.span;
-    if (span !== undefined) return planner.ofFormula(translation('Spec', span), 'Spec', span);
+    if (span !== undefined)
+      return planner.ofFormula(this.overridden?.get('Spec') ?? translation('Spec', span), 'Spec', span);
     return (init ?? next) === undefined ? this.byUsualNames(planner) : planner.result();
   }
 

@@ -1,6 +1,13 @@
 /** Finds the labels, branches and actions that a search never ran. */
-import type { Branch, LoweredArchetype, Section, Span, Step } from '../../../compiler/internals.ts';
-import { branchesOf, spanText } from '../../../compiler/internals.ts';
+import type {
+  Branch,
+  LoweredArchetype,
+  Section,
+  Span,
+  Step,
+  Transition,
+} from '../../../compiler/internals.ts';
+import { branchesOf, levelOf, spanText } from '../../../compiler/internals.ts';
 import { callersOf, hasBranch } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { NOBODY } from '../../model/index.ts';
@@ -117,6 +124,8 @@ function onlyFails(steps: readonly Step[], body?: LoweredArchetype): boolean {
 /** An action under `\E` over an empty set has no step, so the plan names them. */
 function ofActions({ steps: all, parts }: ExecutableModel, ran: readonly bigint[]): readonly Occurrence[] {
   const { transitions, actions } = parts.plan.specification;
+  const isSwitchedOff = (index: number): boolean =>
+    parts.spec.levels.of((parts.transitions[index] as Transition).core) === levelOf.constant;
   const free = [...all.entries()].filter(([, { process }]) => process === NOBODY);
   const byAction = groupedBy(free, ([, { label, span }]) => keyOf(label, span));
   const within = (tree: TransitionTree): readonly Occurrence[] => {
@@ -134,7 +143,10 @@ function ofActions({ steps: all, parts }: ExecutableModel, ran: readonly bigint[
     };
     return [{ ...gap, key, context: '', hasRun: steps.some((step) => ran[step] !== 0n), isEntered: true }];
   };
-  return [...transitions, ...actions.filter(({ hasSteps }) => !hasSteps)].flatMap(within);
+  return [
+    ...transitions,
+    ...actions.filter(({ hasSteps, index }) => !hasSteps && !isSwitchedOff(index)),
+  ].flatMap(within);
 }
 
 function keyOf(name: string, { source, start }: Span): string {
