@@ -143,7 +143,7 @@ function coverageLines({ coverage, walks, unreached }: CheckReport): readonly st
   return [
     heading,
     ...lines,
-    `  ${summary}`,
+    `  ${summary}${each === 'action' ? '; branches are not counted' : ''}`,
     ...unreached.map((code) => `  never ran: ${unreachedText(code)}`),
   ];
 }

@@ -20,6 +20,8 @@ describe('the output of check --json matches its schema', () => {
   it.each([
     ['ok', spec(), [], 0],
     ['incomplete', spec(), ['--depth', '3'], 0],
+    ['ok', spec(), ['--require-coverage'], 0],
+    ['incomplete', spec(put('if x > 9 then old := 0; end if;')), ['--require-coverage'], 1],
     ['assumption', spec((text) => text.replace('Max, Broken\n', 'Max, Broken\nASSUME Max > 5\n')), [], 10],
     ['deadlock', { ...spec(), 'Counter.cfg': counterConfig.replace('CHECK_DEADLOCK FALSE', '') }, [], 11],
     ['invariant', spec(), ['--inv', 'Small', '--trace-expr', 'x + 1', '--trace-expr', 'x.f'], 12],
@@ -159,4 +161,14 @@ describe('a file that cannot be used', () => {
     expect(violations(schema, object)).toEqual([]);
     expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining(message) });
   });
+});
+
+it.each([
+  ['check', '--unknown'],
+  ['simulate', '--unknown'],
+  ['check', '--depth=-1'],
+])('%s %s --json prints the mistake as an object', async (verb, option) => {
+  const { code, out } = await runIn(folderWith(spec()), verb, 'Counter.tla', option, '--json');
+  expect(code).toBe(2);
+  expect(JSON.parse(out)).toEqual({ diagnostics: [], error: expect.stringContaining(option.slice(0, 7)) });
 });

@@ -296,7 +296,7 @@ describe('mpcal-ts check', () => {
   it('reports label coverage', async () => {
     const { out } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--coverage');
     expect(out).toMatch(/raiser\(1\) put +\d+ taken, \d+ new states +Counter\.tla:15:3/);
-    expect(out).toContain('every label was taken; branches are not counted');
+    expect(out).toContain('every label was taken\n');
   });
 
   it('names labels that were never taken', async () => {

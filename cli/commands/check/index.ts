@@ -44,7 +44,7 @@ export const checkCommand: Command<CheckArguments> = {
         'optimize',
         'Use no packed code and no caches, for a slower second opinion',
       )
-        .option('require-coverage', flag('Fail if a label, a branch or an action never ran'))
+        .option('require-coverage', flag('Exit with 1 if a label, a branch or an action never ran'))
         .group(['require-coverage'], 'What to check:')
         .option('workers', workersOption)
         .option('depth', numberOption('Limit behaviours to this many states'))
@@ -97,7 +97,7 @@ export const checkCommand: Command<CheckArguments> = {
           'Search by TLC:',
         )
         .epilogue(
-          'Exit codes: 0 no violation, 1 problem in the input, missing coverage, or out of time or memory, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
+          'Exit codes: 0 no violation, 1 problem in the input or out of time or memory, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
             '75 evaluation error, 130 or 143 interrupted.',
         ),
       [

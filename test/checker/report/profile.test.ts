@@ -65,6 +65,21 @@ describe('a profile', () => {
     expect(costOf(profile, 'Moves')?.place).toMatchObject({ line: 12 });
   });
 
+  it('suggests no fold for a recursive action', async () => {
+    const spec = module(String.raw`VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 5
+RECURSIVE Sum(_), Reaches(_, _)
+Sum(n) == IF n = 0 THEN 0 ELSE 1 + Sum(n - 1)
+Reaches(n, v) == x' = 0 \/ (IF n = 0 THEN x' = v + 1 ELSE Reaches(n - 1, Sum(v)))
+Refines == [][Reaches(2, x)]_x`);
+    const { profile } = await profiled(spec, 'INIT Init NEXT Next PROPERTY Refines');
+    expect(costOf(profile, 'Refines')?.slowPath).toMatchObject({
+      reason: 'recursion',
+      hint: expect.stringContaining('without primes'),
+    });
+  });
+
   it('comes with a violation', async () => {
     const { profile, result } = await profiled(counters, `${config} Low`);
     expect(result).toBe('invariant');

@@ -225,4 +225,34 @@ export const verdictMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'else-counts-as-then',
+    promise: 'An ok names the branches that never ran.',
+    file: 'checker/model/machine/machine.ts',
+    edit: ['this.firstBranch + first + position', 'this.firstBranch + first'],
+    caughtBy: [['checker/report/unreached.test.ts', 'is the same with %s']],
+  },
+  {
+    name: 'merged-step-passes-constraint',
+    promise: 'A reduced search names the same code as the full one.',
+    file: 'checker/search/explorer.ts',
+    edit: [' && this.#isExpandable(from)', ''],
+    caughtBy: [
+      ['checker/report/unreached.test.ts', 'is a constraint before a step that could be merged (reduce: %s)'],
+    ],
+  },
+  {
+    name: 'unsent-skips-all',
+    promise: 'An invariant that reads no unsent output is checked.',
+    file: 'checker/search/safety.ts',
+    edit: ['if (!readsUnsent(model, check, state))', 'if (!readsUnsent(model, {}, state))'],
+    caughtBy: [['checker/report/unreached.test.ts', 'any other %s is checked']],
+  },
+  {
+    name: 'excuse-unnoticed',
+    promise: 'An ok says if a property holds only through TimeIsUp.',
+    file: 'checker/liveness/excuses.ts',
+    edit: ['formula.unexcused ?? formula', 'formula'],
+    caughtBy: [['checker/report/unreached.test.ts', 'gets a note if only the excuse comes true: %s']],
+  },
 ];
