@@ -2,16 +2,25 @@
 import type { ModelVariable } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { applyFunction, domain, elements, except, isFunctionLike } from '../../../runtime/tla/index.ts';
+import {
+  applyFunction,
+  domain,
+  elements,
+  except,
+  fieldOf,
+  isFunctionLike,
+} from '../../../runtime/tla/index.ts';
 import { assemble } from '../../model/assemble.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { Random, State } from '../../model/index.ts';
 import { historyIn } from '../../model/machine/crash-history.ts';
+import type { MappingBodies } from '../../model/machine/program.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { Problems } from '../../model/problems.ts';
 
 export interface ModelBound {
-  readonly kind: 'clock' | 'calls' | 'inputs' | 'capacity' | 'constraint' | 'restarts';
+  /** `macro` is the bound that the operator `M_Overrun` of another mapping macro defines. */
+  readonly kind: 'macro' | 'clock' | 'calls' | 'inputs' | 'capacity' | 'constraint' | 'restarts';
   /** The variable or the constraint. Null for restarts. */
   readonly name: string | null;
 }
@@ -87,25 +96,39 @@ export function withRestart({
   return assemble({ ...lowered, tuning, restarts: request }, new Problems(), { context });
 }
 
-function ofResources({ parts: { layout, population, spec } }: ExecutableModel): readonly Bound[] {
-  const found = new Map<ModelVariable, { kind: ModelBound['kind']; arity: number; slots: Set<number> }>();
+interface BoundedVariable {
+  readonly kind: ModelBound['kind'];
+  readonly arity: number;
+  readonly slots: Set<number>;
+  readonly overrun: MappingBodies[7];
+}
+
+function ofResources({ parts, engine: { machine } }: ExecutableModel): readonly Bound[] {
+  const { layout, population, program, spec } = parts;
+  const found = new Map<ModelVariable, BoundedVariable>();
   for (const { declaration, base } of population.places) {
     const { body, instance } = layout.declarations[declaration] ?? {};
     body?.params.forEach((parameter, position) => {
       const argument = instance?.args[position];
-      const kind = kinds.get(instance?.mappings[position]);
+      const macro = instance?.mappings[position];
+      const overrun = program.mappings[layout.mappingMacros.findIndex(({ name }) => name === macro)]?.[7];
+      const kind = kinds.get(macro) ?? (overrun && 'macro');
       const variable = layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter);
       if (kind === undefined || variable === undefined) return;
       const slots = (found.get(variable)?.slots ?? new Set<number>()).add(slotOf(variable, base));
-      found.set(variable, { kind, arity: parameter.arity, slots });
+      found.set(variable, { kind, arity: parameter.arity, slots, overrun });
     });
   }
-  return [...found].map(([{ name }, { kind, arity, slots }]) => ({
+  return [...found].map(([{ name }, { kind, arity, slots, overrun }]) => ({
     kind,
     name,
     widened: (values, _, random) => {
       const widen = (state: Value): Value => {
         if (kind === 'clock') return later(state, [...values, ...spec.constants], random);
+        if (kind === 'macro' && overrun !== undefined) {
+          const passed = (): Value => fieldOf(overrun(machine, { get: () => state }), 'passed');
+          return random.below(2) === 0 ? state : machine.evaluate(passed, values, values);
+        }
         return kind === 'capacity' ? atLeast(state, 'capacity', AMPLE_CAPACITY) : atLeast(state, 'left', 2);
       };
       const wider = values.map((value, slot) => (slots.has(slot) ? withEach(value, arity, widen) : value));

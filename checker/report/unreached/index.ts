@@ -81,6 +81,7 @@ function causesOf(
 }
 
 const boundNames: Readonly<Record<ModelBound['kind'], string>> = {
+  macro: 'the bound of',
   clock: 'the end of the clock',
   calls: 'the number of calls of',
   inputs: 'the number of inputs of',

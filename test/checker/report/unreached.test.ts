@@ -182,6 +182,12 @@ describe('the bound that cut code off', () => {
     },
   );
 
+  it('is named for a macro with the operator M_Overrun', async () => {
+    const body = `define { Dial_Overrun(dial) == [reached |-> 1, passed |-> 100] }
+      mapping macro Dial { read { yield $variable; } write { yield $value; } } ${using('Dial', '0', 'a: await r > 5;').body}`;
+    expect(await unreachedIn({ body })).toEqual(['A.a: macro v']);
+  });
+
   it('is found without printing', async () => {
     const onPrint = vi.fn();
     expect(await unreachedIn(using('Clock', 'NewClock(1)', 'a: await r > 5; print 1;'), { onPrint })).toEqual(

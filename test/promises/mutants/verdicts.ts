@@ -255,4 +255,20 @@ export const verdictMutants: readonly CodeMutant[] = [
     edit: ['formula.unexcused ?? formula', 'formula'],
     caughtBy: [['checker/report/unreached.test.ts', 'gets a note if only the excuse comes true: %s']],
   },
+  {
+    name: 'recursion-keeps-names',
+    promise: 'A reduction keeps the violations of a recursive invariant.',
+    file: 'checker/model/reduction/sight.ts',
+    edit: ['isCalled ? noNames : around', 'around'],
+    caughtBy: [['checker/reduction/invariants.test.ts', 'see all elements if a recursion comes back to %s']],
+  },
+  {
+    name: 'restart-keeps-parameters',
+    promise: 'A reduction keeps the violations after a restart.',
+    file: 'checker/model/reduction/crash-parts.ts',
+    edit: ['({ ref }) => !ref', '() => false'],
+    caughtBy: [
+      ['checker/reduction/invariants.test.ts', 'see that a restart sets the value parameter of a process %s'],
+    ],
+  },
 ];
