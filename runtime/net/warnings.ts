@@ -25,7 +25,7 @@ export class Throttle {
     this.environment = environment;
   }
 
-  warn(code: NetworkErrorCode, message: string): void {
+  warn(code: NetworkErrorCode, message: string, options?: ErrorOptions): void {
     const now = this.environment.clock.nowMilliseconds();
     if (now - this.sinceMilliseconds >= throttleMilliseconds) {
       this.recent.clear();
@@ -33,7 +33,7 @@ export class Throttle {
     }
     if (this.recent.has(message) || this.recent.size >= mostThrottledWarnings) return;
     this.recent.add(message);
-    this.environment.warn?.(new NetworkError(code, message));
+    this.environment.warn?.(new NetworkError(code, message, options));
   }
 }
 

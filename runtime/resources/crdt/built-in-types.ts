@@ -18,7 +18,11 @@ export interface SetCommand<Element = Plain> {
 
 function typeOf<View, Command>(model: string, make: () => Lattice<View>): CrdtType<Plain, View, Command> {
   const lattice = make();
-  const parsed = (state: Plain): Value => lattice.parse(toValue(state));
+  const parsed = (given: Plain): Value => {
+    const state = lattice.parse(toValue(given));
+    lattice.requireFit?.(lattice.initial, [state]);
+    return state;
+  };
   // A host may build its own type from these functions. Its state is sent as it is, so a set in it keeps the former form.
   const { former } = lattice;
   if (former !== undefined) former.keepsRemoved = true;

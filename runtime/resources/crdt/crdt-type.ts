@@ -36,6 +36,8 @@ export interface Lattice<View = unknown> {
   news(state: Value, change: Value): Value | undefined;
   /** The state that a value from a peer or the disk stands for. Throws if there is none. */
   parse(value: Value): Value;
+  /** Throws if the changes together leave an element in the state that the schema excludes. `parse` does not test that. */
+  requireFit?(state: Value, changes: readonly Value[]): void;
   /** The number of elements, if that is not the size of the state. */
   sizeOf?(state: Value): number;
   /** Says why a read does not show the whole state, and what to do. */

@@ -70,8 +70,6 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
   private readonly gossip: Gossip;
   /** The contexts that use a failed store report its failure. */
   private readonly pending = new PendingEffects(() => undefined);
-  /** The merged writes of the running section, and the state that it sees. */
-  private written: { readonly change: Value; readonly state: Value } | undefined = undefined;
   /** The number of the last version that a section made. */
   private lastWritten = 0;
   private flaw: string | undefined = undefined;
@@ -85,7 +83,7 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
     this.records = records;
     this.wasOnDisk = records?.wasOnDisk ?? false;
     this.dependsOnStores = records?.store.alone;
-    this.gossip = new Gossip(replica, settings.peers, settings, {
+    this.gossip = new Gossip(replica, settings, {
       release: (effect, lost) => this.release(effect, lost),
       merged: () => {
         const { current } = replica;
@@ -155,9 +153,10 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
   }
 
   override commit(scope: CommitScope & Witness): void {
-    const { written, replica, records } = this;
+    const { replica, records } = this;
+    const { written } = replica;
     if (written === undefined) return;
-    this.written = undefined;
+    replica.written = undefined;
     const { clock } = scope;
     const events = clock === undefined ? emptyTuple : singletonFunction(clock.context, clock.count);
     // Peers' changes may have arrived during an asynchronous commit, so the change is merged again.
@@ -171,7 +170,7 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
   }
 
   override abort(): void {
-    this.written = undefined;
+    this.replica.written = undefined;
   }
 
   /**
@@ -190,15 +189,15 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
   }
 
   protected override writeValue(command: Value, attempt: Attempt & Listener): boolean {
-    const { lattice, writer } = this.replica;
-    this.written = this.access(attempt, (state) => {
+    const { replica } = this;
+    const { lattice, writer, written } = replica;
+    replica.written = this.access(attempt, (state) => {
       const change = lattice.write(state, writer, command);
       // A value that cannot be sent must fail the section that wrote it. Messages and records nest it deeper.
       encodeValue(makeTuple(makeTuple(makeTuple(change))));
-      return {
-        change: this.written === undefined ? change : lattice.merge(this.written.change, change),
-        state: lattice.merge(state, change),
-      };
+      const next = lattice.merge(state, change);
+      replica.requireReadable(next);
+      return { change: written === undefined ? change : lattice.merge(written.change, change), state: next };
     });
     return true;
   }
@@ -210,7 +209,7 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
       entriesOf(events).map(([context, count]) => ({ context: context as string, count: count as number })),
     );
     try {
-      return use(this.written?.state ?? state);
+      return use(this.replica.written?.state ?? state);
     } catch (cause) {
       const place = attempt.currentPlace === undefined ? '' : `${attempt.currentPlace}: `;
       throw new ResourceError('RESOURCE_BAD_VALUE', place + reasonOf(cause), { cause });

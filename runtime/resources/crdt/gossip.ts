@@ -25,7 +25,7 @@ export interface GossipHost {
 /**
  * Brings each peer up to date. Each peer has at most one push under way, and acknowledges it with its position in our
  * log. An empty push asks for that position: at the start, after a timeout, and when the peer has a new life. Replicas
- * that agree send nothing.
+ * that agree send nothing. specs/gossip specifies this protocol.
  */
 export class Gossip {
   readonly peers: readonly Peer[];
@@ -42,13 +42,13 @@ export class Gossip {
   private isPushDue = false;
   private isClosed = false;
 
-  constructor(replica: Replica, peers: readonly Value[], options: PostOptions, host: GossipHost) {
+  constructor(replica: Replica, options: PostOptions, host: GossipHost) {
     this.replica = replica;
     this.host = host;
     this.self = options.self;
     this.environment = options.hub.environment;
     this.pushBytes = Math.min(mostBytesPerPush, Math.floor(options.hub.messageLimitBytes / 2));
-    for (const id of peers) this.byId.set(id, new Peer(id));
+    for (const id of options.peers) this.byId.set(id, new Peer(id));
     this.peers = [...this.byId.values()];
     this.post = new Post(options, (message) => this.receive(message));
     this.pushSoon();
@@ -201,7 +201,7 @@ export class Gossip {
     }
     const whole =
       kind !== 'piece' ? message.changes : to === replica.life ? peer.incoming.add(pieceIn(message)) : [];
-    const changes = whole?.map((change) => replica.unpacked(change));
+    const changes = whole && replica.unpacked(whole);
     if (life !== peer.life) this.learn(peer, life, undefined);
     if (kind === 'bye') {
       peer.hasLeft = true;

@@ -3,6 +3,7 @@ import { reasonOf } from '../../kernel/errors.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Hub } from '../../net/index.ts';
+import { Throttle } from '../../net/warnings.ts';
 import * as schema from '../../schema/builders.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { fieldOf, fromValue, makeRecordFromObject, makeTupleFrom, toValue } from '../../tla/index.ts';
@@ -10,6 +11,7 @@ import type { TlaTuple, Value } from '../../tla/index.ts';
 import { newRelaxedMailboxes } from '../mailboxes/mailboxes.ts';
 import type { Mailboxes, MailboxesOptions } from '../mailboxes/mailboxes.ts';
 import type { Piece } from './pieces.ts';
+import { keepConnected } from './reconnection.ts';
 import type { Position } from './replica.ts';
 
 /**
@@ -36,6 +38,7 @@ export type Receipt = readonly [latest: number, delivered: number, transfer: num
 export interface PostOptions extends Pick<MailboxesOptions, 'hub' | 'addressOf'> {
   readonly name: string;
   readonly self: Value;
+  readonly peers: readonly Value[];
 }
 
 /** Sends through relaxed mailboxes outside any section, so each write commits at once. */
@@ -45,11 +48,12 @@ export class Post {
   private readonly mailboxes: Pick<Mailboxes, 'index' | 'readdress' | 'close'>;
   private readonly attempt: Attempt;
   private readonly scope: CommitScope = { durable: () => undefined, release: (effect) => effect() };
-  private hasWarned = false;
+  private readonly warnings: Throttle;
+  private readonly stopConnecting: () => void;
   private isClosed = false;
 
   /** @param receive Throws to refuse a message, which the hub then counts and reports. */
-  constructor({ hub, addressOf, name, self }: PostOptions, receive: (message: Message) => void) {
+  constructor({ hub, addressOf, name, self, peers }: PostOptions, receive: (message: Message) => void) {
     const { any, natural, oneOf, record, sequence, string, tuple } = schema;
     const header = {
       kind: oneOf('push', 'piece', 'ack', 'bye'),
@@ -61,7 +65,8 @@ export class Post {
     this.hub = hub;
     this.name = name;
     this.attempt = { self, touch: () => undefined };
-    this.mailboxes = newRelaxedMailboxes({
+    this.warnings = new Throttle(hub.environment);
+    const mailboxes = newRelaxedMailboxes({
       hub,
       addressOf,
       name: `crdt:${name}`,
@@ -79,6 +84,10 @@ export class Post {
         }
       },
     });
+    this.mailboxes = mailboxes;
+    this.stopConnecting = keepConnected(peers, mailboxes, { hub, addressOf }, (peer, cause) =>
+      this.warn(peer, cause),
+    );
   }
 
   send(peer: Value, { position, changes, ...header }: Message): void {
@@ -97,8 +106,7 @@ export class Post {
   warn(peer: Value, cause: unknown): void {
     const code = cause instanceof NetworkError ? cause.code : 'MESSAGES_UNDELIVERED';
     const message = `the CRDT ${this.name} cannot update its peer ${abbreviate(peer)}: ${reasonOf(cause)}`;
-    if (!this.hasWarned) this.hub.environment.warn?.(new NetworkError(code, message, { cause }));
-    this.hasWarned = true;
+    this.warnings.warn(code, message, { cause });
   }
 
   /** Looks up the peer's address again. */
@@ -108,6 +116,7 @@ export class Post {
 
   close(): Promise<void> {
     this.isClosed = true;
+    this.stopConnecting();
     return this.mailboxes.close();
   }
 }

@@ -107,7 +107,7 @@ export class ReplicaRecords implements DurableParticipant {
     const changes = Array.from({ length: log.size }, (_, index) =>
       applyFunction(log, log.size - number - 1 - index),
     );
-    replica.restore({ ...replica.unpacked(fieldOf(stored, 'version')), number }, changes);
+    replica.restore(fieldOf(stored, 'version'), number, changes);
     // Data of the former form have neither field, and their peers were former ones too.
     const [former, writer] = ['formerPeers', 'writer'].map((name) => asFunction(stored).get(name));
     const formerPeers = former === undefined ? peers : asTuple(former).toArray();

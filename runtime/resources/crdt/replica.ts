@@ -71,6 +71,8 @@ export class Replica {
   current: Version;
   /** The latest version that peers may see, because all that it depends on is on disk. */
   released: Version;
+  /** The merged writes of the running section, and the state that it sees. */
+  written: { readonly change: Value; readonly state: Value } | undefined = undefined;
   /** The version of each peer that `current` includes. */
   readonly positions = new ValueMap<readonly [peer: Value, position: Position]>();
   /** The last version of some earlier lives, the latest first. This life continues their log. */
@@ -125,12 +127,19 @@ export class Replica {
     );
   }
 
-  /** Checks a change from a peer or from the disk. Throws if it is malformed. */
-  unpacked(value: Value): Change {
-    if (!isTuple(value) || value.size !== 2) throw new Error('a change must be a pair');
-    const [state, events] = value.toArray() as [Value, Value];
-    requireCounts(events, ['id'], 'the events of a change');
-    return { state: this.lattice.parse(state), events };
+  /** Checks changes from a peer or from the disk, which take effect together. Throws if they are malformed. */
+  unpacked(values: readonly Value[]): readonly Change[] {
+    const changes = values.map((value): Change => {
+      if (!isTuple(value) || value.size !== 2) throw new Error('a change must be a pair');
+      const [state, events] = value.toArray() as [Value, Value];
+      requireCounts(events, ['id'], 'the events of a change');
+      return { state: this.lattice.parse(state), events };
+    });
+    this.lattice.requireFit?.(
+      this.current.state,
+      changes.map(({ state }) => state),
+    );
+    return changes;
   }
 
   /** A packed change, as a former peer can read it. */
@@ -170,6 +179,7 @@ export class Replica {
     }
     // A state that cannot be read would fail every section.
     if (source !== undefined) lattice.read(version.state);
+    if (this.written !== undefined) this.requireReadable(lattice.merge(version.state, this.written.change));
     for (const [next, entry] of steps) this.append(next, entry);
     if (steps.length > 0 && source !== undefined && !mayBeDurable(source))
       this.lastFromVolatile = version.number;
@@ -177,10 +187,24 @@ export class Replica {
   }
 
   /** Resumes from a stored version and its latest changes. Throws if the version cannot be read. */
-  restore(version: Version, changes: readonly Value[]): void {
+  restore(stored: Value, number: number, changes: readonly Value[]): void {
+    const version = { ...(this.unpacked([stored])[0] as Change), number };
     this.lattice.read(version.state);
+    let kept: Change[] = [];
+    for (const change of changes)
+      try {
+        kept.push(...this.unpacked([change]));
+      } catch {
+        // It is older than the schema, so peers would refuse it. One that lacks it gets the whole state instead.
+        kept = [];
+      }
     this.released = this.current = version;
-    for (const change of changes) this.append(version, entryOf(packed(this.unpacked(change))));
+    for (const change of kept) this.append(version, entryOf(packed(change)));
+  }
+
+  /** Throws if the `read` of a user's type does. The built-in types can read any state. */
+  requireReadable(state: Value): void {
+    if (this.lattice.model === undefined) this.lattice.read(state);
   }
 
   private append(version: Version, entry: LogEntry): void {

@@ -96,7 +96,8 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
       throw new Error(
         `${this.rules.name} has no command ${abbreviate(command)}. Write [cmd |-> 1, elem |-> e] to add, or cmd |-> 2 to remove.`,
       );
-    this.requireElement(element);
+    const problem = this.elements.problemWith(element, 'the element');
+    if (problem !== undefined) throw problem;
     // Refuses an element that is unlike the others, unless they are unlike each other.
     if (cmd === 1 && this.flawOf(state) === undefined) this.read(state).with(element);
     const key = keyOf(element);
@@ -134,13 +135,23 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
     for (const [key, entry] of entries) {
       const element = elementAt(key, entry);
       requireCounts(countsIn(entry), this.rules.keys, place);
-      if (element !== undefined) this.requireElement(element);
       const isWrong = isPair(entry)
         ? !sameValue(keyOf(element as Value), key)
         : element === undefined && this.rules.isPresent(entry);
       if (isWrong) throw new Error(`${place} cannot contain ${abbreviate(entry)} at ${abbreviate(key)}`);
     }
     return value;
+  }
+
+  requireFit(state: Value, changes: readonly Value[]): void {
+    let merged: Value | undefined;
+    for (const [key, entry] of changes.flatMap(entriesOf)) {
+      const element = this.presentAt(key, entry);
+      const problem = element === undefined ? undefined : this.elements.problemWith(element, 'the element');
+      if (problem === undefined) continue;
+      merged ??= changes.reduce((sum, change) => this.merge(sum, change), state);
+      if (this.presentAt(key, partOf(merged, key)) !== undefined) throw problem;
+    }
   }
 
   toFormer(change: Value, state: Value): Value {
@@ -164,7 +175,6 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
     return makeFunctionFromEntries(
       entriesOf(value).map(([wrapped, counts]) => {
         const element = partOf(wrapped, 1) as Value;
-        this.requireElement(element);
         const key = keyOf(element);
         return [key, elementIn(key) === undefined ? makeTuple(counts, element) : counts] as const;
       }),
@@ -223,11 +233,6 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
       if (position > 0) groups.sort((a, b) => b.size - a.size);
     }
     return { state, set: groups[0] ?? emptySet, hidden: groups[1]?.toArray()[0] };
-  }
-
-  private requireElement(element: Value): void {
-    const problem = this.elements.problemWith(element, 'the element');
-    if (problem !== undefined) throw problem;
   }
 }
 

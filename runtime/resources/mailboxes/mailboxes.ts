@@ -268,6 +268,11 @@ export class Mailboxes<T = Plain> extends Resource {
     return hub.featuresOfMailbox(this.hubIdOf(id), (peer) => peer.mayActAs(id));
   }
 
+  /** Relaxed mailboxes: true while another process with mailbox `id` is connected. `onFeaturesChange` reports changes. */
+  isConnected(id: Value): boolean {
+    return this.options.hub.featuresOfMailbox(this.hubIdOf(id), (peer) => peer.mayActAs(id)) !== undefined;
+  }
+
   /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
   connect(id: Value): void {
     if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connect is for relaxed mailboxes only');

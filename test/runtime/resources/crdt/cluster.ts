@@ -43,20 +43,23 @@ export class Member {
 export interface ClusterOptions {
   readonly durable?: boolean;
   readonly size?: number;
+  /** Nobody has an address for these. They listen only with `clientsListen`. */
+  readonly clients?: readonly number[];
+  readonly clientsListen?: boolean;
 }
 
 export function startMember<State, View, Command>(
   world: World,
   self: number,
   type: rt.CrdtType<State, View, Command>,
-  { durable = false, size = 3 }: ClusterOptions = {},
+  { durable = false, size = 3, clients = [], clientsListen = false }: ClusterOptions = {},
 ): Member {
   const peers = Array.from({ length: size }, (_, index) => index + 1);
   const host = async (): Promise<Host> => {
     const node = await rt.openNode({
       self,
-      listen: `n${self}:1`,
-      peers: (id) => `n${Number(id)}:1`,
+      ...((clientsListen || !clients.includes(self)) && { listen: `n${self}:1` }),
+      peers: (id) => (clients.includes(Number(id)) ? undefined : `n${Number(id)}:1`),
       directory: 'data',
     });
     const [api, crdt] = [node.endpoint(), await node.crdt('state', type, { peers, durable })];

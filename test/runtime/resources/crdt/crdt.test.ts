@@ -406,6 +406,18 @@ describe('a durable replica', () => {
     return storage.crash();
   };
 
+  it.each(['7b', 'an element that is longer than a digest'])(
+    'opens with a schema once %j is removed',
+    async (odd) => {
+      const type = rt.addWinsSet(schema.natural);
+      await expect(open(type, await stored(add(odd), add(odd)))).rejects.toThrow('has another type');
+      const storage = await stored(add(odd), remove(odd));
+      const { node, crdt } = await open(type, storage);
+      await node.run(spec.newAWriteTwo, { params: { crdt, first: add(7), second: add(8) } });
+      expect((await open(type, storage.crash())).crdt.data).toEqual(new Set([7, 8]));
+    },
+  );
+
   it('has its state after a crash', async () => {
     const { crdt } = await open(rt.addWinsSet(schema.string), await stored(add('a'), add('b')));
     expectTypeOf(crdt.data).toEqualTypeOf<Set<string>>();
@@ -524,11 +536,51 @@ it('a replica that does not listen exchanges changes over TLS', async () => {
   expect([server.warnings, client.warnings]).toEqual([[], []]);
 });
 
-it('a wrong address is reported once', async () => {
+it('a wrong address is reported once for each peer', async () => {
   const { at, warnings } = await network(3);
   closing(rt.newCrdt(rt.growOnlyCounter(), { ...at(1), addressOf: () => 'nowhere' }));
   await settle();
-  expect(warnings).toEqual([expect.stringMatching(/the CRDT main cannot update its peer 2: .*nowhere/u)]);
+  expect(warnings).toEqual(
+    [2, 3].map((peer): unknown =>
+      expect.stringMatching(`the CRDT main cannot update its peer ${peer}: .*nowhere`),
+    ),
+  );
+});
+
+describe('a state for which `read` throws', () => {
+  const flags: rt.CrdtType<number, number, number> = {
+    initial: 0,
+    read: (bits) => (bits === 3 ? expect.unreachable('both') : bits),
+    write: (_, __, bit) => bit,
+    merge: (a, b) => a | b,
+  };
+
+  it('fails the write that would make it', async () => {
+    const crdt = closing(rt.newCrdt(flags, (await network(1)).at(1)));
+    commit(crdt, 1);
+    expect(() => commit(crdt, 2)).toThrow('both');
+    expect(crdt.data).toBe(1);
+  });
+
+  it("does not arise from a peer's change during a commit", async () => {
+    const { at, warnings } = await network(2);
+    const [a, b] = [closing(rt.newCrdt(flags, at(1))), closing(rt.newCrdt(flags, at(2)))];
+    const attempt = new Harness().attempt();
+    a.write(attempt, 1);
+    commit(b, 2);
+    await until(() => warnings.length > 0 || a.data === 2);
+    attempt.commitNow();
+    expect(a.data).toBe(1);
+  });
+});
+
+it("a schema ignores an element that a peer's changes add and remove", async () => {
+  const { at, warnings } = await network(2);
+  const lax = closing(rt.newCrdt(rt.addWinsSet(), at(1)));
+  for (const command of [add('7b'), remove('7b'), add(7)]) commit(lax, command);
+  const strict = closing(rt.newCrdt(rt.addWinsSet(schema.natural), at(2)));
+  await until(() => strict.data.size + warnings.length > 0);
+  expect([strict.data, warnings]).toEqual([new Set([7]), []]);
 });
 
 it('fits only a parameter of its own type', () => {

@@ -229,6 +229,25 @@ describe('a replica', () => {
   );
 });
 
+describe.each([false, true])('an idle client without an address (it listens: %s)', (clientsListen) => {
+  it.each(['closes', 'crashes', 'loses the connection'])('gets the next write after its server %s', (event) =>
+    play(async (world) => {
+      const options = { size: 2, clients: [2], clientsListen, durable: true };
+      const [server, client] = [1, 2].map((self) =>
+        startMember(world, self, rt.growOnlyCounter(), options),
+      ) as [Member, Member];
+      await server.write(1);
+      await world.sleep(10_000);
+      if (event === 'closes') await server.machine.call(({ node }) => node.close());
+      if (event === 'loses the connection') server.machine.fault('loss', { size: 1, milliseconds: 3_000 });
+      else await server.machine.crash({ milliseconds: 20_000 });
+      await server.write(1);
+      await world.sleep(10_000);
+      expect(await client.read()).toBe('2');
+    }),
+  );
+});
+
 describe('the traffic', () => {
   const fill = async (world: World, members: readonly Member[]): Promise<void> => {
     await members[0]?.write(...Array.from({ length: 20 }, (_, index) => add(`${index}`.padEnd(5_000))));

@@ -52,7 +52,9 @@ describe('a durable replica that restarts', () => {
 
   it('continues its log, and knows how far each earlier life and each peer had come', async () => {
     const replica = await thirdLife();
-    const states = [1, 2, 3].map((number) => replica.unpacked(replica.entry(number).change).state);
+    const states = [1, 2, 3].map(
+      (number) => replica.unpacked([replica.entry(number).change])[0]?.state as rt.Value,
+    );
     expect(states).toEqual([1, 2, 3]);
     expect(['first', 'second', 'unknown'].map((life) => replica.numberAt([life, 9]))).toEqual([1, 2, 0]);
     expect(replica.positions.get(2)).toEqual([2, ['peer', 7]]);
