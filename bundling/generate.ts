@@ -7,7 +7,7 @@ import { basename, dirname, relative } from 'node:path/posix';
 import { compile, renderDiagnostics, Source } from '../compiler/index.ts';
 
 /** These are only checked, and no program runs them. */
-const models = ['handover', 'leaselock', 'raftstore'];
+const models = ['gossip', 'handover', 'leaselock', 'raftstore'];
 /** These are part of the runtime, so they import its sources instead of the package. */
 const protocols = ['replication'];
 

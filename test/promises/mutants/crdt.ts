@@ -159,4 +159,83 @@ export const crdtMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'gossip-never-reconnects',
+    promise: 'A client without an address gets changes after its server restarts.',
+    file: 'runtime/resources/crdt/reconnection.ts',
+    edit: ['if (hasAddress) mailboxes.connect(peer);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/conformance.test.ts',
+        'each run of the replicas is a behaviour of the spec, and comes to rest',
+      ],
+    ],
+  },
+  {
+    name: 'gossip-echoes',
+    promise: 'The replicas follow specs/gossip.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['if (entry.source === life && !echoes) continue;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/conformance.test.ts',
+        'each run of the replicas is a behaviour of the spec, and comes to rest',
+      ],
+    ],
+  },
+  {
+    name: 'gossip-takes-old-answers',
+    promise: 'The replicas follow specs/gossip.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['peer.firstValidRound = peer.round + 1;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/conformance.test.ts',
+        'each run of the replicas is a behaviour of the spec, and comes to rest',
+      ],
+    ],
+  },
+  {
+    name: 'gossip-ignores-new-life',
+    promise: 'The replicas follow specs/gossip.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['if (life !== peer.life) this.learn(peer, life, undefined);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/conformance.test.ts',
+        'each run of the replicas is a behaviour of the spec, and comes to rest',
+      ],
+    ],
+  },
+  {
+    name: 'gossip-acks-early',
+    promise: 'The replicas follow specs/gossip.',
+    file: 'runtime/resources/crdt/gossip.ts',
+    edit: ['this.host.release(() => {\n      const { known', 'queueMicrotask(() => {\n      const { known'],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/conformance.test.ts',
+        'each run of the replicas is a behaviour of the spec, and comes to rest',
+      ],
+    ],
+  },
+  {
+    name: 'schema-tests-removed',
+    promise: 'Removed elements need not fit the schema.',
+    file: 'runtime/resources/crdt/set-lattice.ts',
+    edit: ['if (this.presentAt(key, partOf(merged, key)) !== undefined) throw', 'throw'],
+    caughtBy: [
+      [
+        'runtime/resources/crdt/crdt.test.ts',
+        "a schema ignores an element that a peer's changes add and remove",
+      ],
+    ],
+  },
+  {
+    name: 'unreadable-write',
+    promise: 'A write fails if read throws after it.',
+    file: 'runtime/resources/crdt/crdt.ts',
+    edit: ['replica.requireReadable(next);', ''],
+    caughtBy: [['runtime/resources/crdt/crdt.test.ts', 'fails the write that would make it']],
+  },
 ];

@@ -2,6 +2,7 @@ import { edited, specText, wholeSpec } from '../compiled-spec.ts';
 import { cartMutants } from './cart.ts';
 import { counterMutants } from './counter.ts';
 import { dqueueMutants } from './dqueue.ts';
+import { gossipMutants } from './gossip.ts';
 import { handoverMutants } from './handover.ts';
 import { jobqueueMutants } from './jobqueue.ts';
 import { leaselockMutants } from './leaselock.ts';
@@ -17,6 +18,7 @@ export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
   cart: cartMutants,
   counter: counterMutants,
   dqueue: dqueueMutants,
+  gossip: gossipMutants,
   handover: handoverMutants,
   jobqueue: jobqueueMutants,
   leaselock: leaselockMutants,
