@@ -427,6 +427,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     (this.sectionListeners ??= []).push(listener);
   }
 
+  noteSetting(): void {
+    this.keeper?.instance?.onSetting();
+  }
+
   read(resource: Resource): Value | undefined {
     const value = this.forecast === undefined ? resource.read(this) : this.forecast.read(this, resource);
     if (value === undefined) return this.blockRead();

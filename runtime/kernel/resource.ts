@@ -37,6 +37,8 @@ export interface Attempt {
   touch(resource: Resource): void;
   /** Calls `listener` once, when the section has committed or the context has ended, whichever resources it used. */
   afterSection?(listener: () => void): void;
+  /** Kernel only: the section reads, without a touch, a value that the next program may set differently. */
+  noteSetting?(): void;
 }
 
 /** The services available to a resource while its section commits. */

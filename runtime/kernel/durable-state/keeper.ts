@@ -31,6 +31,8 @@ export interface StateHome extends DurableStateOptions {
   readonly instance?: {
     /** Its section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
+    /** See `Attempt.noteSetting`. */
+    onSetting(): void;
   };
 }
 

@@ -49,10 +49,13 @@ export interface Bound {
 
 export type Types = Pick<Endpoint, 'requests' | 'replies'>;
 
+/** Raise it when the same program would now store another status for a wait. */
+const digestEdition = 2;
+
 export class Program {
   readonly archetype: MPCalArchetype;
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
-  /** Changes with whatever can change the condition of a wait. */
+  /** Changes with whatever can change the condition of a wait, apart from `params`. */
   readonly digest: string;
   readonly options: ProgramOptions;
   /** The line of each label. */
@@ -99,7 +102,7 @@ export class Program {
     new Audit(archetype, { ...scope, ...bindConstants(archetype, given) }, given, node.scheduler);
     const operators = [...given.constantOperators.values()].map(String);
     const code = module.digest ?? jumpTable.map(({ body }) => String(body));
-    const whole = JSON.stringify([code, version, texts, operators]);
+    const whole = JSON.stringify([digestEdition, code, version, texts, operators]);
     this.digest = createHash('sha256').update(whole).digest('hex').slice(0, 12);
     this.places = new Map(jumpTable.map((section) => [this.labelOf(section.name), section.place]));
   }

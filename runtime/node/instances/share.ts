@@ -263,7 +263,7 @@ export class Share {
     if (standing !== undefined && !hasEnded(standing) && isDue) await this.residents.resume(record);
   }
 
-  /** Another spec, version or constant may give a waiting instance another deadline. */
+  /** Another spec, version, constant or setting may give a waiting instance another deadline. */
   private async renew(record: InstanceRecord): Promise<void> {
     const { digest, options } = this.options.program;
     if ((record.standing?.program ?? digest) === digest) return;

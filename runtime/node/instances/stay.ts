@@ -19,6 +19,12 @@ export interface StayHome {
   rested(stay: Stay): void;
 }
 
+/**
+ * The `program` of a wait that has read a setting. `params` may give each instance another, so no digest can cover them,
+ * and every start looks at the instance again.
+ */
+const withSettings = 'settings';
+
 /** One period that an instance spends in memory: a context, its own resources, and its row. */
 export class Stay {
   readonly self: InstanceId;
@@ -28,6 +34,8 @@ export class Stay {
   leaving: Promise<void> | undefined = undefined;
   private readonly home: StayHome;
   private readonly bound: Bound;
+  /** Of the current section. */
+  private hasReadSetting = false;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
   constructor(self: InstanceId, input: Record<string, Value>, record: InstanceRecord, home: StayHome) {
@@ -38,7 +46,10 @@ export class Stay {
     this.home = home;
     this.bound = program.bind(self);
     for (const resource of this.bound.shared) home.keep(resource);
-    const instance = { onParked: (resources: readonly Resource[]) => this.onParked(resources) };
+    const instance = {
+      onParked: (resources: readonly Resource[]) => this.onParked(resources),
+      onSetting: () => this.onSetting(),
+    };
     try {
       this.context = program.newContext(
         self,
@@ -91,6 +102,11 @@ export class Stay {
     );
   }
 
+  private onSetting(): void {
+    if (!this.hasReadSetting) this.context.afterSection(() => (this.hasReadSetting = false));
+    this.hasReadSetting = true;
+  }
+
   private onParked(resources: readonly Resource[]): void {
     // Reading the row takes longer than an exact time lasts.
     const deadline = this.context.forecast?.isFleeting === true ? undefined : this.deadlineOf(resources);
@@ -99,7 +115,9 @@ export class Stay {
       return;
     }
     const time = deadline > Number.MAX_SAFE_INTEGER ? undefined : Math.max(0, Math.ceil(deadline));
-    this.record.update({ status: 'waiting', time, error: undefined, program: this.home.program.digest });
+    const hasSettings = this.hasReadSetting || resources.some(({ isStateless }) => isStateless);
+    const program = hasSettings ? withSettings : this.home.program.digest;
+    this.record.update({ status: 'waiting', time, error: undefined, program });
     this.home.rested(this);
   }
 

@@ -17,7 +17,8 @@ export class Dummy extends Resource {
     return ['Dummy', 'Immutable'];
   }
 
-  override read(_attempt: Attempt): Value {
+  override read(attempt: Attempt): Value {
+    attempt.noteSetting?.();
     return this.value;
   }
 

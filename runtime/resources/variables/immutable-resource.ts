@@ -24,16 +24,17 @@ export class ImmutableResource extends Resource {
     return ['Immutable'];
   }
 
-  override read(_attempt: Attempt): Value {
+  override read(attempt: Attempt): Value {
+    attempt.noteSetting?.();
     return this.value;
   }
 
-  override readAt(_attempt: Attempt, index: Value): Value {
-    return applyFunction(this.value, index);
+  override readAt(attempt: Attempt, index: Value): Value {
+    return applyFunction(this.read(attempt), index);
   }
 
-  override readPath(_attempt: Attempt, indices: readonly Value[]): Value {
-    return readElementPath(this.value, indices, 0);
+  override readPath(attempt: Attempt, indices: readonly Value[]): Value {
+    return readElementPath(this.read(attempt), indices, 0);
   }
 
   override writeAt(attempt: Attempt, _index: Value, value: Value): boolean {

@@ -203,4 +203,16 @@ export const instancesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'setting-changed',
+    promise: 'An instance that waits for a setting is resumed at every start.',
+    file: 'runtime/node/instances/stay.ts',
+    edit: ['this.hasReadSetting = true;', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/settings.test.ts',
+        'a start resumes only the instances that wait for a setting in %s',
+      ],
+    ],
+  },
 ];

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import { load, spec } from '../../../compiler/emit/harness.ts';
+import { eventually } from '../../../waiting.ts';
+import { settle, testNode } from '../fixtures.ts';
+import type { Factory } from '../fixtures.ts';
+import { lasting } from './shop.ts';
+
+const newAGate = load(
+  spec(`archetype AGate(ref isOpen[_]) variables was; {
+    look: was := isOpen[1];
+    wait: await self # "idle"; await isOpen[1];
+  }`),
+)['newAGate'] as Factory;
+
+class Own extends rt.Resource {
+  override readonly isStateless = true;
+  isOpen = false;
+  protected override readValue(): boolean {
+    return this.isOpen;
+  }
+  override commit(): void {}
+  override abort(): void {}
+}
+
+it.each<[string, (isOpen: boolean) => rt.Resource]>([
+  ['an immutable resource', (isOpen) => rt.newImmutableResource([isOpen])],
+  ['a dummy', (isOpen) => rt.newDummy(isOpen)],
+  ['a map', (isOpen) => rt.newIncrementalMap(() => rt.newImmutableResource(isOpen))],
+  ["the host's resource", (isOpen) => rt.newHashMap([[1, Object.assign(new Own(), { isOpen })]])],
+])('a start resumes only the instances that wait for a setting in %s', async (_, settingOf) => {
+  const storage = lasting();
+  const live = async (open: string): Promise<unknown> => {
+    const node = await testNode({ storage });
+    const bound = new Set<unknown>();
+    const params = (id: unknown): object => (bound.add(id), { isOpen: settingOf(id === open) });
+    const gates = await node.instances('gate', newAGate, { params });
+    for (const id of ['a', 'b', 'idle']) await gates.start(id);
+    await eventually(() => bound.has('a'));
+    await settle();
+    const finished = (await gates.list({ status: 'finished' })).map(({ id }) => id);
+    await node.close();
+    return [bound, finished];
+  };
+  await live('none');
+  expect(await live('b')).toEqual([new Set(['a', 'b']), ['b']]);
+  expect(await live('a')).toEqual([new Set(['a']), ['a', 'b']]);
+});
