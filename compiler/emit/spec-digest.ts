@@ -1,7 +1,9 @@
 import type { LoweredSpec } from '../lower/index.ts';
 import { spanText } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
 import { withCalled } from './program/called-procedures.ts';
+import { constantNamesIn } from './program/needed-constants.ts';
 import { reachableOperators } from './reachable-operators.ts';
 import { checksumOf } from './text/names.ts';
 
@@ -25,6 +27,25 @@ export function specDigest({ algorithm, operators }: LoweredSpec): string {
     ]),
     ...used.map(({ definition }) => definition.body.span),
   ];
+  return digestOf(spans);
+}
+
+/** The same for the types of variables, with the constants that they use. Undefined if no variable has one. */
+export function variableTypesOf(
+  spec: LoweredSpec,
+): { digest: string; constants: readonly string[] } | undefined {
+  const annotations = spec.annotations.filter(
+    ({ target }) => target.kind === 'local' || (target.kind === 'parameter' && !target.symbol.ref),
+  );
+  if (annotations.length === 0) return undefined;
+  const sets = annotations.map(({ set }) => set);
+  const used = reachableOperators(sets, spec.operators);
+  const spans = [...sets, ...used.map(({ definition }) => definition.body)].map(({ span }) => span);
+  const names = [...annotations.map(({ target }) => target.name), ...used.map(({ symbol }) => symbol.name)];
+  return { digest: checksumOf([...names, digestOf(spans)].join()), constants: constantNamesIn(sets, spec) };
+}
+
+function digestOf(spans: readonly Span[]): string {
   const texts = spans.map((span) =>
     spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'),
   );

@@ -100,6 +100,8 @@ export interface MPCalModule {
   readonly name: string;
   /** A checksum of the spec's code, for recordings. Older modules have none. */
   readonly digest?: string;
+  /** A checksum of the types of its variables, and the constants that those use. */
+  readonly variableTypes?: { readonly digest: string; readonly constants: readonly string[] };
   readonly constantNames: readonly string[];
   readonly constantOperatorNames: readonly string[];
   /** Constants and constant operators that no archetype uses. A program need not define them. */

@@ -30,6 +30,7 @@ import { Landmarks, fileNameOf } from './landmarks.ts';
 import { Computable } from '../system/computable.ts';
 import { SystemEmitter, systemName } from '../system/system.ts';
 import { lines, objectOf, stringList } from '../text/literals.ts';
+import { variableTypesOf } from '../spec-digest.ts';
 import { timedSections } from '../time/timed-sections.ts';
 import type { TimedSection } from '../time/timed-sections.ts';
 import type { SpecTypes } from '../types/derive.ts';
@@ -249,6 +250,7 @@ class ModuleEmitter {
       objectOf([
         ['name', quote(this.spec.moduleName)],
         ['digest', quote(this.digest)],
+        ...this.variableTypes(),
         ['constantNames', names(module.constants)],
         ['constantOperatorNames', names(module.constantOperators)],
         ...this.optionalConstants(this.needed),
@@ -472,6 +474,17 @@ class ModuleEmitter {
     return [
       [`export const jumpTable: ${module.useType('MPCalJumpTable')} = `, lines('[', sections, ']'), ';'],
       [`export const procTable: ${module.useType('MPCalProcTable')} = `, lines('[', procedures, ']'), ';'],
+    ];
+  }
+
+  private variableTypes(): [string, string][] {
+    const types = variableTypesOf(this.spec);
+    if (types === undefined) return [];
+    return [
+      [
+        'variableTypes',
+        `{ digest: ${quote(types.digest)}, constants: [${types.constants.map(quote).join(', ')}] }`,
+      ],
     ];
   }
 

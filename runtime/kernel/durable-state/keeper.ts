@@ -15,7 +15,7 @@ import { ContextConfigError, reasonOf } from '../errors.ts';
 import { resourceBehind } from '../named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import { FrameVariable } from '../variable-resource.ts';
-import { adoptedMark, fittingState } from './migration.ts';
+import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { Tasks } from './tasks.ts';
@@ -46,8 +46,10 @@ interface Bindings {
 type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
 
 const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks'];
-const stateRecord = recordMaker(stateFields);
-const stampedRecord = recordMaker([...stateFields, 'stamp']);
+/** Without and with `types`, and each without and with `stamp`. */
+const stateRecords = [stateFields, [...stateFields, 'types']].map(
+  (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
+);
 const callRecord = recordMaker(['procedure', 'label', 'variables', 'references']);
 
 /** The keeper commits its variable itself, so no attempt has to know of it. */
@@ -61,6 +63,7 @@ export class StateKeeper {
   private readonly sections: MPCalJumpTable;
   private readonly self: Value;
   private readonly version: number;
+  private readonly types: string | undefined;
   readonly tasks: Tasks;
   /** True if `migrate` has made the state from which the archetype resumes. */
   readonly isMigrated: boolean;
@@ -95,10 +98,15 @@ export class StateKeeper {
     const tasks = new Tasks(bindings.refParams, self);
     this.tasks = tasks;
     const schemas = archetype.schemas?.(iface) ?? {};
+    const types = (this.types = digestOfTypes(archetype.module, iface.constants));
     const fitting =
       value === false
         ? undefined
-        : fittingState(value, { routines, sections, self, version, schemas, tasks, isInstance }, migrate);
+        : fittingState(
+            value,
+            { routines, sections, self, version, schemas, types, tasks, isInstance },
+            migrate,
+          );
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
     this.unchanged = new Map(
@@ -163,7 +171,11 @@ export class StateKeeper {
       stack === undefined ? emptyTuple : callsOf(stack, (at) => this.labelName(at)),
       tasks,
     ];
-    const { stamp } = this;
+    const { types, stamp } = this;
+    const [stateRecord, stampedRecord] = stateRecords[
+      types === undefined ? 0 : 1
+    ] as (typeof stateRecords)[0];
+    if (types !== undefined) fields.push(types);
     this.variable.write(
       noAttempt,
       stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]),

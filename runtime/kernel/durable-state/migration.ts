@@ -1,17 +1,19 @@
 /** Decides whether a stored state fits the spec, and lets the host repair one that does not. */
 import type { Schema } from '../../schema/index.ts';
+import { hashInLane } from '../../tla/hash.ts';
 import {
   asString,
   defaultInitValue,
   fieldOf,
   fromValue,
+  isRecord,
   sameValue,
   toTlaString,
   toValue,
 } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Routine, Routines } from '../activations.ts';
-import type { MPCalJumpTable } from '../archetype.ts';
+import type { MPCalJumpTable, MPCalModule } from '../archetype.ts';
 import { reasonOf, StoredStateError } from '../errors.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
@@ -35,6 +37,8 @@ export interface Resumer {
   readonly version: number;
   /** The types of variables, under names such as `ABroker.jobs`. */
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
+  /** See `digestOfTypes`. */
+  readonly types: string | undefined;
   readonly tasks: Tasks;
   /** Its value parameters are all stored, and an older program may meet its state during a rolling upgrade. */
   readonly isInstance: boolean;
@@ -43,6 +47,19 @@ export interface Resumer {
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
 export const adoptedMark = '&';
 
+/** Changes with the types of a module's variables. Undefined if there are none, or if that cannot be told. */
+export function digestOfTypes(
+  { variableTypes, constantNames }: MPCalModule,
+  constants: readonly Value[],
+): string | undefined {
+  if (variableTypes === undefined) return undefined;
+  const hashes = variableTypes.constants.map((name) => {
+    const value = constants[constantNames.indexOf(name)];
+    return value === undefined ? '' : hashInLane(toTlaString(value), 0);
+  });
+  return [variableTypes.digest, ...hashes].join();
+}
+
 /** Returns the stored state, migrated if necessary. Throws a StoredStateError. */
 export function fittingState(
   stored: Value,
@@ -50,7 +67,11 @@ export function fittingState(
   migrate: DurableStateOptions['migrate'],
 ): { readonly state: StoredState<Value>; readonly isMigrated: boolean } {
   const state = storedStateOf(stored, (value) => value);
-  const differences = differencesOf(state, resumer);
+  // A program does not test its assignments, so it must take back whatever it has stored under the same types.
+  const hasSameTypes =
+    resumer.types !== undefined && isRecord(stored) && stored.get('types') === resumer.types;
+  const isOwn = hasSameTypes && differencesOf(state, { ...resumer, schemas: {} }).length === 0;
+  const differences = isOwn ? [] : differencesOf(state, resumer);
   if (differences.length === 0) return { state, isMigrated: false };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';

@@ -215,4 +215,13 @@ export const instancesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'changed-type-untested',
+    promise: 'A stored value is tested if the types have changed.',
+    file: 'runtime/kernel/durable-state/migration.ts',
+    edit: [" && stored.get('types') === resumer.types", ''],
+    caughtBy: [
+      ['runtime/node/instances/types.test.ts', '%s resumes outside its type until the type changes'],
+    ],
+  },
 ];
