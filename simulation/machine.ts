@@ -1,4 +1,6 @@
 import { inspect } from 'node:util';
+import type { InspectedFrame } from '../runtime/kernel/inspection.ts';
+import { toTlaString } from '../runtime/tla/index.ts';
 import type { MPCalContext } from '../runtime/kernel/index.ts';
 import { closed, numberFault } from '../runtime/option-faults.ts';
 import type { Rules } from '../runtime/option-faults.ts';
@@ -210,15 +212,16 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
       lines.push(`the scenario waits for the host function of ${name} to resolve`);
     if (process.tasks.hasEndlessCall)
       lines.push(`a call of a task of ${name} hangs. Give the task the option timeoutMilliseconds.`);
-    for (const { status, label, place, waitsFor, polls } of [...process.contexts].map((context) =>
-      context.inspect(),
-    )) {
+    const at = ({ label, place }: InspectedFrame): string =>
+      place === undefined ? label : `${label} (${place})`;
+    for (const context of process.contexts) {
+      const { status, waitsFor, polls, callers, ...top } = context.inspect();
+      const who = `${context.archetype.name}(${toTlaString(context.self)})`;
+      const stack = callers.map((caller) => `, returning to ${at(caller)}`).join('');
       const what = waitsFor.length === 0 ? '' : ` for ${waitsFor.join(', ')}`;
       const how = polls === true ? ', and polls the clock' : '';
       if (status !== 'ended')
-        lines.push(
-          `${name} is ${status}${what} at ${label}${place === undefined ? '' : ` (${place})`}${how}`,
-        );
+        lines.push(`${name} is ${status}${what} at ${at(top)}${how}, as ${who}${stack}`);
     }
     return lines;
   }

@@ -17,6 +17,8 @@ export abstract class Frame {
   caller: Frame | undefined = undefined;
   /** The jump table index at which `return` resumes. */
   returnLabel = DONE;
+  /** The index of the section that has called it, if `return` ends the caller. No other line then says where that stands. */
+  declare calledFrom?: number;
 }
 
 /**

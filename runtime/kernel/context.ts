@@ -503,6 +503,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   call(callee: Frame, entry: number, returnLabel: number): number {
     callee.caller = this.frame;
     callee.returnLabel = returnLabel;
+    if (returnLabel === DONE) callee.calledFrom = this.label;
     this.nextFrame = callee;
     return entry;
   }
@@ -510,6 +511,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   tailCall(callee: Frame, entry: number): number {
     callee.caller = this.frame.caller;
     callee.returnLabel = this.frame.returnLabel;
+    if (this.frame.calledFrom !== undefined) callee.calledFrom = this.frame.calledFrom;
     this.nextFrame = callee;
     return entry;
   }

@@ -73,7 +73,7 @@ export function inspectionOf(
       ? awaitedBy(context, sections[label] as MPCalCriticalSection, top, phase)
       : { waitsFor: deciders.map(([name]) => name) }),
     waitingMilliseconds: Math.round(blockedMilliseconds) || 0,
-    callers: callers.map((caller) => inspectFrame(caller, sections)),
+    callers: callers.map((caller, at) => inspectFrame(caller, sections, stack[at]?.frame)),
   };
 }
 
@@ -82,11 +82,15 @@ function isDeciding(resource: Resource, attempt: Attempt): boolean {
   return [...resource.innerResources()].some((inner) => isDeciding(inner, attempt));
 }
 
-function inspectFrame({ routine, frame, label }: Activation, sections: MPCalJumpTable): InspectedFrame {
+function inspectFrame(
+  { routine, frame, label }: Activation,
+  sections: MPCalJumpTable,
+  callee?: Frame,
+): InspectedFrame {
   const values = routine.variables.map((name) => [name, valuesIn(frame)[routine.fieldOf(name)]] as const);
   return {
     label: sections[label]?.name ?? `${routine.name}.Done`,
-    place: sections[label]?.place,
+    place: sections[callee?.calledFrom ?? label]?.place,
     variables: Object.fromEntries(values.map(([name, value]) => [name, fromValue(value as Value)])),
   };
 }

@@ -50,7 +50,8 @@ const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'call
 const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
 );
-const callRecord = recordMaker(['procedure', 'label', 'variables', 'references']);
+const callFields = ['procedure', 'label', 'variables', 'references'];
+const [callRecord, lastCallRecord] = [recordMaker(callFields), recordMaker([...callFields, 'from'])];
 
 /** The keeper commits its variable itself, so no attempt has to know of it. */
 const noAttempt: Attempt = { self: false, touch: () => undefined };
@@ -137,6 +138,10 @@ export class StateKeeper {
       const routine = routines.procedures.find(({ name }) => name === call.procedure) as Routine;
       const caller = stack.at(-1) as Activation;
       const frame = Object.assign(routine.newFrame(), { caller: caller.frame, returnLabel: caller.label });
+      const from = this.sections.findIndex(
+        ({ name }) => name === `${caller.routine.name}.${call.from ?? ''}`,
+      );
+      if (from >= 0 && caller.label === DONE) frame.calledFrom = from;
       stack.push(this.restored(routine, frame, call));
       for (const name of routine.references)
         referencesIn(frame)[routine.fieldOf(name)] = resourceAt(call.references[name] as string);
@@ -299,7 +304,9 @@ function callsOf(stack: readonly Activation[], labelName: (label: number) => str
     });
     const recordOf = (entries: unknown[][]): Value =>
       makeRecordFromObject(Object.fromEntries(entries) as Record<string, Value>);
-    return callRecord([routine.name, labelName(label), recordOf(variables), recordOf(references)]);
+    const fields = [routine.name, labelName(label), recordOf(variables), recordOf(references)];
+    const { calledFrom } = frame;
+    return calledFrom === undefined ? callRecord(fields) : lastCallRecord([...fields, labelName(calledFrom)]);
   };
   return makeTupleFrom(stack.slice(1).map((activation, position) => callOf(activation, position + 1)));
 }

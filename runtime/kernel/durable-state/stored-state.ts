@@ -14,6 +14,8 @@ export interface StoredCall<Data = Plain> {
    * (`0.count`). The archetype is level 0.
    */
   readonly references: Readonly<Record<string, string>>;
+  /** The label that has called it, if that was the archetype's last statement. It serves only for messages. */
+  readonly from?: string;
 }
 
 export interface StoredState<Data = Plain> {
@@ -46,6 +48,7 @@ export function storedStateOf<Data>(
       convert(value, name, asString(fieldOf(call, 'procedure'))),
     ),
     references: objectOf(fieldOf(call, 'references'), (target) => asString(target)),
+    ...(isRecord(call) && call.get('from') !== undefined && { from: asString(fieldOf(call, 'from')) }),
   });
   return {
     version: asInteger(fieldOf(stored, 'version')),

@@ -22,7 +22,15 @@ import { ResourceError } from '../../resources/errors.ts';
 import { Endpoint, LocalSharedVariable } from '../../resources/index.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
-import { asString, asTuple, fieldOf, isRecord, toTlaString, TlaValueError } from '../../tla/index.ts';
+import {
+  asFunction,
+  asString,
+  asTuple,
+  fieldOf,
+  isRecord,
+  toTlaString,
+  TlaValueError,
+} from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Binder } from '../binding/binder.ts';
 import { openParameters } from '../binding/plan.ts';
@@ -114,7 +122,8 @@ export class Program {
 
   /**
    * The label and the line of a stored state. A procedure's first `ref` argument tells its calls apart, as in
-   * `Retry(charge).retryPause`. The line of a library says little, so its caller's next line is given instead.
+   * `Retry(charge).retryPause`. The line of a library says little, so its caller's next line is given instead, or
+   * that of the call if nothing follows.
    */
   positionOf(state: Value): Pick<InstanceRow, 'label' | 'place'> {
     const own = asString(fieldOf(state, 'label'));
@@ -128,7 +137,10 @@ export class Program {
     const target = first !== undefined && isRecord(references) ? references.get(first) : undefined;
     const argument = typeof target === 'string' ? `(${target.replace(/^\d+\.&?/, '')})` : '';
     const file = this.places.get(this.labelOf(this.archetype.label))?.replace(/\d+$/, '') ?? '';
-    const places = [own, ...calls.map((call) => namesOf(call).join('.'))].map((one) => this.places.get(one));
+    const from = asFunction(calls[0] as Value).get('from');
+    const places = [asString(from ?? own), ...calls.map((call) => namesOf(call).join('.'))].map((one) =>
+      this.places.get(one),
+    );
     const place = places.findLast((one) => one?.startsWith(file)) ?? places.at(-1) ?? '';
     return { label: `${procedure}${argument}.${label}`, place };
   }
