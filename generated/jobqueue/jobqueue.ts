@@ -18,6 +18,7 @@ import type {
 export const mpcalModule: MPCalModule = {
   name: 'jobqueue',
   digest: '7304275c',
+  variableTypes: { digest: '0b74e477', constants: [] },
   constantNames: ['Workers', 'JobIds', 'MostCalls', 'LeaseTime', 'EndOfTime'],
   constantOperatorNames: [],
   optionalConstantNames: ['Workers', 'JobIds', 'MostCalls', 'LeaseTime', 'EndOfTime'],

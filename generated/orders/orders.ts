@@ -16,6 +16,7 @@ import type {
 export const mpcalModule: MPCalModule = {
   name: 'orders',
   digest: 'dc75c0ed',
+  variableTypes: { digest: '784c7267', constants: [] },
   constantNames: ['Attempts', 'Pause', 'Patience', 'Ids', 'MostCalls', 'EndOfTime'],
   constantOperatorNames: [],
   optionalConstantNames: ['Ids', 'MostCalls', 'EndOfTime'],

@@ -4405,9 +4405,9 @@ const record$efef = (session: Value, idx: Value, type_: Value, key: Value, value
 const rates$216f = { clock: [1, 1] } as const;
 const shape$7110 = recordShape(['stamps']);
 const record$527c = (stamps: Value): Value => makeRecord(shape$7110, [stamps]);
-const rates$9cdc = { quota: [-1, 0, 'step'] } as const;
-const rates$d88d = { quota: [-1, -1, 'step'] } as const;
-const rates$6c16 = { quota: [1, 1] } as const;
+const rates$2577 = { quota: [-1, 0, 1] } as const;
+const rates$568b = { quota: [-1, -1, 1] } as const;
+const rates$cd1f = { quota: [1, 1, undefined, 1] } as const;
 const shape$214f = recordShape(['room']);
 const record$efeb = (room: Value): Value => makeRecord(shape$214f, [room]);
 const shape$5927 = recordShape(['cmd', 'cnt']);
@@ -15045,16 +15045,16 @@ function AServerExpireLeases_serverExpireLeasesLoop(
           () => {
             const a = maxHistory(iface);
             const a_2 = minHistory(iface);
-            const b_2 = timedDivision(iface, rates$6c16, divide, quota, 3, $RoomFor_1);
-            const b = timedComparison(iface, rates$d88d, greaterThan, a_2, b_2, $Greater_1) ? a_2 : b_2;
-            return timedComparison(iface, rates$9cdc, lessThan, a, b, $Lesser_1) ? a : b;
+            const b_2 = timedDivision(iface, rates$cd1f, divide, quota, 3, $RoomFor_1);
+            const b = timedComparison(iface, rates$568b, greaterThan, a_2, b_2, $Greater_1) ? a_2 : b_2;
+            return timedComparison(iface, rates$2577, lessThan, a, b, $Lesser_1) ? a : b;
           }
         );
         // await resized # ownTerm /\ HasRevisions(xsm) /\ xsm.history.room # room
         if (!(notEquals(resized, ownTerm, $serverExpireLeasesLoop_19) && hasRevisions(iface, xsm) &&
           timedComparison(
             iface,
-            rates$9cdc,
+            rates$2577,
             notEquals,
             fieldOf(fieldOf(xsm, 'history', $serverExpireLeasesLoop_20), 'room', $serverExpireLeasesLoop_21),
             room(),

@@ -1,10 +1,4 @@
-import {
-  emptyTuple,
-  encodeValue,
-  makeRecordFromObject,
-  makeTupleFrom,
-  recordMaker,
-} from '../../tla/index.ts';
+import { emptyTuple, makeRecordFromObject, makeTupleFrom, recordMaker } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../activations.ts';
 import type { Activation, Routine } from '../activations.ts';
@@ -17,6 +11,7 @@ import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
+import { requireEncoding } from './storable.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { Tasks } from './tasks.ts';
 
@@ -77,6 +72,8 @@ export class StateKeeper {
   /** For each of those, its last value and the label that gave it. */
   private lastValues: readonly Value[] = [];
   private readonly changedAt: (string | undefined)[] = [];
+  /** By the name of a variable, the last value that was found to have a stored form. */
+  private readonly storable = new Map<string, Value>();
   private variablesRecord = recordMaker([]);
   /** The label, the tasks and the archetype's variables as last saved. Undefined if a procedure was running. */
   private saved:
@@ -149,7 +146,7 @@ export class StateKeeper {
     const top = stack.at(-1) as Activation;
     if (!this.isMigrated && stack.length === 1) {
       this.lastValues = this.variablesIn(bottom);
-      this.saved = { label: top.label, tasks: this.tasksUnderWay(), values: this.lastValues };
+      this.saved = { label: top.label, tasks: this.tasks.underWay(), values: this.lastValues };
     }
     return top;
   }
@@ -158,7 +155,7 @@ export class StateKeeper {
   save(top: Frame, label: number, scope: CommitScope & Attempt): void {
     const stack = top.caller === undefined ? undefined : this.routines.stackOf(top, label);
     const values = this.variablesIn(stack?.[0]?.frame ?? top);
-    const tasks = this.tasksUnderWay();
+    const tasks = this.tasks.underWay();
     const { saved } = this;
     const isSame = saved?.label === label && saved.tasks === tasks && saved.values.length === values.length;
     if (isSame && stack === undefined && values.every((value, position) => value === saved.values[position]))
@@ -189,8 +186,7 @@ export class StateKeeper {
   }
 
   /**
-   * Names a variable whose value has no stored form. Only the sections of instances test that, because it costs the
-   * value's size.
+   * Names a variable whose value has no stored form. Only the sections of instances test that, because it costs time.
    * @param known These values are skipped.
    */
   variableWithoutEncoding(
@@ -201,7 +197,7 @@ export class StateKeeper {
       const isMain = routine === this.routines.main;
       for (const name of isMain ? this.variableNames : routine.variables) {
         const value = valuesIn(frame)[routine.fieldOf(name)] as Value;
-        const problem = known.includes(value) ? undefined : problemOfStoring(name, value);
+        const problem = known.includes(value) ? undefined : this.problemOfStoring(name, value);
         if (problem === undefined) continue;
         const label = (isMain ? this.changedAt[this.variableNames.indexOf(name)] : undefined) ?? routine.name;
         return { label, problem };
@@ -219,9 +215,21 @@ export class StateKeeper {
     for (const field of [...touched, ...fields]) {
       const variable = resourceBehind(field as Resource);
       if (variable instanceof FrameVariable && !this.lastValues.includes(variable.current))
-        problem ??= problemOfStoring(variable.field, variable.current);
+        problem ??= this.problemOfStoring(variable.field, variable.current);
     }
     if (problem !== undefined) throw problem;
+  }
+
+  private problemOfStoring(name: string, value: Value): Error | undefined {
+    if (typeof value !== 'object') return undefined;
+    try {
+      requireEncoding(value, this.storable.get(name));
+      this.storable.set(name, value);
+      return undefined;
+    } catch (cause) {
+      const message = `the variable ${name} cannot be stored: ${reasonOf(cause)}. Give it a finite value, or make it a definition.`;
+      return new ContextConfigError(message, { cause });
+    }
   }
 
   private restored(
@@ -253,30 +261,9 @@ export class StateKeeper {
     this.variablesRecord = recordMaker(this.variableNames);
   }
 
-  private tasksUnderWay(): Value {
-    if (this.tasks.isEmpty) return emptyTuple;
-    const names = this.tasks.underWay();
-    return names.length === 0 ? emptyTuple : makeTupleFrom([...names]);
-  }
-
   private labelName(label: number): string {
     return shortName(this.sections[label]?.name ?? 'Done');
   }
-}
-
-function problemOfStoring(name: string, value: Value): Error | undefined {
-  try {
-    if (typeof value === 'object') encodeValue(enclosed(value));
-    return undefined;
-  } catch (cause) {
-    const message = `the variable ${name} cannot be stored: ${reasonOf(cause)}. Give it a finite value, or make it a definition.`;
-    return new ContextConfigError(message, { cause });
-  }
-}
-
-/** Nests a value as deeply as a procedure's variable lies in the stored state, since the encoding limits the depth. */
-function enclosed(value: Value, levels = 4): Value {
-  return levels === 0 ? value : enclosed(makeTupleFrom([value]), levels - 1);
 }
 
 /** The stored form of the procedures on a stack. */

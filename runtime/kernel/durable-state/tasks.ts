@@ -2,8 +2,8 @@
  * Finds the tasks of a durable archetype by name: `pay` is a parameter, `pay["a"]` an element of a map, and `pay 0` the
  * first part of another resource. Earlier versions named the elements of maps by position too.
  */
-import { parseTlaValue, toTlaString } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { emptyTuple, parseTlaValue, toTlaString } from '../../tla/index.ts';
+import type { TlaTuple, Value } from '../../tla/index.ts';
 import { Resource } from '../resource.ts';
 import type { Attempt } from '../resource.ts';
 
@@ -13,10 +13,18 @@ export abstract class Interruptible extends Resource {
   abstract get isUnderWay(): boolean;
   /** Called before the first section, if the stored state says that work was under way. A read must then give a result. */
   abstract interrupt(): void;
+  /** Kernel only: calls `listener` once, in the commit that takes the result. Without this, each commit asks `isUnderWay`. */
+  onceTaken?(listener: () => void): void;
 }
 
 /** An index in brackets. Its text may have brackets and strings of its own. */
 const tokens = /"(?:[^"\\]|\\.)*"|[[\]]/g;
+
+interface Listed {
+  /** In the tuple of names. */
+  position: number;
+  readonly onTaken: () => void;
+}
 
 export class Tasks {
   private readonly parameters: ReadonlyMap<string, Resource>;
@@ -24,8 +32,12 @@ export class Tasks {
   private readonly attempt: Attempt;
   /** The tasks that are in no map. */
   private readonly bound: ReadonlyMap<Interruptible, string>;
-  /** The elements that may be under way. A map can grow or serve others too, so they are found as the spec writes them. */
+  /** The elements that may have changed. A map can grow or serve others too, so they are found as the spec writes them. */
   private readonly elements = new Map<Interruptible, string>();
+  /** The tasks that were under way at the last commit. Updating these costs a commit only as much as it changes. */
+  private names: TlaTuple = emptyTuple;
+  private readonly order: Listed[] = [];
+  private readonly listed = new Map<Interruptible, Listed>();
 
   constructor(parameters: ReadonlyMap<string, Resource>, self: Value) {
     this.parameters = parameters;
@@ -35,10 +47,6 @@ export class Tasks {
     );
     for (const [name, resource] of parameters)
       if (hasElements(resource)) this.parameterOf.set(resource, name);
-  }
-
-  get isEmpty(): boolean {
-    return this.bound.size === 0 && this.elements.size === 0;
   }
 
   /** Called for each write to an element of a parameter. */
@@ -56,14 +64,36 @@ export class Tasks {
   }
 
   /** The names of the tasks that are under way after a commit. */
-  underWay(): readonly string[] {
+  underWay(): TlaTuple {
     const { bound, elements } = this;
-    const names: string[] = [];
-    for (const [task, name] of elements)
-      if (task.isUnderWay) names.push(name);
-      else elements.delete(task);
-    for (const [task, name] of bound) if (task.isUnderWay && !elements.has(task)) names.push(name);
-    return names;
+    if (bound.size === 0 && elements.size === 0) return this.names;
+    for (const [task, name] of elements) {
+      const listed = this.update(task, name);
+      if (listed !== undefined) task.onceTaken?.(listed.onTaken);
+      if (listed === undefined || task.onceTaken !== undefined) elements.delete(task);
+    }
+    for (const [task, name] of bound) this.update(task, name);
+    return this.names;
+  }
+
+  private update(task: Interruptible, name: string): Listed | undefined {
+    const { names, order } = this;
+    const known = this.listed.get(task);
+    if (task.isUnderWay === (known !== undefined)) return known;
+    if (known === undefined) {
+      const added = { position: order.length, onTaken: (): void => void this.elements.set(task, name) };
+      this.listed.set(task, added);
+      order.push(added);
+      this.names = names.append(name);
+      return added;
+    }
+    // The last one fills the gap.
+    const last = (order[known.position] = order.at(-1) as Listed);
+    this.names = names.with(known.position, names.valueAt(last.position)).slice(0, last.position);
+    last.position = known.position;
+    order.pop();
+    this.listed.delete(task);
+    return undefined;
   }
 
   interrupt(name: string): void {

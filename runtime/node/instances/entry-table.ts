@@ -1,14 +1,17 @@
 /**
  * Keeps instances as plain entries of a storage. Below `instances:NAME:`, the keys are:
  * - `row:ID`: the instance;
+ * - `base:ID`: an earlier version of a large state, if the row has only a patch for that;
  * - `group:STATUS:LABEL:PROGRAM:ID` and `time:STATUS:TIME:ID`: two indexes, without values.
  *
  * `instance-groups:NAME` has the size of each group. So nothing is read at the start, and memory holds no ids.
  */
+import { crc32 } from 'node:zlib';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
-import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
-import { decodeRow, encodeRow, splitHeader, withHeader } from './rows.ts';
+import { corrupt, escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
+import { patchBetween, patched } from './patch.ts';
+import { encodeRow, rowOf, splitHeader, withHeader } from './rows.ts';
 import type { InstanceFilter, InstanceReader, InstanceRow, InstanceStatus } from './table.ts';
 import type { InstanceTable, TimedId } from './table.ts';
 
@@ -17,6 +20,15 @@ type PagedStorage = Required<Pick<Storage, 'get' | 'page'>>;
 interface Group extends Pick<InstanceRow, 'status' | 'label' | 'program'> {
   count: number;
 }
+
+interface Base {
+  readonly state: Uint8Array;
+  readonly checksum: number;
+}
+
+/** Of the rows that are stored as patches. */
+const bases = new WeakMap<InstanceRow, Base>();
+const leastPatchedBytes = 16_384;
 
 const groupsPrefix = 'instance-groups:';
 const timeDigits = 16;
@@ -56,13 +68,32 @@ export class EntryReader implements InstanceReader {
   async get(id: string): Promise<InstanceRow | undefined> {
     const key = this.rowKey(id);
     const record = await this.storage.get(key);
-    return record && decodeRow(openBytes(key, record));
+    return record && this.rowIn(key, record);
+  }
+
+  private async rowIn(key: string, record: Uint8Array): Promise<InstanceRow | undefined> {
+    const [header, literals] = splitHeader(openBytes(key, record));
+    const { id, checksum, pieces } = header as { id: string; checksum: number; pieces?: number[] };
+    if (pieces === undefined) return rowOf(header, literals);
+    const found = await this.storage.get(this.baseKey(id));
+    const state = found && openBytes(this.baseKey(id), found);
+    if (state === undefined || crc32(state) !== checksum) {
+      // A write may have come between the two reads.
+      const newer = await this.storage.get(key);
+      if (newer !== undefined && Buffer.compare(newer, record) === 0)
+        throw corrupt(`the record ${key} has lost its base`);
+      return newer && this.rowIn(key, newer);
+    }
+    const row = rowOf(header, patched(state, { pieces, literals }));
+    bases.set(row, { state, checksum });
+    return row;
   }
 
   async list({ status, label, after = '', limit }: InstanceFilter): Promise<InstanceRow[]> {
     if (status === undefined && label === undefined) {
       const entries = await this.storage.page(this.rowKey(''), this.rowKey(after), limit);
-      return entries.map(([key, record]) => decodeRow(openBytes(key, record)));
+      const page = await Promise.all(entries.map(([key, record]) => this.rowIn(key, record)));
+      return page.every((row) => row !== undefined) ? page : this.list({ after, limit });
     }
     const fits = (row: Pick<Group, 'status' | 'label'> | undefined): boolean =>
       row !== undefined && row.status === (status ?? row.status) && row.label === (label ?? row.label);
@@ -104,6 +135,10 @@ export class EntryReader implements InstanceReader {
 
   protected rowKey(id: string): string {
     return `${this.prefix}row:${escapedId(id)}`;
+  }
+
+  protected baseKey(id: string): string {
+    return `${this.prefix}base:${escapedId(id)}`;
   }
 
   protected groupKey({ status, label, program = '' }: Omit<Group, 'count'>, id = ''): string {
@@ -157,8 +192,9 @@ export class EntryTable extends EntryReader implements InstanceTable {
     for (const key of old) if (!now.includes(key)) batch.delete(key);
     for (const key of now) if (!old.includes(key)) batch.put(key, nothing);
     const key = this.rowKey(((before ?? after) as InstanceRow).id);
+    const patch = before && this.collectBase(batch, before, after);
     if (after === undefined) batch.delete(key);
-    else batch.put(key, sealBytes(key, encodeRow(after)));
+    else batch.put(key, sealBytes(key, patch ?? encodeRow(after)));
     if (old[0] === now[0]) return undefined;
     if (before !== undefined) this.count(before, -1);
     if (after !== undefined) this.count(after, 1);
@@ -177,6 +213,31 @@ export class EntryTable extends EntryReader implements InstanceTable {
 
   close(): Promise<void> {
     return Promise.resolve();
+  }
+
+  /** Returns the row as a patch, if a large state has changed a little. Each patch has all changes since the base. */
+  private collectBase(
+    batch: WriteBatch,
+    before: InstanceRow,
+    after: InstanceRow | undefined,
+  ): Uint8Array | undefined {
+    const known = bases.get(before);
+    const old = known?.state ?? before.state;
+    if (old.length < leastPatchedBytes) return undefined;
+    const key = this.baseKey(before.id);
+    // The root balances the growing patches against the next base.
+    const patch = after && patchBetween(old, after.state, 16 * Math.sqrt(old.length));
+    if (after === undefined || patch === undefined) {
+      if (known !== undefined) batch.delete(key);
+      return undefined;
+    }
+    if (known === undefined) batch.put(key, sealBytes(key, old));
+    const base = known ?? { state: old, checksum: crc32(old) };
+    bases.set(after, base);
+    return withHeader(
+      { ...after, state: undefined, checksum: base.checksum, pieces: patch.pieces },
+      patch.literals,
+    );
   }
 
   private indexKeys(row: InstanceRow | undefined): string[] {

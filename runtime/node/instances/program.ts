@@ -175,7 +175,7 @@ export class Program {
     const { result, created } = createdBy(() =>
       this.completed(self, this.options.params?.(self as never) ?? {}),
     );
-    const shared = new Set<Resource>();
+    const [own, shared] = [new Set(created), new Set<Resource>()];
     const endpoints = new Map<string, Endpoint>();
     const refuse = (problem: string): never => {
       discard(created);
@@ -185,9 +185,9 @@ export class Program {
     for (const [name, resource] of Object.entries(result) as [string, unknown][]) {
       if (!(resource instanceof Resource))
         return refuse(`params gives ${name}, which is no resource. ${this.remedyFor(name, resource)}`);
-      if (resource instanceof Endpoint && created.includes(resource)) endpoints.set(name, resource);
+      if (resource instanceof Endpoint && own.has(resource)) endpoints.set(name, resource);
       for (const part of partsOf(resource)) {
-        const isOwn = created.includes(part);
+        const isOwn = own.has(part);
         const fault = this.faultOf(part, isOwn);
         if (fault !== undefined) refuse(`the parameter ${name} ${fault}`);
         if (!isOwn) shared.add(part);

@@ -1,6 +1,8 @@
 import { Resource } from '../../kernel/index.ts';
 import type { DurableParticipant, DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
-import { asTuple, encodeValue, fieldOf } from '../../tla/index.ts';
+import { encodeVersion } from '../../tla/codec/encode.ts';
+import type { EncodedLeaves } from '../../tla/codec/encode.ts';
+import { asTuple, fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Program } from './program.ts';
 import { stateOf } from './rows.ts';
@@ -10,6 +12,8 @@ import type { InstanceRow, InstanceTable } from './table.ts';
 export type Standing = Pick<InstanceRow, 'status' | 'time' | 'error' | 'program'>;
 
 export const running: Standing = { status: 'running', time: 0, error: undefined, program: undefined };
+
+const leaves: EncodedLeaves = new WeakMap();
 
 export interface RecordHome {
   readonly table: InstanceTable;
@@ -90,7 +94,7 @@ export class InstanceRecord extends Resource implements DurableParticipant {
       const { label } = position;
       // The spec may have been edited since the state was stored.
       const place = this.home.program.places.get(label) ?? position.place;
-      const bytes = state === undefined ? (before as InstanceRow).state : encodeValue(state);
+      const bytes = state === undefined ? (before as InstanceRow).state : encodeVersion(state, leaves);
       this.stored = { id, status, label, place, time, error, program, state: bytes };
     }
     return this.home.table.collect(batch, before, this.stored);

@@ -93,7 +93,10 @@ export function encodeRow({ state, ...header }: InstanceRow): Uint8Array {
 }
 
 export function decodeRow(bytes: Uint8Array): InstanceRow {
-  const [header, state] = splitHeader(bytes);
+  return rowOf(...splitHeader(bytes));
+}
+
+export function rowOf(header: unknown, state: Uint8Array): InstanceRow {
   const { id, status, label, place, time, error, program } = header as InstanceRow;
   return { id, status, label, place, time, error, program, state };
 }

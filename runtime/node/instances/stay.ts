@@ -87,19 +87,24 @@ export class Stay {
 
   /** Closes its own resources, also those that no parameter leads to. */
   async close(): Promise<void> {
-    const bound = this.ownParts();
+    const bound = new Set<Resource>();
+    this.everyOwnPart((part) => bound.add(part).has(part));
     try {
       await this.context.close();
     } finally {
-      discard(this.bound.created.filter((resource) => !bound.includes(resource)));
+      discard(this.bound.created.filter((resource) => !bound.has(resource)));
     }
   }
 
   /** A map may grow, and the new elements of a shared one are shared too. */
-  private ownParts(resources: Iterable<Resource> = Object.values(this.bound.params)): Resource[] {
-    return [...resources].flatMap((resource) =>
-      this.bound.shared.has(resource) ? [] : [resource, ...this.ownParts(resource.innerResources())],
-    );
+  private everyOwnPart(
+    holds: (part: Resource) => boolean,
+    parts: Iterable<Resource> = Object.values(this.bound.params),
+  ): boolean {
+    for (const part of parts)
+      if (!this.bound.shared.has(part) && !(holds(part) && this.everyOwnPart(holds, part.innerResources())))
+        return false;
+    return true;
   }
 
   private onSetting(): void {
@@ -123,26 +128,22 @@ export class Stay {
 
   /** Undefined if anything but a call or a deadline could wake the section, or if new resources would differ from its own. */
   private deadlineOf(parkedOn: readonly Resource[]): number | undefined {
-    const { endpoints } = this.bound;
-    const own = this.ownParts();
+    const endpoints: Resource[] = [...this.bound.endpoints.values()];
     const isRenewable = (part: Resource): boolean => {
       if (part instanceof Interruptible) return !part.isUnderWay;
-      if (part instanceof Endpoint) return [...endpoints.values()].includes(part);
+      if (part instanceof Endpoint) return endpoints.includes(part);
       return part instanceof ClockResource || part.isStateless === true;
     };
-    if (!own.every(isRenewable)) return undefined;
     let deadline = Infinity;
     for (const resource of parkedOn) {
       // An idle task is not among them: it blocks a section only during a grace period.
       const isPatient =
-        resource.isStateless === true ||
-        resource instanceof FrameVariable ||
-        (resource instanceof Endpoint && own.includes(resource));
+        resource.isStateless === true || resource instanceof FrameVariable || endpoints.includes(resource);
       if (isPatient) continue;
       const bound = resource instanceof ClockResource ? resource.deadlineOf(this.context) : undefined;
       if (bound === undefined) return undefined;
       deadline = Math.min(deadline, bound);
     }
-    return deadline;
+    return this.everyOwnPart(isRenewable) ? deadline : undefined;
   }
 }

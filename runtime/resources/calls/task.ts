@@ -81,6 +81,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   private running: Call | undefined = undefined;
   private isTaken = false;
   private written: { readonly input: Input } | undefined = undefined;
+  private takenListeners: Set<() => void> | undefined = undefined;
   private closed = false;
   /** An archetype that ends does not abandon its last call. */
   private readonly outlet: Outlet = {
@@ -126,12 +127,20 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     this.result = failureRecord([false, 'interrupted']);
   }
 
+  override onceTaken(listener: () => void): void {
+    (this.takenListeners ??= new Set()).add(listener);
+  }
+
   override commit(scope: CommitScope): void {
     const { isTaken, written } = this;
     this.abort();
     if (isTaken) this.result = undefined;
     if (isTaken || written !== undefined) this.isBusy = written !== undefined;
-    if (isTaken) this.announce();
+    if (isTaken) {
+      this.takenListeners?.forEach((listener) => listener());
+      this.takenListeners = undefined;
+      this.announce();
+    }
     if (written === undefined) return;
     scope.follow?.(this.outlet);
     scope.release(

@@ -13,6 +13,7 @@ import {
 import { DeferredSet } from '../sets/deferred-set.ts';
 import { EnumeratedSet } from '../sets/enumerated-set.ts';
 import { abbreviate } from '../errors.ts';
+import { TlaFunction } from '../functions/function.ts';
 import { TlaFunctionLike } from '../functions/function-like.ts';
 import { problemWith } from '../host/refusal.ts';
 import { namedSets } from '../sets/infinite-sets.ts';
@@ -21,6 +22,7 @@ import { MAX_NAME_LENGTH_FROM_OUTSIDE, ModelValue } from '../model-value.ts';
 import type { RecordShape } from '../functions/record.ts';
 import { TlaRecord, areRecordNames } from '../functions/record.ts';
 import { TlaSet } from '../sets/set.ts';
+import type { TreeNode } from '../sorted-tree.ts';
 import { TlaTuple } from '../functions/tuple.ts';
 import type { TlaObject, Value } from '../value.ts';
 
@@ -63,7 +65,22 @@ function tooLarge(set: TlaSet): TlaCodecError {
   return new TlaCodecError('not-encodable', `the set ${abbreviate(set)} is too large to be encoded`);
 }
 
+/** The bytes of a leaf of a large set or function. They hold only in the same surroundings. */
+interface EncodedLeaf {
+  readonly bytes: Uint8Array;
+  readonly isOfSet: boolean;
+  readonly depth: number;
+  /** The shapes that had a number before it. It has added none. */
+  readonly shapes: readonly RecordShape[];
+}
+
+export type EncodedLeaves = WeakMap<TreeNode, EncodedLeaf>;
+
+/** Smaller collections are not worth remembering. */
+const LEAST_REMEMBERED_SIZE = 128;
+
 class Encoder {
+  leaves: EncodedLeaves | undefined = undefined;
   #buffer = Buffer.allocUnsafe(BLOCK_BYTES);
   /** Cached, because reading `buffer.buffer` is a native call. */
   #memory = this.#buffer.buffer;
@@ -274,6 +291,10 @@ class Encoder {
   #pairs(f: TlaFunctionLike): void {
     this.#byte(Tag.Function);
     this.#varint(f.size);
+    if (this.leaves !== undefined && f instanceof TlaFunction && f.size >= LEAST_REMEMBERED_SIZE) {
+      this.#tree(f.tree, false, this.leaves);
+      return;
+    }
     for (let i = 0; i < f.size; i++) {
       this.#value(f.keyAt(i));
       this.#value(f.valueAt(i));
@@ -294,12 +315,47 @@ class Encoder {
       this.#set(set.evaluated());
     } else if (set.size > MAX_ENUMERATED_ELEMENTS && !(set instanceof EnumeratedSet)) {
       throw tooLarge(set);
+    } else if (
+      this.leaves !== undefined &&
+      set instanceof EnumeratedSet &&
+      set.size >= LEAST_REMEMBERED_SIZE
+    ) {
+      this.#byte(Tag.Set);
+      this.#varint(set.size);
+      this.#tree(set.tree, true, this.leaves);
     } else {
       const items = set.toArray();
       this.#byte(Tag.Set);
       this.#varint(items.length);
       for (let i = 0; i < items.length; i++) this.#value(items[i] as Value);
     }
+  }
+
+  #tree(node: TreeNode, isOfSet: boolean, leaves: EncodedLeaves): void {
+    if (node.height > 0) {
+      for (const child of node.items) this.#tree(child as TreeNode, isOfSet, leaves);
+      return;
+    }
+    const known = leaves.get(node);
+    const shapes = this.#shapes;
+    if (
+      known?.isOfSet === isOfSet &&
+      known.depth === this.#depth &&
+      known.shapes.every((shape, at) => shape === shapes[at])
+    ) {
+      this.#reserve(known.bytes.length);
+      this.#buffer.set(known.bytes, this.#position);
+      this.#position += known.bytes.length;
+      return;
+    }
+    const [offset, shapeCount] = [this.#position - this.#start, shapes.length];
+    for (const [at, key] of node.keys.entries()) {
+      this.#value(key);
+      if (!isOfSet) this.#value(node.items[at] as Value);
+    }
+    if (shapes.length > shapeCount) return;
+    const bytes = new Uint8Array(this.#buffer.subarray(this.#start + offset, this.#position));
+    leaves.set(node, { bytes, isOfSet, depth: this.#depth, shapes: [...shapes] });
   }
 
   #modelValue(v: ModelValue): void {
@@ -333,4 +389,14 @@ export function encodeValue(v: Value): Uint8Array {
 /** Like `encodeValue`, but the result begins with `headerBytes` bytes, which the caller must fill. */
 export function encodeAfterHeader(v: Value, headerBytes: number): Buffer {
   return encoder.encode(v, headerBytes);
+}
+
+/** Like `encodeValue`, for successive versions of a value. It copies the parts that they share from `leaves`. */
+export function encodeVersion(v: Value, leaves: EncodedLeaves): Uint8Array {
+  encoder.leaves = leaves;
+  try {
+    return encoder.encode(v, 0);
+  } finally {
+    encoder.leaves = undefined;
+  }
 }

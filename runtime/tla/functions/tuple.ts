@@ -12,6 +12,35 @@ const TREE_LIMIT = 32;
 
 const HASH_START = 1;
 
+/** The elements that a long sequence has got since an ancestor was watched. `origin` is that ancestor's entry. */
+interface Lineage {
+  readonly origin?: Lineage;
+  readonly added: readonly Value[];
+}
+
+const MOST_FOLLOWED_CHANGES = 16;
+/** Undefined in a process that watches nothing, so that it pays nothing. */
+let lineages: WeakMap<TlaTuple, Lineage> | undefined;
+
+function passLineage(parent: TlaTuple, child: TlaTuple, x?: Value): void {
+  const known = lineages?.get(parent);
+  if (known !== undefined && known.added.length < MOST_FOLLOWED_CHANGES)
+    lineages?.set(child, {
+      origin: known.origin ?? known,
+      added: x === undefined ? known.added : [...known.added, x],
+    });
+}
+
+/** At least the elements that `before` lacks. That is quick if `now` is an update of the `now` of an earlier call. */
+export function elementsAddedTo(before: TlaTuple, now: TlaTuple): readonly Value[] {
+  lineages ??= new WeakMap();
+  const known = lineages.get(now);
+  lineages.set(now, { added: [] });
+  if (known?.origin !== undefined && known.origin === lineages.get(before)) return known.added;
+  const old = before.toArray();
+  return now.toArray().filter((element, position) => element !== old[position]);
+}
+
 /** A tuple, sequence or function with domain 1..n. Positions are 0-based here and 1-based in TLA+. */
 export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
   readonly length: number;
@@ -77,6 +106,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     let result: TlaTuple;
     if (this.#items === null) {
       result = new TlaTuple(this.length + 1, null, (this.#list as List<Value>).push(x));
+      passLineage(this, result, x);
     } else {
       result = TlaTuple.of(this.#items.toSpliced(this.length, 0, x));
     }
@@ -90,6 +120,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     let result: TlaTuple;
     if (this.#items === null) {
       result = new TlaTuple(this.length, null, (this.#list as List<Value>).set(position, x));
+      passLineage(this, result, x);
     } else {
       const items = this.#items.slice();
       items[position] = x;
@@ -112,7 +143,11 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     if (from >= to) return emptyTuple;
     if (this.#items === null) {
       const list = this.#list as List<Value>;
-      if (to - from > ARRAY_LIMIT) return TlaTuple.#ofList(list.slice(from, to));
+      if (to - from > ARRAY_LIMIT) {
+        const part = TlaTuple.#ofList(list.slice(from, to));
+        passLineage(this, part);
+        return part;
+      }
       const items: Value[] = [];
       for (let position = from; position < to; position++) items.push(list.get(position) as Value);
       return TlaTuple.of(items);

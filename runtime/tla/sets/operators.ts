@@ -5,10 +5,13 @@ import { CombinedSet, FilteredSet } from './infinite-sets.ts';
 import { IntervalSet } from './interval.ts';
 import { functionSetOf, productOf, recordSetOf, sequenceSetOf } from './lazy-sets.ts';
 import { PowerSet, powerSetOf } from './power-set.ts';
+import { changesBetween } from '../functions/function-changes.ts';
+import type { NextChange } from '../functions/function-changes.ts';
 import { recordShape } from '../functions/record.ts';
 import { TlaSet } from './set.ts';
 import type { Site } from '../site.ts';
 import { mergeDistinct } from '../sorted-array.ts';
+import type { TreeNode } from '../sorted-tree.ts';
 import { isSubset } from './subset.ts';
 import type { Value } from '../value.ts';
 
@@ -151,7 +154,34 @@ export function difference(a: Value, b: Value, at?: Site, onDemand = false): Tla
   });
 }
 
+/** By large set, the tree of what was last subtracted from it, and the result. */
+const lastDifferences = new WeakMap<TlaSet, readonly [TreeNode, EnumeratedSet]>();
+const LEAST_REMEMBERED_SIZE = 128;
+const MOST_FOLLOWED_CHANGES = 8;
+
+/** A loop over `all \ done` adds to `done` at each step, so the last result needs only that change. */
 function without(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
+  const isUpdated = t instanceof EnumeratedSet && t.listed === null && t.size >= LEAST_REMEMBERED_SIZE;
+  if (!isUpdated) return withoutEach(s, t, at);
+  const last = lastDifferences.get(s);
+  const result =
+    (last && withoutAdded(last[1], changesBetween(last[0], t.tree), at)) ?? withoutEach(s, t, at);
+  lastDifferences.set(s, [t.tree, result]);
+  return result;
+}
+
+/** Undefined unless the changes are a few additions. */
+function withoutAdded(set: EnumeratedSet, next: NextChange, at?: Site): EnumeratedSet | undefined {
+  for (let [result, count] = [set, 0]; count <= MOST_FOLLOWED_CHANGES; count++) {
+    const change = next();
+    if (change === undefined) return result;
+    if (change.after === undefined) break;
+    result = result.without(change.key, at);
+  }
+  return undefined;
+}
+
+function withoutEach(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
   if (!t.isDeferred && (t.size === 1 || t.size * MERGE_FACTOR <= s.size)) {
     let result = enumerated(s, at);
     for (const x of t.toArray(at)) result = result.without(x, at);

@@ -41,7 +41,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-forgets-own-resource',
     promise: 'An instance stays running if a resource of its own would forget something.',
     file: `${folder}/stay.ts`,
-    edit: ['if (!own.every(isRenewable)) return undefined;', 'own.every(isRenewable);'],
+    edit: ['this.everyOwnPart(isRenewable)', 'true'],
     caughtBy: [[resuming, 'stays in memory if a resource of its own would forget something']],
   },
   {
@@ -222,6 +222,30 @@ export const instancesMutants: readonly CodeMutant[] = [
     edit: [" && stored.get('types') === resumer.types", ''],
     caughtBy: [
       ['runtime/node/instances/types.test.ts', '%s resumes outside its type until the type changes'],
+    ],
+  },
+  {
+    name: 'patch-of-other-base',
+    promise: 'An instance is shown as it is on disk.',
+    file: 'runtime/node/instances/entry-table.ts',
+    edit: [' || crc32(state) !== checksum', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/large-states.test.ts',
+        'a reader follows a base that is replaced under it, and reports one that is lost',
+      ],
+    ],
+  },
+  {
+    name: 'leaf-with-other-shapes',
+    promise: 'A large state is stored as it is.',
+    file: 'runtime/tla/codec/encode.ts',
+    edit: ['shape === shapes[at]', 'true'],
+    caughtBy: [
+      [
+        'runtime/node/instances/large-states.test.ts',
+        'remembered encodings and differences equal fresh ones (seed 2)',
+      ],
     ],
   },
 ];
