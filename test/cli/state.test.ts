@@ -145,6 +145,23 @@ describe('mpcal-ts state', () => {
     expect(filesIn(folder)).toEqual(before);
   });
 
+  it('shows persistent variables', async () => {
+    const { node, state, json } = await inShop();
+    const { newAFill } = load(spec('archetype AFill(ref stock) { fill: stock := [n \\in 1..50 |-> n]; }'));
+    await node.run(newAFill as Factory, {
+      durable: true,
+      params: { stock: await node.persistent('stock', 0) },
+    });
+    expect((await state()).out).toMatch(/\n\nVARIABLE {2}VALUE\nstock +<<1, 2, .*\.\.\.\n$/u);
+    expect((await state('stock')).out).toMatch(/^VARIABLE.*\n.* 50>>\n$/u);
+    expect(await json('--name', 'stock')).toMatchObject({
+      instances: [],
+      variables: [{ name: 'stock', value: Array.from({ length: 50 }, (_, at) => at + 1) }],
+    });
+    for (const args of [['a'], ['--status', 'failed'], ['--limit', '9']])
+      expect(await json(...args)).not.toHaveProperty('variables');
+  });
+
   it('reports damage', async () => {
     const { folder, node, state } = await inShop();
     await node.close();
@@ -206,7 +223,7 @@ describe('mpcal-ts state', () => {
     expect(out.includes('Confirm.confirm')).toBe(isShown);
   });
 
-  it('finds nothing in a directory of raftkvs, and points to it from its parent', async () => {
+  it('finds the variables in a directory of raftkvs, and points to it from its parent', async () => {
     const folder = temporaryFolder();
     unpack(fileURLToPath(new URL('../systems/raftkvs/format-1.tar.gz', import.meta.url)), folder);
     expect((await runIn(folder, 'state', 'data')).error).toContain(
@@ -214,8 +231,8 @@ describe('mpcal-ts state', () => {
     );
     expect(await runIn(folder, 'state', 'data/server-1')).toEqual({
       code: 0,
-      out: '',
-      error: 'data/server-1 has no instance or durable archetype.\n',
+      out: expect.stringMatching(/^VARIABLE +VALUE\ncurrentTerm +\d/u) as string,
+      error: '',
     });
   });
 

@@ -8,11 +8,14 @@ import type { Item } from './items.ts';
 
 export type Counts = ReadonlyMap<string, Readonly<Record<InstanceStatus, number>>>;
 
+/** The persistent variables. A value and a structure may have the same name. */
+export type Variables = readonly (readonly [name: string, value: Value])[];
+
 /** Prints a list a page at a time. */
 export interface ListFormat {
   page(items: readonly Item[]): string;
   /** @param more True if `--limit` has left some out. */
-  end(more: boolean): string;
+  end(more: boolean, variables: Variables): string;
 }
 
 const longestDetail = 100;
@@ -63,10 +66,25 @@ export function tableFormat(): ListFormat {
   const heads = [['NAME', 'ID', 'STATUS', 'LABEL', 'LINE', 'DEADLINE', 'ERROR OR VARIABLES']];
   const rowOf = ({ name, id, status, label, state, place, deadline, error }: Item): string[] => {
     const detail = (error && summaryOf(error)) ?? assignments(state.variables).join(', ');
-    const cut = detail.length > longestDetail ? `${detail.slice(0, longestDetail - 3)}...` : detail;
-    return [name, id, status, label, place ?? '-', timeOf(deadline) ?? '-', cut];
+    return [name, id, status, label, place ?? '-', timeOf(deadline) ?? '-', cut(detail)];
   };
-  return { page: (items) => columns.lines([...heads.splice(0), ...items.map(rowOf)]), end: () => '' };
+  return {
+    page: (items) => (items.length === 0 ? '' : columns.lines([...heads.splice(0), ...items.map(rowOf)])),
+    end: (_, variables) => variablesText(variables, heads.length === 0 ? '\n' : '', cut),
+  };
+}
+
+function cut(detail: string): string {
+  return detail.length > longestDetail ? `${detail.slice(0, longestDetail - 3)}...` : detail;
+}
+
+function variablesText(
+  variables: Variables,
+  separator: string,
+  shown = (text: string): string => text,
+): string {
+  const rows = variables.map(([name, value]) => [name, shown(toTlaString(value))]);
+  return rows.length === 0 ? '' : separator + new Columns().lines([['VARIABLE', 'VALUE'], ...rows]);
 }
 
 export function detailFormat(): ListFormat {
@@ -95,7 +113,10 @@ export function detailFormat(): ListFormat {
     separator = '\n';
     return text;
   };
-  return { page: (items) => items.map(textOf).join(''), end: () => '' };
+  return {
+    page: (items) => items.map(textOf).join(''),
+    end: (_, variables) => variablesText(variables, separator),
+  };
 }
 
 /** One document, with a line for each item. A failure leaves it unfinished, so that no script takes it for the whole. */
@@ -118,7 +139,13 @@ export function jsonFormat(): ListFormat {
   };
   return {
     page: (items) => items.map(lineOf).join(''),
-    end: (more) => `${isFirst ? head : '\n'}],"more":${more}}\n`,
+    end(more, variables) {
+      const lines = variables.map(([name, value]) =>
+        printable(withMembers({ name }, `"value":${toJson(value)}`)),
+      );
+      const stored = lines.length === 0 ? '' : `"variables":[\n${lines.join(',\n')}\n],`;
+      return `${isFirst ? head : '\n'}],${stored}"more":${more}}\n`;
+    },
   };
 }
 

@@ -23,7 +23,7 @@ export interface StateArguments {
   readonly json: boolean;
 }
 
-/** `mpcal-ts state SOURCE [ID]` prints the instances and durable archetypes in a data directory or a database. */
+/** `mpcal-ts state SOURCE [ID]` prints the instances, durable archetypes and persistent variables of a storage. */
 export const stateCommand: Command<StateArguments> = {
   usage: 'state <source> [id]',
   summary: 'List or show stored instances and archetypes',
@@ -35,7 +35,7 @@ export const stateCommand: Command<StateArguments> = {
           demandOption: true,
           describe: 'A data directory, or a postgres:// URL',
         })
-        .positional('id', { type: 'string', describe: 'Show this instance in full' })
+        .positional('id', { type: 'string', describe: 'Show this instance or variable in full' })
         .option('name', textOption('Only those with this name'))
         .option('status', { ...textOption('Only those with this status'), choices: instanceStatuses })
         .option('label', textOption('Only those at this label'))

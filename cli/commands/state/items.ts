@@ -7,7 +7,7 @@ import type {
   InstanceRow,
   InstanceStatus,
 } from '../../../runtime/node/instances/table.ts';
-import { storedArchetypes } from '../../../runtime/resources/durable/durable-state.ts';
+import { storedArchetypes } from '../../../runtime/resources/durable/stored-variables.ts';
 import type { StorageReader } from '../../../runtime/resources/durable/level-reader.ts';
 import { decodeValue, defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';

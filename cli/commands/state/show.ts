@@ -5,6 +5,7 @@ import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import { withoutPasswords } from '../../failures.ts';
 import type { Terminal } from '../../terminal.ts';
 import { countsText, detailFormat, jsonFormat, printable, tableFormat } from './formats.ts';
+import type { Variables } from './formats.ts';
 import type { StateArguments } from './index.ts';
 import type { Group, Item } from './items.ts';
 import { openSource } from './sources.ts';
@@ -31,12 +32,13 @@ export async function show(query: StateArguments, terminal: Terminal): Promise<s
 async function* groupsOf(source: Source, { name }: StateArguments): AsyncGenerator<Group> {
   const others: string[] = [];
   let isKnown = name === undefined;
-  for await (const group of source.groups()) {
-    if (group.name === (name ?? group.name)) {
-      isKnown = true;
-      yield group;
-    } else if (others.length <= 10) others.push(others.length < 10 ? group.name : '...');
-  }
+  const isWanted = (own: string): boolean => {
+    if (own === (name ?? own)) return (isKnown = true);
+    if (others.length <= 10) others.push(others.length < 10 ? own : '...');
+    return false;
+  };
+  for await (const group of source.groups()) if (isWanted(group.name)) yield group;
+  if (!isKnown) for await (const variable of source.variables()) if (isWanted(variable.name)) return;
   if (!isKnown)
     throw new Error(
       `nothing is stored under the name ${name}${others.length > 0 ? `; there is ${others.join(', ')}` : ''}`,
@@ -59,6 +61,15 @@ async function* pagesOf(group: Group, query: StateArguments, size = pageSize): A
   }
 }
 
+/** They have no status or label, and belong to no page. */
+async function variablesOf(source: Source, query: StateArguments): Promise<Variables> {
+  if ((query.status ?? query.label ?? query.after ?? query.limit) !== undefined) return [];
+  const found: Variables[number][] = [];
+  for await (const { name, read } of source.variables())
+    if (name === (query.name ?? name) && name === (query.id ?? name)) found.push([name, await read()]);
+  return found;
+}
+
 async function list(source: Source, query: StateArguments, terminal: Terminal): Promise<void> {
   const { id, json, limit = Infinity } = query;
   const format = json ? jsonFormat() : id === undefined ? tableFormat() : detailFormat();
@@ -74,12 +85,14 @@ async function list(source: Source, query: StateArguments, terminal: Terminal): 
       if (found > limit) break groups;
       if (pending.length >= pageSize && !(await write(format.page(pending.splice(0))))) return;
     }
+  const variables = await variablesOf(source, query);
+  found += variables.length;
   const place = withoutPasswords(query.source);
   const isFiltered = [query.name, query.status, query.label, query.after].some((one) => one !== undefined);
   const nothing = `${place} has no instance or durable archetype`;
   const filtered = isFiltered ? ' that matches the options' : '';
   if (found === 0 && id !== undefined) throw new Error(`${nothing} with the id ${id}${filtered}`);
-  if (found > 0 || json) await write(format.page(pending) + format.end(found > limit));
+  if (found > 0 || json) await write(format.page(pending) + format.end(found > limit, variables));
   else terminal.error(`${printable(nothing)}${filtered}.\n`);
   if (found > limit && !json)
     terminal.error(

@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path';
 import { EntryReader, instanceNames } from '../../../runtime/node/instances/entry-table.ts';
 import { openPostgresReader } from '../../../runtime/postgres/reader.ts';
 import { openLevelReader } from '../../../runtime/resources/durable/level-reader.ts';
+import { storedVariables } from '../../../runtime/resources/durable/stored-variables.ts';
+import type { StoredVariable } from '../../../runtime/resources/durable/stored-variables.ts';
 import { causeOf, withoutPasswords } from '../../failures.ts';
 import type { StateArguments } from './index.ts';
 import { archetypeGroups, instanceGroup } from './items.ts';
@@ -11,6 +13,7 @@ import type { Group } from './items.ts';
 export interface Source {
   /** Instances by name, and then durable archetypes. */
   groups(): AsyncIterable<Group>;
+  variables(): AsyncIterable<StoredVariable>;
   close(): Promise<void>;
 }
 
@@ -38,6 +41,10 @@ async function openDatabase(url: string, schema: string | undefined): Promise<So
       for (const [name, instances] of reader.instances) yield instanceGroup(name, instances);
       for (const [name, storage] of reader.storages) yield* archetypeGroups(storage, `${name}/`);
     },
+    async *variables() {
+      for (const [owner, storage] of reader.storages)
+        for await (const { name, read } of storedVariables(storage)) yield { name: `${owner}/${name}`, read };
+    },
     close: () => reader.close(),
   };
 }
@@ -51,6 +58,7 @@ async function openDirectory(path: string, shown: string): Promise<Source> {
         yield instanceGroup(name, new EntryReader(storage, name));
       yield* archetypeGroups(storage);
     },
+    variables: () => storedVariables(storage),
     close: () => storage.close(),
   };
 }

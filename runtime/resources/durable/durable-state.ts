@@ -5,18 +5,14 @@ import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
 import { guarded, rule } from '../../option-faults.ts';
 import type { Rules } from '../../option-faults.ts';
-import type { Value } from '../../tla/index.ts';
 import { requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
-import { corrupt, escapedName, keyPrefixes, unescapedName } from './durable-record.ts';
-import type { StorageReader } from './level-reader.ts';
 import { openStructure, PersistentStructure } from './persistent-structure.ts';
 import { SpreadVariables } from './spread-variables.ts';
-import { recoverStructure } from './structure-records.ts';
 
 export const durableStateRules: Rules<DurableStateOptions> = { version: rule.vital, migrate: rule.migration };
 
-const namePrefix = 'archetype ';
+export const archetypePrefix = 'archetype ';
 
 export async function openStateHome(
   store: DurableStore,
@@ -27,30 +23,12 @@ export async function openStateHome(
   return {
     ...options,
     variable: await openStructure(
-      namePrefix + name,
+      archetypePrefix + name,
       store,
       false,
       (...parts) => new PersistentStructure(...parts, new SpreadVariables()),
     ),
   };
-}
-
-/** Lists the durable archetypes of a storage. `read` gives the value of a `StoredState`. */
-export async function* storedArchetypes(
-  storage: StorageReader,
-): AsyncGenerator<{ readonly name: string; readonly read: () => Promise<Value> }> {
-  const common = keyPrefixes.structure + escapedName(namePrefix);
-  for (let after = ''; ;) {
-    const key = (await storage.page(common, after, 1))[0]?.[0];
-    if (key === undefined) return;
-    const end = key.indexOf(':', common.length);
-    if (end < 0) throw corrupt(`${key} is no key of a structure`);
-    const read = async (): Promise<Value> =>
-      new SpreadVariables().fromDisk((await recoverStructure(key.slice(0, end + 1), storage)).value as Value);
-    yield { name: unescapedName(key.slice(common.length, end)), read };
-    // The semicolon follows the colon, so this skips the archetype's other records.
-    after = `${key.slice(0, end)};`;
-  }
 }
 
 /** The configuration of the one context that lives in `home`. */
