@@ -6,7 +6,6 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreDefinition, LoweredArchetype, ReadStep, Section, Step } from '../../lower/index.ts';
 import { endsPath } from '../../lower/index.ts';
 import { bodyExpressions, collectDefinitions, expressionsIn, stepsWithin } from '../definitions.ts';
-import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import { ofClock, oneOf, Quotients } from './drift.ts';
 import type { Drift } from './drift.ts';

@@ -55,7 +55,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-ignores-constants',
     promise: 'If a constant has changed, the node resumes every waiting instance once.',
     file: `${folder}/program.ts`,
-    edit: ['[code, version, texts, operators]', '[code, version, operators]'],
+    edit: ['code, version, texts, operators]', 'code, version, operators]'],
     caughtBy: [[resuming, 'gets the deadline of a changed constant']],
   },
   {

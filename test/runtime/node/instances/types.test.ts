@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type * as rt from '../../../../runtime/index.ts';
+import { temporaryFolder } from '../../../cli/harness.ts';
 import { load, spec } from '../../../compiler/emit/harness.ts';
 import { testNode } from '../fixtures.ts';
 import type { Factory } from '../fixtures.ts';
-import { lasting } from './shop.ts';
 
 const walletOf = (cents: string): Factory =>
   load(
@@ -20,9 +20,9 @@ const [wallet, retyped] = [walletOf('0..Most'), walletOf('1..Most')];
 it.each(['an instance', 'a durable archetype'])(
   '%s resumes outside its type until the type changes',
   async (kind) => {
-    const storage = lasting();
+    const directory = temporaryFolder();
     const pay = async (factory: Factory, constants: object): Promise<rt.Plain> => {
-      const node = await testNode({ storage });
+      const node = await testNode({ directory });
       try {
         if (kind === 'an instance') {
           const all = await node.instances('wallet', factory, {
