@@ -13,7 +13,7 @@ import { timedSections } from './timed-sections.ts';
 type Read = Pick<ReadStep, 'parameter' | 'span'>;
 type Parameters = ReturnType<typeof parametersVia>;
 
-const directly = 'Compute the deadline in an earlier step, and compare directly: `await clock >= deadline`.';
+const directly = 'Assign the deadline in an earlier step, and compare directly: `await clock >= deadline`.';
 
 export function pollingWaits(spec: LoweredSpec): readonly Diagnostic[] {
   const clocks =
