@@ -20,11 +20,13 @@ export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
   private readonly recovery: Recovery;
-  /** The content read from disk. Cached until a section that read it commits, or the file changes. */
+  /** The content read from disk. Cached until a section that read it ends, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
   /** The error of the last load, to be thrown in the section that started it. */
   private loadFailure: ResourceError | undefined = undefined;
+  /** The contexts whose current section has read `content`. */
+  private readonly readers = new Set<Attempt>();
   private stopWatching: (() => void) | undefined = undefined;
   /** The content written by the current section. */
   private written: string | undefined = undefined;
@@ -105,6 +107,7 @@ export class FileResource extends Resource implements Outlet {
   protected override readValue(attempt: Attempt): Value | undefined {
     if (!this.isUsable(attempt)) return undefined;
     const known = this.written ?? this.unpublished ?? this.content;
+    if (this.content !== undefined) this.forgetAfter(attempt);
     if (known !== undefined) return known;
     const failure = this.loadFailure;
     if (failure !== undefined) {
@@ -178,6 +181,16 @@ export class FileResource extends Resource implements Outlet {
         this.wake();
       })
       .catch(() => undefined);
+  }
+
+  /** A section that takes another branch never parks, so nothing would notice a change of the file. */
+  private forgetAfter(attempt: Attempt): void {
+    if (attempt.afterSection === undefined || this.readers.has(attempt)) return;
+    this.readers.add(attempt);
+    attempt.afterSection(() => {
+      this.readers.delete(attempt);
+      if (this.stopWatching === undefined && this.readers.size === 0) this.forget();
+    });
   }
 
   private forget(): void {

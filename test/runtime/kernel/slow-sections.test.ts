@@ -1,16 +1,19 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as rt from 'mpcal-ts/runtime';
 import { simulate } from 'mpcal-ts/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { ManualClock } from '../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
+import { until } from '../../waiting.ts';
 import { settle, testNode } from '../node/fixtures.ts';
 import { register, registers } from '../resources/nested/hosts.ts';
 import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 
-type Name = 'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo';
+type Name = 'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo' | 'Look';
 type Factory = typeof registers.newASet;
 
 const path = fileURLToPath(new URL('slow.tla', import.meta.url));
@@ -19,7 +22,7 @@ const spec = (await loadCompiled('slow', readFileSync(path, 'utf8'))) as Record<
 /** Contexts in manual time. `start` returns a record of how the run has ended. */
 function setUp() {
   const time = new ManualClock();
-  const environment = { ...rt.nodeEnvironment(), clock: time };
+  const environment = { ...rt.nodeEnvironment(), clock: time, warn: () => undefined };
   const scheduler = new rt.Scheduler(environment);
   const sleep = (milliseconds: number) =>
     new Promise<void>((resolve) => time.setTimer(milliseconds, resolve));
@@ -218,6 +221,18 @@ describe('a fair branch', () => {
       expect(run.outcome).toBe('done');
     },
   );
+
+  it('sees a change of a file, although its section never parks', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'fair-file-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    writeFileSync(join(directory, 'flag'), 'down');
+    const [node, seen] = [await testNode(), new Shared('')];
+    const running = node.run(spec.newALook, { params: { files: rt.newFileSystem(directory), seen } });
+    await until(() => seen.aborts > 0);
+    writeFileSync(join(directory, 'flag'), 'up');
+    await running;
+    expect(seen.value).toBe('up');
+  });
 
   it('delays the others only once if its answer never comes', async () => {
     const { environment, start, pass, slowRegister } = setUp();

@@ -23,6 +23,11 @@ EXTENDS Integers, Resources
       \* @fair
       either { await timer; ticks := ticks + 1; goto turn; } or { if (writes) { x := ticks; } else { seen := x; }; };
   }
+  archetype ALook(ref files[_], ref seen) {
+    look:
+      \* @fair
+      either { goto look; } or { with (text = files["flag"]) { seen := text; await text = "up"; }; };
+  }
   archetype ACount(ref n, ref pace) { count: while (TRUE) { await pace; n := n + 1; }; }
   archetype AEcho(ref from, ref x) { echo: x := from; assert x = from; }
 
