@@ -16,7 +16,7 @@ import { hasElements } from './durable-state/tasks.ts';
 import { ContextConfigError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
-import type { Resource } from './resource.ts';
+import { Resource } from './resource.ts';
 
 /** The resources that any recording context has been given. */
 const bound = new WeakSet<Resource>();
@@ -211,6 +211,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override touch(resource: Resource): void {
     this.recorder.touch(resource);
+    if (resource.doubtsReads !== Resource.prototype.doubtsReads) this.recorder.isDoubtful = true;
     if (resource.wasOnDisk === true && !found.has(resource)) {
       const value = resource.storedValue?.();
       this.opened = value === undefined ? undefined : [resource, value];

@@ -128,6 +128,8 @@ export class Recorder {
   /** Each read, with the commits that its resource had had by then. */
   private reads: (readonly [name: string, use: Use, commits: number])[] = [];
   private lastUse: Use | undefined = undefined;
+  /** The attempt has used a resource that confirms its accesses only in a commit. */
+  isDoubtful = false;
   private isReceiving = false;
   /** The events that the current access sees, as JSON. */
   private seen: string | undefined = undefined;
@@ -241,6 +243,7 @@ export class Recorder {
     this.seen = undefined;
     this.used = [];
     this.reads = [];
+    this.isDoubtful = false;
     this.replicated = undefined;
   }
 
@@ -298,9 +301,7 @@ export class Recorder {
   /** @param isWaiting True if a condition in the section blocked the attempt, rather than a resource. */
   abort(isWaiting = false): void {
     if (this.accesses.length > 0 && this.aborts.add(this.label, this.accesses))
-      this.log(
-        this.replicated !== undefined ? endings.unconfirmed : isWaiting ? endings.waiting : endings.refused,
-      );
+      this.log(this.isDoubtful ? endings.unconfirmed : isWaiting ? endings.waiting : endings.refused);
   }
 
   /** Logs the attempt before other replicas hear of it. They may let it take effect even if this process dies. */

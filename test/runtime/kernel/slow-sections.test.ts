@@ -13,7 +13,8 @@ import { register, registers } from '../resources/nested/hosts.ts';
 import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 
-type Name = 'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo' | 'Look';
+type Name =
+  'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo' | 'Knock' | 'Look';
 type Factory = typeof registers.newASet;
 
 const path = fileURLToPath(new URL('slow.tla', import.meta.url));
@@ -103,6 +104,23 @@ describe('a section', () => {
     });
     await pass(3_000);
     expect([run.outcome, n.owner]).toEqual(['done', undefined]);
+  });
+
+  it('passes validation although a nested archetype refuses its write', async () => {
+    await simulate({ spec: path, seeds: [1], faults: [] }, async (world) => {
+      const machine = world.start('a', async () => {
+        const node = await rt.openNode({ self: 3 });
+        const door = node.nested((requests, out) =>
+          registers.newAShut({ self: 0, params: { in: requests, out, refused: 'write_req' } }),
+        );
+        void node.run(spec.newAKnock, { params: { door } });
+        await node.sleep(1_000);
+        const labels = node.inspect().map(({ label }) => label);
+        await node.close();
+        return labels;
+      });
+      expect(await machine.result()).toContain('AKnock.knock');
+    });
   });
 
   it.each(['throws', 'rejects'])('runs again if a preCommit %s because of a stale read', async (way) => {

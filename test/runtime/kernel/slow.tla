@@ -3,6 +3,7 @@
 EXTENDS Integers, Resources
 
 (* --mpcal slow {
+  mapping macro Shut { read { yield $variable; } write { await FALSE; yield $value; } }
   procedure Spoil(ref x, leaves) { spoil: x := {n \in Nat : n > 1}; if (leaves) { return; }; leave: return; }
   procedure Ignore(ref x) { ignore: return; }
   procedure HandOn() variables own = 0; { hand: own := {n \in Nat : n > 1}; call Ignore(ref own); return; }
@@ -28,11 +29,13 @@ EXTENDS Integers, Resources
       \* @fair
       either { goto look; } or { with (text = files["flag"]) { seen := text; await text = "up"; }; };
   }
+  archetype AKnock(ref door) { knock: door := 1; }
   archetype ACount(ref n, ref pace) { count: while (TRUE) { await pace; n := n + 1; }; }
   archetype AEcho(ref from, ref x) { echo: x := from; assert x = from; }
 
   variables time = NewClock(1), lease = 0;
   process (Renewer = 1) == instance ARenew(ref time, ref lease) mapping time via Clock;
   process (Watchdog = 2) == instance AWatch(ref time) mapping time via Clock;
+  process (Visitor = 3) == instance AKnock(0) mapping @1 via Shut;
 } *)
 ====
