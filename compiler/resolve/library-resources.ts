@@ -216,7 +216,8 @@ LOCAL Endpoint_Restart(endpoint, crash) ==
   LET open == Holders(endpoint)
       lost == {id \in DOMAIN open : \E crashed \in crash.ids : Same(crashed, open[id].by)}
       after == [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
-                calls |-> [id \in lost |-> [endpoint.calls[id] EXCEPT !.status = "lost"]] @@ endpoint.calls]
+                calls |-> IF lost = {} THEN endpoint.calls
+                          ELSE [id \in lost |-> [endpoint.calls[id] EXCEPT !.status = "lost"]] @@ endpoint.calls]
   IN  IF lost = {} /\ crash.index # <<>> /\ IsSpared(crash, crash.users) THEN {endpoint}
       ELSE WithFewer(IF lost = DOMAIN open THEN after
                      ELSE [open |-> [id \in DOMAIN open \ lost |-> open[id]]] @@ after, crash)
@@ -227,12 +228,13 @@ LOCAL Endpoint_Refused(endpoint, accesses) ==
       ELSE {[calls |-> [id \in new |-> [request |-> after.calls[id].request, status |-> "open"]] @@ endpoint.calls,
              open |-> [id \in new |-> [by |-> Last(accesses).self, isRead |-> FALSE]] @@ Holders(endpoint)] @@ after}
 LOCAL Endpoint_Unsent(endpoint, answer) == endpoint
-\* Real ids begin anywhere after each start, and skip calls that were given up. "counting" is set by the first read.
+\* Real ids begin anywhere after each start, and skip calls that were given up. "counting" has each reader's last one.
 LOCAL Endpoint_Validate(endpoint, access) ==
-  LET isFree == /\ access.value.id \notin DOMAIN endpoint.calls
-                /\ "counting" \in DOMAIN endpoint => access.value.id > endpoint.next
+  LET last == ${optional('endpoint', 'counting')}
+      isFree == /\ access.value.id \notin DOMAIN endpoint.calls
+                /\ access.self \in DOMAIN last => access.value.id > last[access.self]
   IN  IF access.kind = "write" THEN {endpoint}
-      ELSE {[requests |-> {access.value.request}, left |-> 1, calls |-> endpoint.calls, counting |-> TRUE,
+      ELSE {[requests |-> {access.value.request}, left |-> 1, counting |-> (access.self :> access.value.id) @@ last,
              next |-> IF isFree THEN access.value.id ELSE endpoint.next] @@ endpoint}
 
 LOCAL Task_Commit(task) == IF task.status = "starting" THEN [task EXCEPT !.status = "running"] ELSE task
@@ -265,6 +267,7 @@ LOCAL ElectionTimer_Refused(timer, accesses) == Timer_Refused(timer, accesses)
 LOCAL ElectionTimer_Fair(timer, access) == Timer_Fair(timer, access)
 LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
 
+LOCAL Channel_Commit(channel) == IF "written" \in DOMAIN channel THEN ${without('channel', 'written')} ELSE channel
 LOCAL Channel_Restart(channel, crash) == Becomes(channel, [NoneArrived(channel) EXCEPT !.values = <<>>], crash)
 LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
@@ -330,7 +333,8 @@ ${crdtModel.operators}
 
   mapping macro Endpoint {
     read {
-      with (id = LET refused == {one \in DOMAIN ${holders} :
+      with (id = IF "open" \notin DOMAIN $variable THEN $variable.next ELSE
+                 LET refused == {one \in DOMAIN $variable.open :
                                    ~$variable.open[one].isRead /\ $variable.open[one].by = self}
                  IN  IF refused = {} THEN $variable.next ELSE CHOOSE one \in refused : \A other \in refused : one <= other) {
         await id = $variable.next => $variable.left > 0;
@@ -346,8 +350,10 @@ ${crdtModel.operators}
     write {
       yield IF $value.id \in DOMAIN $variable.calls /\ $variable.calls[$value.id].status = "open"
             THEN LET others == DOMAIN ${holders} \ {$value.id}
-                 IN  [(IF others = {} THEN ${without('$variable', 'open')}
-                       ELSE [$variable EXCEPT !.open = [one \in others |-> $variable.open[one]]])
+                 IN  [(IF others # {} \/ "counting" \in DOMAIN $variable
+                       THEN [$variable EXCEPT !.open = [one \in others |-> $variable.open[one]]]
+                       ELSE [requests |-> $variable.requests, left |-> $variable.left, next |-> $variable.next,
+                             calls |-> $variable.calls])
                         EXCEPT !.calls[$value.id] = [request |-> @.request, status |-> "answered", reply |-> $value.reply]]
             ELSE $variable;
     }
@@ -410,8 +416,11 @@ ${crdtModel.operators}
       with (oldest = Head($variable.values)) { $variable.values := Tail($variable.values); yield oldest; }
     }
     write {
+      await Len($variable.values) >= $variable.capacity /\ "written" \in DOMAIN $variable =>
+        Assert($variable.written < $variable.capacity, "One step writes more values than this channel can hold.");
       await Len($variable.values) < $variable.capacity;
-      yield [$variable EXCEPT !.values = Append(@, $value)];
+      yield [values |-> Append($variable.values, $value),
+             written |-> IF "written" \in DOMAIN $variable THEN $variable.written + 1 ELSE 1] @@ $variable;
     }
   }
   mapping macro IntervalChannel {

@@ -66,7 +66,12 @@ export function withValidateOperators(program: Program): Program {
       const access = script.running;
       if (access === undefined) return;
       const value = written ?? access.value;
-      const fields = { kind: access.kind, ...access.facts, ...(value instanceof Digest ? {} : { value }) };
+      const fields = {
+        kind: access.kind,
+        self: machine.self,
+        ...access.facts,
+        ...(value instanceof Digest ? {} : { value }),
+      };
       const values = elements(validate(machine, target, makeRecordFromObject(fields)));
       if (values.length > 0) target.set(machine, values[choices.choose(values.length)] as Value);
     };

@@ -175,6 +175,8 @@ export class MappedReference implements Reference {
   readonly macro: string;
   /** The name of the macro, if it is from the module Resources and has `M_Refused`. */
   readonly builtIn: string | undefined;
+  /** Most built-in macros need only the reads. */
+  private readonly watchesWrites: boolean;
 
   constructor(
     target: SlotTarget,
@@ -185,6 +187,7 @@ export class MappedReference implements Reference {
     isBuiltIn = false,
   ) {
     this.builtIn = isBuiltIn ? macro : undefined;
+    this.watchesWrites = isBuiltIn ? macro === 'Crdt' || macro === 'Nested' : bodies[8] !== undefined;
     this.macro = macro;
     this.target = target;
     this.bodies = bodies;
@@ -221,7 +224,7 @@ export class MappedReference implements Reference {
     const onEnd = this.announce(machine, indices, part, true);
     let isWritten: boolean;
     try {
-      const onWritten = this.bodies[8] && machine.waits?.watch(this, indices, part, 'write');
+      const onWritten = this.watchesWrites ? machine.waits?.watch(this, indices, part, 'write') : undefined;
       isWritten = this.send(machine, part, indices, value);
       if (isWritten) onWritten?.(value);
     } catch (error) {

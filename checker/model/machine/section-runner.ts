@@ -243,16 +243,17 @@ export class SectionRunner implements Stepping {
     this.enter(process);
     choices.reset();
     waits?.begin();
-    let isComplete: boolean;
+    let hasMore: boolean;
     do {
       if (machine.noted.length > 0) machine.noted = [];
-      isComplete = this.run(process, step);
+      const isComplete = this.run(process, step);
       if (isComplete) sink(scratch, step.number, machine.branches);
+      hasMore = waits?.advance(isComplete, writes) ?? choices.advance();
       for (let position = 0; position < writes.length; position += 1) {
         const slot = writes[position] as number;
         scratch[slot] = state[slot] as Value;
       }
-    } while (waits?.advance(isComplete) ?? choices.advance());
+    } while (hasMore);
     if (waits === undefined) return;
     for (const wait of this.waitsOf(process, step)) {
       machine.noted = [];

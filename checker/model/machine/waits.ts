@@ -112,13 +112,13 @@ export class Waits {
     this.isBlockedInMacro = true;
   }
 
-  /** Ends a run, and moves to the next combination of choices. Returns false after the last. */
-  advance(isComplete: boolean): boolean {
+  /** Ends a run, whose `writes` are still in place, and moves to the next choices. Returns false after the last. */
+  advance(isComplete: boolean, writes: readonly number[]): boolean {
     const { forks } = this;
     const { choices } = this.machine;
     for (let at = 0; at < this.passed; at += 1) {
       const access = forks[at]?.current as Access;
-      access.isAccepted ||= isComplete;
+      access.isAccepted ||= isComplete && !this.onlyPolls(access, writes);
       access.isGuarded ||= !isComplete && !this.isBlockedInMacro;
     }
     this.passed = 0;
@@ -143,6 +143,14 @@ export class Waits {
       for (const { slot } of clocksOf(process))
         for (const later of laterClocks(this.touched(slot))) waits.push(() => (machine.next[slot] = later));
     return waits;
+  }
+
+  /** These reads leave no trace. Fairness ignores a run that changes nothing, so it would choose as a guard does. */
+  private onlyPolls({ reference: { builtIn } }: Access, writes: readonly number[]): boolean {
+    if (builtIn !== 'FailureDetector' && builtIn !== 'MailboxLength') return false;
+    const { state, next } = this.machine;
+    // The slots of the process come last, and are the most likely to differ.
+    return writes.findLast((slot) => !sameValue(state[slot] as Value, next[slot] as Value)) === undefined;
   }
 
   private touched(slot: number): Value {

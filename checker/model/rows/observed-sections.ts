@@ -45,7 +45,7 @@ export class ObservedSections extends SectionRunner implements ObservedStepping 
         throw failureOf(step, error);
       }
       if (outcome !== undefined) visit(outcome);
-    } while (waits?.advance(outcome !== undefined) ?? observed.choices.advance());
+    } while (waits?.advance(outcome !== undefined, own.writes) ?? observed.choices.advance());
     if (waits === undefined) return;
     observed.beginRun();
     for (const wait of this.waitsOf(process, own)) {

@@ -274,3 +274,31 @@ describe('a mapping macro of the module Resources', () => {
     },
   );
 });
+
+it('validation accepts the ids of two endpoints that share a variable', async () => {
+  // Process 2 goes second, although its ids are lower.
+  const block = tla`archetype A(ref api, ref turn) { a: await turn = self; turn := 2; api := [id |-> api.id, reply |-> 0] }
+    variables v = NewEndpoint({0}, 2), t = 1;
+    process (P \in 1..2) == instance A(ref v, ref t) mapping v via Endpoint;`;
+  const text = spec(block, { extends: 'Resources' });
+  const archetype = archetypeOf(load(text), 'A');
+  const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-models-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const logs = join(folder, 'logs');
+  for (const self of [1, 2]) {
+    const api = rt.newEndpoint(undefined, undefined, {
+      environment: { ...environment, random: () => 0.5 / self },
+    });
+    const context = rt.newMPCalContext(
+      self,
+      archetype,
+      rt.withTracing({ directory: logs }),
+      rt.ensureArchetypeRefParam('api', api),
+      rt.ensureArchetypeRefParam('turn', rt.newLocalSharedVariable(self)),
+    );
+    await Promise.all([api.call(0), context.run()]);
+    await context.close();
+  }
+  writeFileSync(join(folder, 'Spec.tla'), text);
+  expect((await validateTrace({ spec: join(folder, 'Spec.tla'), logs })).result).toBe('conforms');
+});

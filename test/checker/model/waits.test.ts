@@ -79,6 +79,17 @@ describe('a guard does not choose', () => {
     );
   });
 
+  const spinning = '\n\\* @fair\neither { goto a } or';
+
+  it.each<Parameters<typeof system>>([
+    ['FailureDetector', detector, 'while (r[2]) { skip }'],
+    ['MailboxLength TcpMailbox', boxes, 'while (r[1] # 1) { skip }', ...senders],
+    ['Endpoint', 'NewEndpoint({1, 2}, 1)', `${spinning} { await r.request = 1 }`],
+    ['Clock', 'NewClock(2)', `${spinning} { await r = 1 }`],
+  ])('what %s gives to a loop that polls', async (...parts) => {
+    expect(await resultOf(system(...parts), `<>(${done})`)).toBe('property');
+  });
+
   it('a suspicion, unless the peer is unfair and so may die', async () => {
     const block = system('FailureDetector', detector, 'await r[2]', 'await FALSE');
     expect(await resultOf(block, `<>(${done})`)).toBe('property');
@@ -106,6 +117,13 @@ describe('a refused call', () => {
     const invariants = [tla`\A id \in DOMAIN v.calls : v.calls[id].status = "open"`];
     expect((await check(refusing, { invariants, restarts: 1 })).result).toBe('invariant');
   });
+});
+
+it.each([
+  ['r := 1; r := 2', 'assert'],
+  ['r := 1; x := r; r := 2; b: r := 3', 'ok'],
+])('a step cannot write more than a channel holds: %s', async (body, result) => {
+  expect((await check(system('Channel', 'NewChannel(1)', body))).result).toBe(result);
 });
 
 it('a crash loses only the calls of its own node', async () => {

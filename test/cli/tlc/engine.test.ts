@@ -70,7 +70,7 @@ describe('mpcal-ts check --engine tlc', () => {
   });
 
   it.each([
-    ['await t >= 2', [], 'TLC found nothing wrong\n'],
+    ['await t >= 2', [], 'TLC found nothing wrong;'],
     ['await t <= 2', [], 'Wait.tla:3 choose what Clock gives'],
     ['with (now = t) { if (now > 2) { await FALSE } }', [], 'choose what Clock gives'],
     ['await t >= 2', ['--prop', 'Ends'], 'lets TimeIsUp excuse'],
