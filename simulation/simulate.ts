@@ -53,7 +53,7 @@ class Campaign {
 
   async run(): Promise<SimulationSummary> {
     const { settings, tally } = this;
-    const { run: length, notes } = await this.pass(0, [], true);
+    const length = await this.pass(0, [], true);
     refuse(
       length.sections === 0 &&
         'the scenario ended before any archetype took a step. Start a node, and wait for its work.',
@@ -61,12 +61,12 @@ class Campaign {
     let count = 0;
     for (const seed of this.seeds()) {
       const isRepeated = (count += 1) % seedsPerRepeat === 0;
-      const { run } = await this.pass(seed, planOf(seed, length, settings), isRepeated);
+      const run = await this.pass(seed, planOf(seed, length, settings), isRepeated);
       const { schedule, output, logs, sections, milliseconds } = run;
       settings.onRun?.({ seed, schedule, output, logs, sections, milliseconds });
     }
     if (!settings.isReplay) tally.assertEnough(settings.sometimes ?? []);
-    return tally.summaryWith(notes);
+    return tally.summary();
   }
 
   private *seeds(): Generator<number> {
@@ -80,20 +80,16 @@ class Campaign {
   }
 
   /** Rejects with a SimulationFailure unless the run passes. */
-  private async pass(
-    seed: number,
-    plan: readonly PlannedFault[],
-    isRepeated: boolean,
-  ): Promise<{ run: Outcome; notes: readonly string[] }> {
+  private async pass(seed: number, plan: readonly PlannedFault[], isRepeated: boolean): Promise<Outcome> {
     const run = await this.execute(seed, plan);
     const { problem: found, notes } =
       run.problem === undefined ? this.judge.verdictOn(run) : { problem: run.problem, notes: [] };
-    this.tally.add(seed, run.sightings);
-    if (found === undefined && !isRepeated) return { run, notes };
+    this.tally.add(seed, run.sightings, notes);
+    if (found === undefined && !isRepeated) return run;
     const isRepeatable = found?.code !== 'REAL_WORLD';
     const difference = isRepeatable ? differenceOf(run, await this.execute(seed, plan), found) : undefined;
     const problem = difference ?? found;
-    if (problem === undefined) return { run, notes };
+    if (problem === undefined) return run;
     const finding = { run, problem, faultCount: run.schedule.length };
     const shortest = isRepeatable && difference === undefined ? await this.shorten(finding) : finding;
     throw failureOf(shortest, this.judge, this.settings.directory);

@@ -21,7 +21,7 @@ export interface SimulationSummary {
   readonly labels: Readonly<Record<string, number>>;
   /** For each name given to `world.sometimes`, the number of seeds in which its condition held. */
   readonly sometimes: Readonly<Record<string, number>>;
-  /** The validator's notes on seed 0, such as a constant that differs from the configuration. */
+  /** The validator's notes, such as lost outputs. One that seed 0 lacks begins with the first seed that has it. */
   readonly notes: readonly string[];
 }
 
@@ -50,6 +50,8 @@ export class Tally {
   private readonly faults: Map<string, number>;
   private readonly labels = new Map<string, number>();
   private readonly sometimes = new Map<string, number>();
+  /** For each kind of note, the seeds that have it, and its texts in the first of them. */
+  private readonly notes = new Map<string, { readonly seeds: Set<number>; readonly texts: string[] }>();
 
   /** @param kinds The faults that were asked for. */
   constructor(kinds: readonly FaultKind[]) {
@@ -63,7 +65,7 @@ export class Tally {
     return kinds.length > 0 && seeds.size > 1 && kinds.every((kind) => faults.get(kind) === 0);
   }
 
-  add(seed: number, { faults, labels, sometimes }: Sightings): void {
+  add(seed: number, { faults, labels, sometimes }: Sightings, notes: readonly string[] = []): void {
     if (this.seeds.has(seed)) return;
     this.seeds.add(seed);
     const raise = (counts: Map<string, number>, name: string, count: number): unknown =>
@@ -71,6 +73,11 @@ export class Tally {
     for (const kind of faults) raise(this.faults, kind, 1);
     for (const [label, count] of labels) raise(this.labels, label, count);
     for (const [name, hasHeld] of sometimes) raise(this.sometimes, name, Number(hasHeld));
+    for (const note of notes) {
+      const kind = this.notes.get(kindOf(note)) ?? { seeds: new Set(), texts: [] };
+      this.notes.set(kindOf(note), kind);
+      if (kind.seeds.add(seed).size === 1) kind.texts.push(note);
+    }
   }
 
   /** Throws NO_FAULT_STRUCK or NEVER_HAPPENED. `demands` are labels, kinds of faults, and names for `world.sometimes`. */
@@ -107,7 +114,11 @@ export class Tally {
     throw new SimulationError('NEVER_HAPPENED', message.join('\n'));
   }
 
-  summaryWith(notes: readonly string[]): SimulationSummary {
+  summary(): SimulationSummary {
+    const notes = [...this.notes.values()].flatMap(({ seeds: [first, ...others], texts }) => {
+      const more = others.length > 0 ? `, and ${others.length} more like it` : '';
+      return first === 0 ? texts : `Seed ${first}${more}: ${texts[0]}`;
+    });
     return {
       seeds: this.seeds.size,
       faults: Object.fromEntries(this.faults),
@@ -116,6 +127,11 @@ export class Tally {
       notes,
     };
   }
+}
+
+/** A note without what varies between runs: counts, plurals, places in logs, and the ids and lists in parentheses. */
+function kindOf(note: string): string {
+  return note.replace(/\([^)]*\)|\S+\.log|\b\d[\d,]*|s\b/gu, '');
 }
 
 /** A user may write `AWorker.report` as `report`. */

@@ -26,6 +26,7 @@ export function brokenInvariant(
 ): Violation | undefined {
   for (let explanation = whole; ;) {
     const found = firstViolation(invariants, spec, explanation);
+    invariants.resume(found === undefined);
     if (found === undefined || found.lost.length === 0) return found?.violation;
     explanation = explanationOf(spec, withoutSteps(found.lost, explanation), options);
     if (explanation.result !== 'conforms') return found.violation;
@@ -38,7 +39,7 @@ function firstViolation(
   { layout }: LoggedSpec,
   explanation: Explanation,
 ): { readonly violation: Violation; readonly lost: readonly BoundEvent[] } | undefined {
-  const { start, moves, bound, restarts } = explanation;
+  const { start, moves, bound, restarts, runner } = explanation;
   const [first] = moves;
   if (start === undefined || first === undefined) return undefined;
   const violationAt = (
@@ -55,9 +56,17 @@ function firstViolation(
   });
   const lost: BoundEvent[] = [];
   const known = knownSlots(explanation);
+  /** The lost writes of the processes that have not restarted yet. */
+  let unsent: { readonly process: number; readonly slot: number }[] = [];
   const hold = (state: SlotValues, before: SlotValues | undefined): boolean =>
     invariants.hold(state, before) ||
-    (known !== undefined && invariants.excuse(state, before, known) && hold(state, before));
+    ((invariants.suspend(
+      state,
+      before,
+      unsent.map(({ slot }) => slot),
+    ) ||
+      (known !== undefined && invariants.excuse(state, before, known))) &&
+      hold(state, before));
   // Stored data are no initial state of the spec, and taking them is none of its steps.
   const beforeStart = known === undefined ? undefined : start;
   if (!hold(start, beforeStart)) return { violation: violationAt(first.event, 0, start, beforeStart), lost };
@@ -68,7 +77,14 @@ function firstViolation(
     bound.parts,
     layout.sharedSize,
   )) {
-    if (event.restarted !== undefined) lost.push(...restarts.firstLost(event, change));
+    const { process, restarted, shared } = event;
+    for (const { isUnsent, part } of runner.machine.losesUnsent ? shared : [])
+      if (isUnsent === true) unsent.push({ process, slot: bound.parts.slotOf(part) });
+    if (restarted !== undefined) {
+      lost.push(...restarts.firstLost(event, change));
+      unsent = unsent.filter((write) => !restarted.includes(write.process));
+      invariants.resume();
+    }
     const from = (event.entered?.start?.entry?.kind ?? 'continued') === 'continued' ? before : state;
     if (!hold(state, from)) return { violation: violationAt(event, explained, state, from), lost };
     for (const slot of change.slots) before[slot] = state[slot] as Value;

@@ -40,6 +40,9 @@ export class Invariants {
   /** The formulas that are left out in the present group, and those that were in any. */
   private readonly skipped = new Set<string>();
   private readonly everSkipped = new Set<string>();
+  /** Those of `skipped` that wait for a restart, and those that have waited in vain. */
+  private readonly suspended = new Set<string>();
+  private readonly unresolved = new Set<string>();
   private readonly config: Config;
   private readonly warnings: Warnings;
   private millisecondsLeft: number;
@@ -76,11 +79,43 @@ export class Invariants {
 
   /** Leaves out the formula for which `hold` is false, if it reads other slots than `known`. Returns true if so. */
   excuse(state: SlotValues, before: SlotValues | undefined, known: ReadonlySet<number>): boolean {
+    return this.skip(state, before, (slot) => !known.has(slot), this.everSkipped);
+  }
+
+  /**
+   * Like `excuse`, until `resume`, for a formula that reads a variable with unsent writes. As in the checker, a formula
+   * on states may assume that an output arrives with its step, unless its node has crashed.
+   */
+  suspend(state: SlotValues, before: SlotValues | undefined, unsent: readonly number[]): boolean {
+    return (
+      unsent.length > 0 &&
+      this.faultIn(state, before)?.place !== 'step' &&
+      this.skip(state, before, (slot) => unsent.includes(slot), this.suspended)
+    );
+  }
+
+  /** @param isFinal The run has ended, so the suspended formulas stay without a verdict. */
+  resume(isFinal = false): void {
+    if (this.suspended.size === 0) return;
+    for (const name of this.suspended) {
+      this.skipped.delete(name);
+      if (isFinal) this.unresolved.add(name);
+    }
+    this.suspended.clear();
+    this.evaluate = this.firstFalse();
+  }
+
+  private skip(
+    state: SlotValues,
+    before: SlotValues | undefined,
+    isOpen: (slot: number) => boolean,
+    names: Set<string>,
+  ): boolean {
     let isUnknown = false;
     const watched = (values: SlotValues): SlotValues =>
       new Proxy(values, {
         get: (target, key) => {
-          if (typeof key === 'string' && /^\d+$/.test(key) && !known.has(Number(key))) isUnknown = true;
+          if (typeof key === 'string' && /^\d+$/.test(key) && isOpen(Number(key))) isUnknown = true;
           return Reflect.get(target, key) as unknown;
         },
       });
@@ -99,7 +134,7 @@ export class Invariants {
     const name = this.judged.find((each) => !this.skipped.has(each) && fails(each));
     if (name === undefined || !isUnknown) return false;
     this.skipped.add(name);
-    this.everSkipped.add(name);
+    names.add(name);
     this.evaluate = this.firstFalse();
     return true;
   }
@@ -126,7 +161,10 @@ export class Invariants {
     const { constraints, actionConstraints, postconditions, possible } = this.config;
     const open = this.properties.filter(({ isWhole }) => !isWhole);
     const whole = this.judged.filter(
-      (name) => !this.everSkipped.has(name) && open.every((property) => property.name !== name),
+      (name) =>
+        !this.everSkipped.has(name) &&
+        !this.unresolved.has(name) &&
+        open.every((property) => property.name !== name),
     );
     const unjudged = open.map(({ name, parts }) => (parts.length > 0 ? `a part of ${name}` : name));
     const ignored = [...constraints, ...actionConstraints, ...postconditions, ...possible].map(
@@ -138,6 +176,8 @@ export class Invariants {
         `Not judged: ${unjudged.join(', ')}. Validation tests only properties of the forms P, []P and [][A]_v.`,
       this.everSkipped.size > 0 &&
         `Not judged: ${[...this.everSkipped].join(', ')}. Such a formula was false after a start from stored data, but it reads a part of the state that the logs do not determine.`,
+      this.unresolved.size > 0 &&
+        `Not judged: ${[...this.unresolved].join(', ')}. Such a formula was false after an output was lost, but the logs end before its node restarts.`,
       ignored.length > 0 && `Ignored, because only a search of the model uses them: ${ignored.join(', ')}.`,
     ].filter((note) => note !== false);
   }

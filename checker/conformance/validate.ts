@@ -3,8 +3,9 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
 import { RunAudit } from './audit.ts';
 import { groupsOf } from './instances/groups.ts';
+import { separateNamesakes } from './instances/namesakes.ts';
 import { Sharing } from './instances/sharing.ts';
-import { withEntries } from './instances/with-entries.ts';
+import { instanceNotes, withEntries } from './instances/with-entries.ts';
 import { Invariants } from './invariants.ts';
 import { judgementOf } from './judgement.ts';
 import type { Judgement } from './judgement.ts';
@@ -12,7 +13,14 @@ import type { LoggedSpec, SpecCompiler, SpecToCompile } from './logged-spec.ts';
 import type { Log, LoggedContext } from './logs/log.ts';
 import { LogProblem } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
-import { constantNotes, fileNotes, partialNote, scopeNotes, staleCodeNote } from './report/notes.ts';
+import {
+  constantNotes,
+  fileNotes,
+  outputNotes,
+  partialNote,
+  scopeNotes,
+  staleCodeNote,
+} from './report/notes.ts';
 import type { ConformanceReport } from './report/report.ts';
 import { counted, reportOf } from './report/report.ts';
 import { assumptionNotes } from './report/stored-data.ts';
@@ -132,12 +140,15 @@ export function validateLogs(
   const begin = performance.now();
   const warnings = new Warnings(options.strict);
   const invariants = new Invariants(spec.config, spec.compiled, spec, warnings);
-  const sharing = new Sharing(spec, given);
-  const entered = withEntries(given, sharing, options.restarts?.rollback === true);
-  const { logs } = entered;
+  const separated = separateNamesakes(spec, given);
+  const runs = separated.runs.map((own) => {
+    const sharing = new Sharing(spec, own);
+    return { sharing, ...withEntries(own, sharing, options.restarts?.rollback === true) };
+  });
+  const logs = runs.flatMap((run) => run.logs);
   const idNames = typeof loggedIds === 'boolean' ? [] : loggedIds;
   const audit = new RunAudit(spec.compiled, given, options.waive, idNames).withBindings(spec);
-  const parts = partsOf(spec, logs, idNames, sharing);
+  const parts = runs.flatMap((run) => partsOf(spec, run.logs, idNames, run.sharing));
   const judgements: Judgement[] = [];
   let skipped = 0;
   for (const part of parts) {
@@ -147,15 +158,17 @@ export function validateLogs(
       continue;
     }
     const own = part.spec();
-    if (own !== spec) invariants.use(own.compiled, own);
+    if (parts.length > 1) invariants.use(own.compiled, own);
     const setting = { options, invariants, warnings, hasLoggedIds: loggedIds !== false };
     judgements.push(judgementOf(own, part.logs, setting));
   }
   const explanations = judgements.map(({ explanation }) => explanation);
   const worst = judgements.find(isFailed) ?? judgements.find(({ result }) => result === 'undecided');
   const { result = 'conforms', differences = [] } = worst ?? {};
-  const violation = entered.violation ?? worst?.violation;
-  const isPartial = entered.hasGaps && options.partial !== true;
+  const [loss] = runs.flatMap((run) => run.violation ?? []);
+  const violation = loss ?? worst?.violation;
+  const doubt = result === 'differs' ? separated.doubt : undefined;
+  const isPartial = runs.some(({ hasGaps }) => hasGaps) && options.partial !== true;
   const tally = new Tally();
   let offset = 0;
   for (const { moves, runner } of explanations) {
@@ -174,7 +187,7 @@ export function validateLogs(
   const report = reportOf({
     spec: spec.name,
     // A lost step explains whatever the search stumbled over.
-    result: entered.violation !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
+    result: (loss ?? doubt) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
     judged,
     unjudged: explanations.flatMap(({ bound }) => bound.unjudged).reduce((sum, { count }) => sum + count, 0),
     isTruncated: judgements.some(({ isTruncated }) => isTruncated),
@@ -189,16 +202,19 @@ export function validateLogs(
         ...constantNotes(logs, judgements.at(-1)?.spec ?? spec, unexplained?.initial[0]),
         ...judgements.flatMap(({ parameterNotes }) => parameterNotes),
         ...fileNotes(given),
-        ...entered.notes,
-        ...(parts.length > 1 ? [groupsNote(parts.length, invariants)] : []),
+        ...instanceNotes(runs),
+        ...separated.notes,
+        ...(parts.length > runs.length ? [groupsNote(parts.length, invariants)] : []),
         ...assumptionNotes(explanations),
         ...scopeNotes(
           explanations.map(({ bound }) => bound),
           options.restarts,
         ),
+        ...outputNotes(explanations),
         ...judgements.flatMap(({ notes }) => notes),
         ...invariants.notes(isKept && judged > 0),
         ...judgements.flatMap(({ doubts }) => doubts),
+        ...(doubt === undefined ? [] : [doubt]),
         ...(isPartial ? [partialNote] : []),
       ]),
     ],

@@ -17,6 +17,7 @@ import { ContextConfigError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
 import { Resource } from './resource.ts';
+import type { Outlet } from './resource.ts';
 
 /** The resources that any recording context has been given. */
 const bound = new WeakSet<Resource>();
@@ -36,6 +37,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   /** A resource has blocked the current attempt. */
   private wasRefused = false;
   private wasDelayed = false;
+  /** Set while `run` restores a stored state, until the log has begun. */
+  private isResuming = false;
+  private hasConsumer = false;
   /** A resource that the current access has touched, and whose stored value is in no log yet. */
   private opened: readonly [resource: Resource, value: Value] | undefined = undefined;
 
@@ -88,6 +92,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
           }),
         },
         stay: home?.instance && {
+          name: home.instance.name,
           after: stampOf(home.variable.value),
           shared: parametersWith((resource) => partsOf(resource).some((part) => bound.has(part))),
         },
@@ -104,14 +109,20 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override run(): Promise<void> {
     const { home, keeper, recorder } = this;
-    const isResumed = home !== undefined && home.variable.value !== false;
+    this.isResuming = home !== undefined && home.variable.value !== false;
     if (keeper?.instance !== undefined) keeper.stamp = recorder.stamp;
     const ended = super.run();
-    if (this.currentLabel === undefined) return ended;
+    if (this.currentLabel !== undefined) this.beginLog();
+    this.isResuming = false;
+    return ended;
+  }
+
+  private beginLog(): void {
+    const { home, keeper, recorder } = this;
     recorder.start(this.valuesOf(home === undefined ? [] : this.archetype.locals));
     // A migrated state has replaced the stored one by now.
-    if (isResumed) recorder.resumes(home.variable.value, keeper?.isMigrated === true);
-    return ended;
+    if (this.isResuming && home !== undefined)
+      recorder.resumes(home.variable.value, keeper?.isMigrated === true);
   }
 
   /** The values of parameters or variables of the archetype, by their names in the log. */
@@ -178,6 +189,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   protected override end(error: unknown): void {
+    // An archetype that had finished takes no step, but its log shows the restart.
+    if (this.isResuming && error === undefined && this.home?.instance === undefined) this.beginLog();
     // The reads of a failed attempt often show why it failed.
     if (this.running !== undefined) this.recorder.abort();
     const fail = (cause: unknown): void => this.recorder.end(String(cause));
@@ -204,9 +217,14 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     // A section prints before it is logged.
     const count = this.recorder.count + (this.running === undefined ? 0 : 1);
     super.release(() => {
-      if (this.dependsOnStores !== undefined) this.recorder.released(count);
+      if (this.dependsOnStores !== undefined) this.recorder.released(count, this.hasConsumer);
       effect();
     }, lost);
+  }
+
+  override follow(outlet: Outlet): void {
+    this.hasConsumer = true;
+    super.follow(outlet);
   }
 
   override touch(resource: Resource): void {

@@ -91,6 +91,8 @@ export interface RecordedProcess {
   /** Set for a stay of one of a node's instances. */
   readonly stay?:
     | {
+        /** The name that the host gave to `node.instances`. */
+        readonly name: string;
         /** The `stamp` in the state from which it resumes. */
         readonly after: string | undefined;
         /** The parameters whose resources an earlier context has had. */
@@ -320,9 +322,12 @@ export class Recorder {
     return clock;
   }
 
-  /** Logs that the messages and outputs of an event are leaving. So all that it depends on is on disk. */
-  released(count: number): void {
-    this.files.mark(`{"released":${count}}\n`);
+  /**
+   * Logs that the messages and outputs of an event are leaving. So all that it depends on is on disk.
+   * @param isUrgent The host gets them before the end of the slice, and may end the process then.
+   */
+  released(count: number, isUrgent = false): void {
+    this.files.mark(`{"released":${count}}\n`, isUrgent);
   }
 
   end(failure: string | undefined): void {

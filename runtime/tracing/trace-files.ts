@@ -91,9 +91,10 @@ export class TraceFiles {
   }
 
   /** Adds a line that makes the previous mark needless, if that is not written yet. */
-  mark(line: string): void {
+  mark(line: string, isUrgent = false): void {
     if (this.pending.length + this.pendingMark.length === 0) this.scheduleFlush();
     this.pendingMark = line;
+    if (isUrgent) this.flush();
   }
 
   /** Writes the pending lines and a last line that says why the log ends. */

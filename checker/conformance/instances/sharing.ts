@@ -11,6 +11,7 @@ const sources = ['Clock', 'InputChannel'];
 interface Uses {
   /** The names of processes. */
   readonly users: Set<string>;
+  readonly macro: string | undefined;
   isRead: boolean;
   isChanged: boolean;
 }
@@ -22,9 +23,12 @@ export class Sharing {
   /** The slots that some access uses without an index. */
   private readonly whole = new Set<number>();
   private readonly events: readonly LoggedEvent[];
+  private readonly userOf: (context: LoggedContext) => string;
   private known: ReadonlyMap<string, Uses> | undefined = undefined;
 
-  constructor(spec: LoggedSpec, logs: readonly Log[]) {
+  /** @param userOf Contexts with the same result count as one process. */
+  constructor(spec: LoggedSpec, logs: readonly Log[], userOf = ({ name }: LoggedContext): string => name) {
+    this.userOf = userOf;
     this.spec = spec;
     this.events = logs.flatMap((log) => log.events);
   }
@@ -39,13 +43,25 @@ export class Sharing {
     for (const event of this.events)
       for (const [access, variable] of this.globalsOf(event)) {
         const key = this.keyOf(access, variable);
-        const uses = all.get(key) ?? { users: new Set(), isRead: false, isChanged: false };
+        const uses = all.get(key) ?? {
+          users: new Set(),
+          macro: variable.macro?.name,
+          isRead: false,
+          isChanged: false,
+        };
         all.set(key, uses);
-        uses.users.add(event.context.name);
+        uses.users.add(this.userOf(event.context));
         uses.isRead ||= access.kind === 'read';
         uses.isChanged ||= access.kind === 'write' || variable.isChangedByReads;
       }
     return (this.known = all);
+  }
+
+  /** True if two processes are linked by more than the tasks and endpoints, of which each instance has its own. */
+  get hasCommonData(): boolean {
+    return [...this.uses.values()].some(
+      (uses) => isLink(uses) && uses.macro !== 'Task' && uses.macro !== 'Endpoint',
+    );
   }
 
   /** Sets of processes that belong together. `instances` has their names by the text of their ids. */

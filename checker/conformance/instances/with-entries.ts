@@ -13,7 +13,10 @@ export interface EnteredLogs {
   /** Their headers have an `entry` where one is needed, and the lost steps of instances are gone. */
   readonly logs: readonly Log[];
   readonly violation: Violation | undefined;
-  readonly notes: readonly string[];
+  /** One for each instance. */
+  readonly lines: readonly Line[];
+  /** The number of steps that were left out. */
+  readonly lost: number;
   /** The log of some stay is missing. */
   readonly hasGaps: boolean;
 }
@@ -24,7 +27,7 @@ export interface EnteredLogs {
  */
 export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack: boolean): EnteredLogs {
   const isNeeded = logs.some(({ starts }) => starts.some((one) => (one.stay ?? one.recovered) !== undefined));
-  if (!isNeeded) return { logs, violation: undefined, notes: [], hasGaps: false };
+  if (!isNeeded) return { logs, violation: undefined, lines: [], lost: 0, hasGaps: false };
   const histories = historiesOf(logs);
   const changes = new Map<LoggedContext, Pick<LoggedStart, 'entry' | 'time'>>();
   const instances = new Map<string, History[]>();
@@ -77,7 +80,8 @@ export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack:
       };
     }),
     violation: lines.flatMap((line) => violationIn(isCut ? { ...line, repeated: undefined } : line) ?? [])[0],
-    notes: notesOn(lines, lost),
+    lines,
+    lost,
     hasGaps: !isCut && lines.some(({ orphans }) => orphans.length > 0),
   };
 }
@@ -137,7 +141,9 @@ function violationIn({ fork, repeated }: Line): Violation | undefined {
   };
 }
 
-function notesOn(lines: readonly Line[], lost: number): readonly string[] {
+export function instanceNotes(runs: readonly EnteredLogs[]): readonly string[] {
+  const lines = runs.flatMap((run) => run.lines);
+  const lost = runs.reduce((sum, run) => sum + run.lost, 0);
   if (lines.length === 0) return [];
   const stays = lines.reduce((sum, line) => sum + line.stays.length, 0);
   const orphans = lines.flatMap((line) => line.orphans);

@@ -151,6 +151,8 @@ export interface LoggedStart {
 }
 
 export interface LoggedStay {
+  /** The name that the host gave to `node.instances`. Older programs do not log it. */
+  readonly name?: string | undefined;
   /** The event that stored the state from which it resumed. Undefined if that program did not record. */
   readonly after: { readonly life: string; readonly count: number } | undefined;
   /** The parameters whose resources are older than the stay. */

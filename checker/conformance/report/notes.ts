@@ -4,6 +4,8 @@ import type { RestartRules } from '../../config/assumptions.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
 import { isConsumed } from '../search/bind-logs.ts';
+import { hasUnsent } from '../search/bound-event.ts';
+import type { Explanation } from '../search/explanation.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
@@ -72,28 +74,24 @@ export function scopeNotes(groups: readonly BoundLogs[], rules: RestartRules | u
       .map(({ logged: { context }, isRerun }) => (isRerun ? context.life : context.boot)),
   ).size;
   if (restarts > 0) notes.push(`The run has ${counted(restarts, 'restart')}.`);
-  const held = groups.reduce((sum, group) => sum + heldOutputs(group), 0);
-  if (held > 0)
-    notes.push(
-      `The outputs or answers of ${counted(held, 'step')} may never have left their node. Unless a crash lost such a step, ` +
-        'the formulas were judged as if they had arrived. check --restarts explores their loss.',
-    );
   for (const key of ['nodes', 'mayCrash'] as const)
     if (rules?.[key] !== undefined) notes.push(`restarts.${key} applies only to check and simulate.`);
   return notes;
 }
 
-/** The number of steps with outputs that were still waiting for the disk when their logs ended. */
-function heldOutputs({ timeline, lives }: BoundLogs): number {
-  const held = new Set(
-    [...lives.values()]
-      .flat()
-      .flatMap(({ events, released, stop }) => (stop === undefined ? events.slice(released) : [])),
-  );
-  return timeline.filter(
-    ({ logged, shared }) =>
-      logged.isHeld === true && held.has(logged) && shared.some(({ mayStayUnsent }) => mayStayUnsent),
-  ).length;
+/** Counts the steps with outputs that were still waiting for the disk when their logs ended. */
+export function outputNotes(explanations: readonly Explanation[]): readonly string[] {
+  const stepsThat = (areLost: boolean): number =>
+    explanations
+      .filter(({ result, runner }) => result === 'conforms' && runner.machine.losesUnsent === areLost)
+      .reduce((sum, { bound }) => sum + bound.timeline.filter(hasUnsent).length, 0);
+  const [lost, needed] = [stepsThat(true), stepsThat(false)];
+  return [
+    lost > 0 &&
+      `Counted as lost: the outputs or answers of ${counted(lost, 'step')}, which never left their node.`,
+    needed > 0 &&
+      `Assumed: the outputs of ${counted(needed, 'step')} arrived, since later events need some of them. The logs show them as unsent.`,
+  ].filter((note) => note !== false);
 }
 
 /** A finite run cannot prove that a message was lost, but many unread ones suggest it. */

@@ -19,7 +19,19 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
     [...restarts.entries.adopted].map(({ access }) => accessName(access)),
   );
   const [assumed, migrated] = [those('assumed'), those('migrated')];
+  const widened = [...new Set(explanations.flatMap((one) => [...one.widened]))];
+  const finished = histories.flatMap(({ start, context }) =>
+    start?.entry?.kind === 'assumed' &&
+    start.entry.state.label === 'Done' &&
+    start.entry.state.calls.length === 0
+      ? context.name
+      : [],
+  );
   return [
+    finished.length > 0 &&
+      `${listOf(finished)} had finished in an earlier run, and so took no step. To run again, use an empty data directory.`,
+    widened.length > 0 &&
+      `Assumed: the elements of ${listOf(widened)} that the model lacks start like those that it has.`,
     assumed.length > 0 &&
       `Assumed: ${counted(assumed.length, 'state')} stored before these logs begin: ${listOf(assumed)}. Nothing shows that the spec can reach such a state.`,
     migrated.length > 0 &&

@@ -1,10 +1,12 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
+import { hasUnsent } from './bound-event.ts';
 import type { Parts } from './parts.ts';
 import type { Move } from './search.ts';
 
 /**
- * Yields each move that changes the state, with the state after it and the number of events before it. The array is
+ * Yields each move that changes the state, restarts or loses an output,
+ * with the state after it and the number of events before it. The array is
  * scratch. The search puts independent events into any order, so they are sorted by time to show what happened.
  */
 export function* statesOf(
@@ -24,7 +26,8 @@ export function* statesOf(
       if (own.length === 0) state[slot] = after[slot];
       for (const { part } of own) parts.copy(part, after, state);
     });
-    if (change.slots.length > 0) yield [move, state, count];
+    if (change.slots.length > 0 || event.restarted !== undefined || hasUnsent(event))
+      yield [move, state, count];
   }
 }
 

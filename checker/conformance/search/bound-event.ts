@@ -17,8 +17,8 @@ export interface SharedAccess {
   readonly isModelled?: boolean;
   /** A write that the world outside the spec sees. */
   readonly isOutput: boolean;
-  /** A write through a macro with the operator `M_Unsent`. */
-  readonly mayStayUnsent?: boolean;
+  /** A write through a macro with the operator `M_Unsent`, which never left its node. */
+  readonly isUnsent?: boolean;
   /** See `LoggedAccess.isMessage`. */
   readonly isMessage: boolean | undefined;
   /** Further fields for the operator `M_Validate`. */
@@ -62,4 +62,8 @@ export interface Change {
   readonly known?: readonly KnownDifference[];
   /** For a restart: the number of durable steps that it undoes. */
   readonly lost?: number;
+}
+
+export function hasUnsent({ shared }: BoundEvent): boolean {
+  return shared.some(({ isUnsent }) => isUnsent);
 }

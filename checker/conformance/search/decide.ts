@@ -1,6 +1,7 @@
 import type { SlotValues } from '../../model/internals.ts';
 import { assumedSteps } from './assumed-steps.ts';
 import type { BoundLogs } from './bind-logs.ts';
+import { hasUnsent } from './bound-event.ts';
 import { FurthestPrefixes } from './furthest-prefixes.ts';
 import type { Move, SearchPrefix } from './search.ts';
 import { Search } from './search.ts';
@@ -19,8 +20,23 @@ export interface Decision {
   readonly gaveUpAssuming?: boolean;
 }
 
-/** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
+/** Counts unsent outputs as lost. If later events need one, a crash has only cut off the line which says that it left. */
 export function decide(
+  runner: StepRunner,
+  bound: BoundLogs,
+  initial: readonly SlotValues[],
+  limit: number,
+): Decision {
+  const { machine } = runner;
+  machine.losesUnsent = bound.timeline.some(hasUnsent);
+  const decision = searchInStages(runner, bound, initial, limit);
+  if (decision.result !== 'differs' || !machine.losesUnsent) return decision;
+  machine.losesUnsent = runner.acceptsKnownDifferences = false;
+  return searchInStages(runner, bound, initial, limit);
+}
+
+/** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
+function searchInStages(
   runner: StepRunner,
   bound: BoundLogs,
   initial: readonly SlotValues[],

@@ -9,6 +9,7 @@ import { bindLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
 import type { Decision } from './decide.ts';
 import { decide } from './decide.ts';
+import { withLoggedIndices } from './map-domains.ts';
 import { Restarts } from './restarts.ts';
 import { StepRunner } from './step-runner.ts';
 
@@ -19,6 +20,8 @@ export interface Explanation extends Decision {
   readonly bound: BoundLogs;
   readonly restarts: Restarts;
   readonly initial: readonly SlotValues[];
+  /** The parameters whose maps have been given elements that the model lacks. */
+  readonly widened: ReadonlySet<string>;
   /** The number of logged attempts that the behaviour must explain. */
   readonly judged: number;
   /** The most attempts that the search may take. */
@@ -35,14 +38,26 @@ export function explanationOf(
   const bound = bindLogs(logs, spec, runner, options);
   const restarts = new Restarts(spec, bound, runner, options.restarts);
   runner.restarts = restarts;
+  const widened = new Set<string>();
   const initial = runner
     .initialStates(restarts.entries.deferred)
+    .map((state) => withLoggedIndices(state, bound, runner, widened))
     .map((state) => restarts.withRecovery(restarts.entries.withStoredData(state)));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;
   const limit = attemptLimit(options, judged);
-  return { ...decide(runner, bound, initial, limit), logs, runner, bound, restarts, initial, judged, limit };
+  return {
+    ...decide(runner, bound, initial, limit),
+    logs,
+    runner,
+    bound,
+    restarts,
+    initial,
+    widened,
+    judged,
+    limit,
+  };
 }
 
 export function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {

@@ -9,6 +9,8 @@ export interface SharedVariable {
   /** The parameter (`AClient.net`), then the global variable (`network`). */
   readonly names: readonly [string, ...string[]];
   readonly macro?: ModelLayout['mappingMacros'][number] | undefined;
+  /** The number of `[_]` after the parameter. */
+  readonly arity?: number;
   /** True if a read changes the variable, for example by taking a message. */
   readonly isChangedByReads: boolean;
   /** True if writes are meant for the world outside the spec. */
@@ -91,6 +93,7 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
       kind: 'shared',
       names,
       macro,
+      arity: parameter.arity,
       slot: slotOf(variable, place.base),
       isChangedByReads,
       isOutput: answering.includes(macro?.name ?? '') || !read.has(variable),

@@ -55,6 +55,8 @@ export class ScriptedMachine extends Machine {
   refusal: number | undefined;
   /** Every choice takes its first alternative. */
   isDecided = false;
+  /** `M_Unsent` applies to the writes that never left their node. Otherwise they count as delivered. */
+  losesUnsent = false;
 
   constructor(spec: MachineSpec, script: Script) {
     super(spec, () => {

@@ -57,7 +57,7 @@ export function withNarrowedReads(program: Program, { mappingMacros }: ModelLayo
 
 /** Before a logged access, sets the variable to a value that `M_Validate` gives. If it gives none, the value stays. */
 export function withValidateOperators(program: Program): Program {
-  const mappings = program.mappings.map((bodies): MappingBodies => {
+  const mappings = program.mappings.map(withUnsentOperator).map((bodies): MappingBodies => {
     const [read, write, ...operators] = bodies;
     const validate = bodies[4];
     if (validate === undefined) return bodies;
@@ -88,4 +88,20 @@ export function withValidateOperators(program: Program): Program {
     ];
   });
   return { ...program, mappings };
+}
+
+/** As in the checker, a write that a crash loses blocks or fails like any other, and then has the effect of `M_Unsent`. */
+function withUnsentOperator(bodies: MappingBodies): MappingBodies {
+  const [read, write, ...operators] = bodies;
+  const unsent = bodies[6];
+  if (unsent === undefined) return bodies;
+  const send: typeof write = (machine, target, value) => {
+    const { script, losesUnsent } = machine as ScriptedMachine;
+    if (!losesUnsent || script.running?.isUnsent !== true) return write(machine, target, value);
+    const before = target.get(machine);
+    if (!write(machine, target, value)) return false;
+    target.set(machine, unsent(machine, { get: () => before }, value));
+    return true;
+  };
+  return [read, send, ...operators];
 }

@@ -24,6 +24,8 @@ export interface StateHome extends DurableStateOptions {
    * a stored form fails its section, and not the store that it shares with the others.
    */
   readonly instance?: {
+    /** The name that the host gave to `node.instances`. */
+    readonly name: string;
     /** Its section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */

@@ -44,6 +44,7 @@ export const stopped: Standing = { ...running, status: 'stopped', time: undefine
 
 export class Residents implements RecordHome, StayHome {
   readonly stays = new Map<string, Stay>();
+  readonly name: string;
   readonly program: Program;
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
@@ -57,6 +58,7 @@ export class Residents implements RecordHome, StayHome {
 
   constructor(options: ResidentsOptions) {
     this.options = options;
+    this.name = options.name;
     ({ program: this.program, table: this.table, scheduler: this.scheduler, keep: this.keep } = options);
     this.alarm = new Alarm(this.scheduler.environment.clock, () => this.evict());
   }

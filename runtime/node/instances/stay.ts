@@ -11,6 +11,7 @@ import type { InstanceRecord } from './record.ts';
 import type { InstanceId } from './rows.ts';
 
 export interface StayHome {
+  readonly name: string;
   readonly program: Program;
   readonly scheduler: Scheduler;
   /** Keeps a resource open until the node closes. */
@@ -47,6 +48,7 @@ export class Stay {
     this.bound = program.bind(self);
     for (const resource of this.bound.shared) home.keep(resource);
     const instance = {
+      name: home.name,
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
     };

@@ -245,4 +245,37 @@ export const validatorMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'lost-output-delivered',
+    promise: 'An output that had not left at a crash counts as lost.',
+    file: 'checker/conformance/search/decide.ts',
+    edit: ['bound.timeline.some(hasUnsent)', 'false'],
+    caughtBy: [['checker/conformance/search/lost-steps.test.ts', 'counts as lost unless it has left']],
+  },
+  {
+    name: 'lost-output-excuses-all',
+    promise: 'Only an invariant that reads a lost output may be false until the restart.',
+    file: 'checker/conformance/invariants.ts',
+    edit: ['unsent.includes(slot)', 'slot >= 0'],
+    caughtBy: [['checker/conformance/search/lost-steps.test.ts', 'excuses no invariant on other variables']],
+  },
+  {
+    name: 'second-name-unjudged',
+    promise: 'Two names with the same archetype and id are judged apart.',
+    file: 'checker/conformance/instances/namesakes.ts',
+    edit: ['apart.length + 1', 'apart.length'],
+    caughtBy: [['checker/conformance/instances/batches.test.ts', 'is judged too']],
+  },
+  {
+    name: 'release-logged-late',
+    promise: 'An output that a consumer got does not count as lost.',
+    file: 'runtime/tracing/trace-files.ts',
+    edit: ['if (isUrgent) this.flush();', ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/batches.test.ts',
+        'says that an output has left before a consumer can end the process',
+      ],
+    ],
+  },
 ];

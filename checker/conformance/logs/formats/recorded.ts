@@ -219,12 +219,13 @@ export class RecordedLines {
   }
 }
 
-function stayIn({ after, shared = [] }: Fields, place: LogPlace): LoggedStay {
+function stayIn({ name, after, shared = [] }: Fields, place: LogPlace): LoggedStay {
   const [, life, count] =
     after === undefined ? [] : (/^(\w+):(\d+)$/.exec(textIn(after, 'after', place)) ?? []);
   if (after !== undefined && life === undefined)
     throw badField('after', 'an event, such as "4f2a_s1:7"', place);
   return {
+    name: name === undefined ? undefined : textIn(name, 'name', place),
     after: life === undefined ? undefined : { life, count: Number(count) },
     shared: namesIn(shared, 'shared', place),
   };

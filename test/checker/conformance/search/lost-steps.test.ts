@@ -22,6 +22,8 @@ EXTENDS Naturals, Resources
 AckedIsStored == acked <= stored
 SentIsStored == \\A version \\in Unread(network[0]) : version <= stored
 NeverTwo == stored # 2
+AllShown == Len(shown) = stored
+OnlySecond == \\A i \\in DOMAIN shown : shown[i] = 2
 ====`;
 
 const save = (version: number): string =>
@@ -88,14 +90,35 @@ describe.each(['RelaxedMailbox', 'TcpMailbox'])('a crash that loses a step, with
   });
 });
 
-it('the verdict says if a crash may have lost the output of a step that it kept', () => {
-  const spec = specOf('acks', textWith('TcpMailbox'), 'INVARIANT AckedIsStored');
+describe('the output of a step that a crash has kept', () => {
   const shows = (version: number): string =>
     `save -> save: read disk = ${version - 1}; write disk = ${version}; write screen = ${version} | held`;
-  const notesOf = (...first: Recorded['lines']): string => {
-    const lives = [backup('a', ...first), backup('b', shows(2), { released: 1 }, end)];
-    return validateRun(spec, recordings(lives)).notes.join('\n');
+  const next = backup('b', shows(2), { released: 1 }, end);
+  const judge = (invariants: string): ((...lives: Recorded[]) => string) => {
+    const spec = specOf('acks', textWith('TcpMailbox'), `INVARIANTS ${invariants}`);
+    return (...lives) => conformanceText(validateRun(spec, recordings(lives), { strict: true }));
   };
-  expect(notesOf(shows(1))).toContain('The outputs or answers of 1 step may never have left their node.');
-  expect(notesOf(shows(1), { released: 1 })).not.toContain('never have left');
+  const allShown = judge('AllShown');
+
+  it('counts as lost unless it has left', () => {
+    for (const ending of [[], [fullDisk]])
+      expect(allShown(backup('a', shows(1), ...ending), next)).toContain(
+        '@b.log:1: the run violates the invariant AllShown',
+      );
+    expect(allShown(backup('a', shows(1), { released: 1 }), next)).toContain('satisfies AllShown');
+    expect(judge('OnlySecond')(backup('a', shows(1)), next)).toMatch(
+      /Counted as lost: .* of 1 step.*satisfies OnlySecond/s,
+    );
+  });
+
+  it('may be missing until the restart, which can undo the step', () => {
+    expect(allShown(backup('a', shows(1)), backup('b', shows(1), end))).toContain('satisfies AllShown');
+    expect(allShown(backup('a', shows(1)))).toContain('Not judged: AllShown');
+  });
+
+  it('excuses no invariant on other variables', () => {
+    expect(judge('AllShown NeverTwo')(backup('a', shows(1), shows(2)))).toContain(
+      'violates the invariant NeverTwo',
+    );
+  });
 });

@@ -1,0 +1,55 @@
+import type { LoggedSpec } from '../logged-spec.ts';
+import type { Log, LoggedContext } from '../logs/log.ts';
+import { Sharing } from './sharing.ts';
+
+/** A run in parts that each have at most one instance for a process of the spec. */
+export interface Separated {
+  readonly runs: readonly (readonly Log[])[];
+  readonly notes: readonly string[];
+  /** Set if one part may have changed what another reads. A rejection then proves nothing. */
+  readonly doubt?: string;
+}
+
+/** Two names of `node.instances` may have the same archetype and id. Each later name of these becomes a run of its own. */
+export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separated {
+  const headers = logs
+    .flatMap(({ starts, deletions = [] }) => [...starts, ...deletions])
+    .sort((a, b) => a.time - b.time);
+  const processes = new Map<string, Set<string>>();
+  for (const { context, stay } of headers)
+    if (stay?.name !== undefined)
+      processes.set(stay.name, (processes.get(stay.name) ?? new Set<string>()).add(context.name));
+  const taken = new Set<string>();
+  const apart: (string | undefined)[] = [];
+  for (const [name, own] of processes)
+    if ([...own].some((process) => taken.has(process))) apart.push(name);
+    else for (const process of own) taken.add(process);
+  if (apart.length === 0) return { runs: [logs], notes: [] };
+
+  const numbers = new Map(headers.map(({ context, stay }) => [context, apart.indexOf(stay?.name) + 1]));
+  const runs = Array.from({ length: apart.length + 1 }, (_, number) => {
+    const isOwn = ({ context }: { readonly context: LoggedContext }): boolean =>
+      (numbers.get(context) ?? number) === number;
+    return logs.flatMap((log): readonly Log[] => {
+      const own = [...log.starts, ...(log.deletions ?? [])];
+      if (own.length === 0 ? number > 0 : !own.some(isOwn)) return [];
+      const events = log.events
+        .filter(isOwn)
+        .map((event) => ({ ...event, clock: event.clock.filter(isOwn) }));
+      const deleted = log.deletions && { deletions: log.deletions.filter(isOwn) };
+      return [
+        { ...log, ...deleted, events, starts: log.starts.filter(isOwn), stops: log.stops.filter(isOwn) },
+      ];
+    });
+  });
+  const subject = `The instances of ${apart.join(', ')}`;
+  return {
+    runs,
+    notes: [
+      `${subject} were judged apart from the rest, because another name has the same archetype and id.`,
+    ],
+    ...(new Sharing(spec, logs, (context) => `${numbers.get(context)}`).hasCommonData && {
+      doubt: `${subject} may share a variable with the rest, but the spec has only one process for each id. Give the instances different ids.`,
+    }),
+  };
+}

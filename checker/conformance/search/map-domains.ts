@@ -1,0 +1,90 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  except,
+  isFunctionLike,
+  isRecord,
+  mergeFunctions,
+  sameValue,
+  singletonFunction,
+} from '../../../runtime/tla/index.ts';
+import type { SlotValues } from '../../model/internals.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import type { StepRunner } from './step-runner.ts';
+
+/** A host creates these on demand, one for each piece of work. */
+const onDemand = ['Task', 'Timer'];
+
+/**
+ * Value parameters, requests and results come from the logs, and so do the indices that follow from them. This gives the
+ * maps of an initial state the elements that the run uses, if all elements of the model start alike.
+ * @param widened Receives the names of the parameters that needed one.
+ */
+export function withLoggedIndices(
+  initial: SlotValues,
+  { timeline, lives }: BoundLogs,
+  { variables }: StepRunner,
+  widened: Set<string>,
+): SlotValues {
+  const state = initial.slice();
+  for (const { process, shared } of timeline)
+    for (const { variable: name, indices, isInput } of shared) {
+      const variable = variables[process]?.get(name);
+      if (variable?.kind !== 'shared' || isInput) continue;
+      const { slot, macro } = variable;
+      const isInstance = lives.get(process)?.[0]?.start?.stay !== undefined;
+      if (!isInstance && !onDemand.includes(macro?.name ?? '')) continue;
+      const map = withElement(
+        state[slot] as Value,
+        initial[slot] as Value,
+        indices.slice(0, variable.arity),
+        macro?.name === 'Task',
+      );
+      if (map !== state[slot]) widened.add(name);
+      state[slot] = map;
+    }
+  return state;
+}
+
+/** Returns `map` itself if it has the element, or if `modelled`, its value in the spec, does not say what that would be. */
+function withElement(
+  map: Value,
+  modelled: Value,
+  [index, ...deeper]: readonly Value[],
+  hasTasks: boolean,
+): Value {
+  if (index === undefined || !isFunctionLike(map)) return map;
+  const present = unlessIncomparable(() => map.get(index));
+  if (present !== undefined && deeper.length === 0) return map;
+  const pattern = patternIn(modelled, index, hasTasks);
+  if (pattern === undefined) return map;
+  const element = withElement(present ?? pattern, pattern, deeper, hasTasks);
+  if (element === present) return map;
+  const added = singletonFunction(index, element);
+  // The model's indices may be stand-ins of another type.
+  return unlessIncomparable(() => mergeFunctions(added, map)) ?? (map === modelled ? added : map);
+}
+
+/** The element at an index, or else the one that stands for all. The results of a task come from the log anyway. */
+function patternIn(map: Value, index: Value, hasTasks: boolean): Value | undefined {
+  if (!isFunctionLike(map) || map.size === 0) return undefined;
+  const own = unlessIncomparable(() => map.get(index));
+  if (own !== undefined) return own;
+  const essence = (value: Value): Value =>
+    hasTasks && isRecord(value) && value.get('results') !== undefined
+      ? except(value, 'results', false)
+      : value;
+  const first = map.valueAt(0);
+  for (let at = 1; at < map.size; at += 1)
+    if (!sameValue(essence(map.valueAt(at)), essence(first))) return undefined;
+  return first;
+}
+
+function unlessIncomparable(compute: () => Value | undefined): Value | undefined {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof TlaEvaluationError) return undefined;
+    throw error;
+  }
+}
