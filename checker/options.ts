@@ -27,8 +27,8 @@ export const traceSpecRules: Rules<TraceSpec> = {
 };
 
 const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
-  invariants: texts('TypeOK', 'inv'),
-  properties: texts('Termination', 'prop', 'liveness', 'temporalProperties'),
+  invariants: texts('TypeOK', 'inv', 'invariantNames'),
+  properties: texts('Termination', 'prop', 'propertyNames', 'liveness', 'temporalProperties'),
   deadlock: { ...flag, aliases: ['noDeadlock', 'checkDeadlock'] },
   restarts: {
     ...amount,

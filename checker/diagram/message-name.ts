@@ -34,14 +34,17 @@ export function messageName(
       : tagFields.flatMap((pattern) => parts.filter(([field = '']) => pattern.test(field)));
   const tag = candidates.find((part) => nameOf(part) !== undefined);
   const contents = fields.filter((field) => !addressField.test(field));
-  const shape = (contents.length > 0 ? contents : fields).slice(0, mostFields).join('+');
+  const shape = contents.slice(0, mostFields).join('+');
   const args = parts
     .filter((part) => part !== tag)
     .sort((a, b) => rankOf(a) - rankOf(b))
     .map(([field, value]) => (field === undefined ? '' : `${field} = `) + toTlaString(value))
     .join(', ');
   return {
-    name: (tag && nameOf(tag)) ?? spec.nameOfRecord(fields) ?? (shape || variable),
+    name:
+      (tag && nameOf(tag)) ??
+      spec.nameOfRecord(fields) ??
+      (shape || (fields.length > 0 ? 'message' : variable)),
     args: args.length <= longestArguments ? args : `${args.slice(0, longestArguments)}…`,
   };
 }

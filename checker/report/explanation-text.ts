@@ -73,7 +73,10 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
     return [
       `  ${shown} ${verb} at ${at}: the step is not possible, or not allowed by the specification  ${where}`,
     ];
-  const heading = `  ${shown} ${verb} at ${at} for`;
+  const differs = processes.some(({ waitsFor }) =>
+    waitsFor.some(({ text }, n) => text !== first.waitsFor[n]?.text),
+  );
+  const heading = `  ${shown} ${verb} at ${at}${differs ? `; ${names[0]} waits` : ''} for`;
   return [
     heading + (first.waitsFor.length > 1 ? ' one of' : ''),
     ...first.waitsFor.flatMap((wait) => {

@@ -138,7 +138,11 @@ export class StepLister {
     const groups = new Map<string, BlockedStep & { names: string[] }>();
     for (const waiting of [...processes.filter(({ step }) => !taken.has(step)), ...actions]) {
       const { label, place, waitsFor } = explainedProcess(model, waiting);
-      const key = [label, ...[{ place }, ...waitsFor].map((part) => placeText(part.place))].join(' ');
+      const key = [
+        label,
+        ...[{ place }, ...waitsFor].map((part) => placeText(part.place)),
+        ...waitsFor.map(({ access, text }) => access && text),
+      ].join(' ');
       const group = groups.get(key) ?? { names: [], place, waitsFor };
       group.names.push(this.nameOf(waiting.step));
       groups.set(key, group);

@@ -137,12 +137,13 @@ async function run(args: Arguments, write: typeof writeProgram, terminal: Termin
     throw new InputProblem(`${fault}. Run the same command without --check.`);
   }
   refuseToOverwrite(output, specPath, args.force);
+  const isNewProgram =
+    program !== undefined && (await write(program, { ...value, path: output }, args, terminal));
   const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
   const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
   const text = isNew ? `wrote ${file}\n` : `${file} is up to date\n`;
   if (program === undefined) report({ output: file }, text);
-  else if (await write(program, { ...value, path: output }, args, terminal))
-    report({ output: file, program: args.program }, `${text}wrote ${args.program}\n`);
+  else if (isNewProgram) report({ output: file, program: args.program }, `${text}wrote ${args.program}\n`);
   else
     report(
       { output: file, program: null },

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -90,6 +90,55 @@ itInBulk('data survives a rerun', async () => {
       (await new Run(folder, 'till.tla --settings till.yaml --validate').ends(0, '{"call":"tea"}')).values,
     ).toEqual([total]);
 });
+
+itInBulk('a run that would leave stored state behind is refused', async () => {
+  const { 's.tla': spec } =
+    specOf(`archetype A(ref x[_], ref out) { a: x[self] := x[self] + 1; out := x[self] }
+    variables disk = [i \\in 1..2 |-> 0];
+    process (P \\in 1..2) == instance A(ref disk[_], <<>>) mapping @1[_] via Persistent mapping @2 via OutputChannel;`);
+  const folder = folderWith({ 's.tla': spec });
+  const run = (yaml: string, code: number): Promise<Run> => {
+    writeFileSync(join(folder, 's.yaml'), yaml);
+    return new Run(folder, 's.tla --settings s.yaml').ends(code);
+  };
+  await run('archetypes: { A: { durable: true } }', 0);
+  expect((await run('', 1)).error).toContain(
+    'CONTENTS: this run would not resume the durable archetype A(2).',
+  );
+  for (const id of [1, 2])
+    writeFileSync(join(folder, `s.data/${id}/CONTENTS`), `the variable disk of ${id}\n`);
+  expect((await run('nodes: { 1: { processes: [P] } }', 1)).error).toContain('the variable disk of 2.');
+  writeFileSync(join(folder, 's.tla'), spec.replaceAll('disk', 'counts'));
+  expect((await run('', 1)).error).toContain('the variable disk of 1.');
+  expect((await run('archetypes: { A: { params: { x: { name: disk } } } }', 0)).values).toEqual([2, 2]);
+});
+
+itInBulk('a message that no process can read fails the run', async () => {
+  const spec = specOf(`archetype A(ref net[_]) { a: net[self + 1] := 1 } variables n = NewMailboxes({1});
+    process (P = 1) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
+  expect((await start(spec, '', 's.tla').ends(1)).error).toMatch(/mailbox 2.*Correct the id/);
+});
+
+itInBulk('a run is idle once a stream of inputs has ended', async () => {
+  const spec = specOf(`archetype A(ref in, ref out) { a: while (TRUE) out := in }
+    process (P = 1) == instance A(NewInputChannel({4}, 1), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`);
+  const module = 'export const A = { in: (async function* () { yield 4 })() }';
+  expect((await start({ ...spec, 'm.mjs': module }, 'module: m.mjs', 's.tla').ends()).values).toEqual([4]);
+});
+
+for (const map of [
+  'newHashMap([[1, newLocalSharedVariable(0)]])',
+  'newIncrementalMap(() => newLocalSharedVariable(0))',
+])
+  itInBulk(`two nodes are refused a copy inside ${map}`, async () => {
+    const spec = specOf(`archetype A(ref x[_]) { a: x[1] := x[1] + 1 } variables v = <<0>>;
+      process (P \\in 1..2) == instance A(ref v[_]);`);
+    const module = `import { newHashMap, newIncrementalMap, newLocalSharedVariable } from 'mpcal-ts/runtime';
+      export const A = { x: ${map} };`;
+    expect((await start({ ...spec, 'm.mjs': module }, 'module: m.mjs', 's.tla').ends(1)).error).toContain(
+      'share v[1]',
+    );
+  });
 
 itInBulk('replacements, operators and waivers apply to the run and its validation', async () => {
   const spec = specOf(

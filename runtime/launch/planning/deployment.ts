@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { MPCalArchetype, MPCalSystem } from '../../kernel/archetype.ts';
 import { shortName } from '../../kernel/binding.ts';
 import { linkedArchetypes, withConstants } from '../../kernel/typed-bindings.ts';
-import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { JsonReader, nameOf } from '../json.ts';
 import { at, listed, Refusal, requireAmong } from '../refusal.ts';
@@ -12,7 +11,7 @@ import { requireAssumptions } from './assumptions.ts';
 import { valuesAmong } from './constants.ts';
 import type { Constants } from './constants.ts';
 import { bindProcess, defaultMilliseconds, hasDuration, isMaker } from './parameters.ts';
-import type { BoundProcess, Planning, Reference } from './parameters.ts';
+import type { BoundProcess, Planning } from './parameters.ts';
 import { constantRemedy, placeProcesses } from './placement.ts';
 import type { Settings } from './settings.ts';
 import { sharingProblem, usesByVariable } from './sharing.ts';
@@ -34,7 +33,11 @@ export interface PlannedNode {
 export interface Deployment extends Omit<Planning, 'problems'> {
   readonly nodes: readonly PlannedNode[];
   readonly uses: ReadonlyMap<string, readonly Use[]>;
+  /** The folder of the nodes' directories. */
+  readonly data: string;
   readonly hasMonitors: boolean;
+  /** False if some processes of the spec do not run. */
+  readonly isComplete: boolean;
   /** What the launcher has chosen or left out. */
   readonly notes: readonly string[];
 }
@@ -109,6 +112,7 @@ export function planDeployment(
         `${line}: ${name} is no archetype, so it cannot run, but archetypes read its changes to ${listed(read)}.\n  Make it an archetype. To run without it, add leaveOut: [${name}] to the file of --settings.`,
       );
   }
+  const data = settings.get<string>('data')?.value ?? `${module.name}.data`;
   const nodes = Array.from(new Set(placed.map(({ node }) => node)), (name) => {
     const own = placed.filter(({ node }) => node === name);
     requireParameters(
@@ -126,6 +130,7 @@ export function planDeployment(
         name,
         own.map((one) => bindProcess(one, mailboxes, planning)),
         settings,
+        data,
       ),
       mailboxes: mailboxes ?? [],
     };
@@ -155,7 +160,17 @@ export function planDeployment(
       ? `Using ${defaultMilliseconds} ms for ${listed(timers)}. The file of --settings can change that.`
       : [],
   ].flat();
-  return { settings, constants, reader, nodes, uses, hasMonitors: isMapped('FailureDetector'), notes };
+  return {
+    settings,
+    constants,
+    reader,
+    nodes,
+    uses,
+    data,
+    hasMonitors: isMapped('FailureDetector'),
+    isComplete: absent.length === 0,
+    notes,
+  };
 }
 
 function requireParameters(
@@ -175,18 +190,16 @@ function planNode(
   name: string,
   processes: readonly BoundProcess[],
   settings: Settings,
+  data: string,
 ): Omit<PlannedNode, 'mailboxes'> {
-  const { self, archetype } = (processes.find((one) => nameOf(one.self) === name) ??
-    processes[0]) as BoundProcess;
+  const { self } = (processes.find((one) => nameOf(one.self) === name) ?? processes[0]) as BoundProcess;
   const [address, listen, monitor] = ['address', 'listen', 'monitor'].map(
     (key) => settings.get<string>('nodes', name, key)?.value,
   );
   const hasDisk = processes.some(
-    (one) =>
-      Boolean(settings.get('archetypes', one.archetype.name, 'durable')?.value) ||
-      one.references.some(mayStore),
+    ({ durable, references }) =>
+      durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
   );
-  const data = settings.get<string>('data')?.value ?? `${archetype.module.name}.data`;
   const folder = encodeURIComponent(name).replace(/^\./, '%2E') || '%';
   return {
     name,
@@ -198,11 +211,6 @@ function planNode(
     directory: hasDisk ? join(data, folder) : undefined,
     tls: tlsOf(name, settings),
   };
-}
-
-function mayStore({ plan, given }: Reference): boolean {
-  if (plan?.model === 'Crdt') return fieldOf(plan.initial, 'durable') === true;
-  return isMaker(given) || ['Persistent', 'PersistentLog', 'Replicated'].includes(plan?.model ?? '');
 }
 
 /** If one node has TLS, all need it. */

@@ -35,6 +35,7 @@ export interface BoundProcess extends Placed {
   readonly iface: ArchetypeInterface;
   readonly values: Readonly<Record<string, Value>>;
   readonly references: readonly Reference[];
+  readonly durable: boolean | object;
 }
 
 export interface Planning {
@@ -105,7 +106,8 @@ export function bindProcess(
       : at(mapping.place, () => elementsOf(start, mapping), constantRemedy);
     return [{ name, mapping, plan, given: settingOf(name)?.value, elements, stream: plan && streamOf(plan) }];
   });
-  return { ...placed, iface, values, references };
+  const durable = settings.get<boolean | object>('archetypes', archetype.name, 'durable')?.value ?? false;
+  return { ...placed, iface, values, references, durable };
 }
 
 function streamOf({ model, options }: Plan): Reference['stream'] {

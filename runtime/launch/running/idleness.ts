@@ -4,6 +4,7 @@ import { activityOf } from '../../kernel/activity.ts';
 import { Decider } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
 import { partsOf } from '../../kernel/owned-resources.ts';
+import { exhaustedChannels } from '../../node/binding/makers.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { Crdt, InputChannel, Task } from '../../resources/index.ts';
 import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
@@ -97,6 +98,7 @@ function patienceWith({ plan, mapping, stream }: Reference, resource: Resource):
   if (model === 'FileSystem') return networkMilliseconds;
   const isUsers =
     stream === undefined &&
+    !exhaustedChannels.has(resource) &&
     (options['consumer'] !== undefined || Symbol.asyncIterator in Object(options['inputs']));
   return isUsers ? Infinity : 0;
 }

@@ -2,9 +2,11 @@
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
-import type { MPCalContext } from '../../kernel/index.ts';
+import type { MPCalContext, Resource } from '../../kernel/index.ts';
+import { partsOf } from '../../kernel/owned-resources.ts';
 import { linkFactory, newBoundContext } from '../../kernel/typed-bindings.ts';
 import { formatAddress, NetworkError, parseAddress } from '../../net/index.ts';
+import { isResource } from '../../node/binding/plan.ts';
 import { openNode } from '../../node/index.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { newMonitor } from '../../resources/index.ts';
@@ -17,6 +19,7 @@ import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import { isMaker } from '../planning/parameters.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
+import { listContents } from '../planning/stored-state.ts';
 import { say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
@@ -27,6 +30,7 @@ import { Wiring } from './wiring.ts';
 
 const anyPort = '127.0.0.1:0';
 const mostUnprinted = 256;
+const storedModels = ['Persistent', 'PersistentLog', 'DurableCrdt'];
 
 export class LaunchedNode implements NodeCalls {
   readonly supervisor: SupervisorCalls = link(process, this);
@@ -58,7 +62,7 @@ export class LaunchedNode implements NodeCalls {
       ...{ self, directory, strict: true, listen: listen ?? address ?? anyPort, advertise: address },
       peers: (id) => wiring.addressesOf(id)?.address,
       tls: tls && { ...tls, mayActAs: (peer, id) => wiring.mayActAs(peer.name, id) },
-      environment: { ...nodeEnvironment(), warn: ({ message }) => say(`${name}: warning: ${message}`) },
+      environment: { ...nodeEnvironment(), warn: (problem) => this.warn(problem) },
     });
     if (this.deployment.hasMonitors) {
       const own =
@@ -77,6 +81,11 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async run(): Promise<void> {
+    listContents(this.planned, ({ title }, parameter) =>
+      partsOf(
+        (this.processes.find((one) => one.title === title) as Running).resources[parameter] as Resource,
+      ).some((part) => part.satisfiedModels?.()?.some((model) => storedModels.includes(model))),
+    );
     for (const start of this.starts) start();
     await Promise.all(this.runs);
   }
@@ -109,9 +118,18 @@ export class LaunchedNode implements NodeCalls {
     await Promise.all([...this.runs, this.monitor?.close()]);
   }
 
+  private warn(problem: Error): void {
+    const { name } = this.planned;
+    if (!(problem instanceof NetworkError && problem.code === 'UNKNOWN_MAILBOX'))
+      return say(`${name}: warning: ${problem.message}`);
+    const text = problem.message.replace(/If it is a node.*/, 'No running process reads it.');
+    if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
+    else say(`${name}: warning: ${text}`);
+  }
+
   /** Starts a process, but holds its first section until every node has opened its mailboxes. */
   private async prepare(bound: BoundProcess): Promise<void> {
-    const { title, self, archetype, values, references } = bound;
+    const { title, self, archetype, values, references, durable: given } = bound;
     const { constants, settings } = this.deployment;
     const params: Record<string, unknown> = { ...values };
     for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
@@ -124,7 +142,6 @@ export class LaunchedNode implements NodeCalls {
       return context;
     };
     linkFactory(factory, archetype);
-    const given = settings.get<boolean | object>('archetypes', archetype.name, 'durable')?.value ?? false;
     const durable = given !== false && { ...(given !== true && given), name: title };
     const bindings = { self, constants, params, durable, waive: waiversOf(archetype, settings) };
     const { resources, running } = await this.node
@@ -153,8 +170,14 @@ export class LaunchedNode implements NodeCalls {
     );
   }
 
-  /** The plan could not know what `create` would give. */
-  private refuseCopy(title: string, { name, mapping: { variable } }: Reference, given: unknown): void {
+  /** The plan could not know what `create` would give, or which elements a map would create. */
+  private refuseCopy(title: string, reference: Reference, given: unknown): void {
+    const {
+      name,
+      mapping: { variable },
+    } = reference;
+    if (isResource(given))
+      given.followElements?.(`${title} ${name}`, (element) => this.refuseCopy(title, reference, element));
     if (variable === undefined || !staysOnNode(given)) return;
     const uses = (this.deployment.uses.get(variable) ?? []).map((use) =>
       use.process.title === title && use.name === name ? { ...use, given } : use,

@@ -33,6 +33,8 @@ export interface NodeCalls {
 export interface SupervisorCalls {
   /** Resolves when the standard output has taken the line. */
   print(line: string): Promise<void>;
+  /** The run goes on, but will not end well. */
+  lose(text: string): Promise<void>;
   fail(reason: string, exitCode: number): Promise<void>;
   interrupt(signal: NodeJS.Signals): Promise<void>;
 }

@@ -10,6 +10,7 @@ import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
+import { requireAllResumed } from '../planning/stored-state.ts';
 import { at, listed, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
 import { handingOver, Idleness } from './idleness.ts';
@@ -51,6 +52,7 @@ export async function supervise(
   inputs: unknown,
 ): Promise<Outcome> {
   const selection = select(deployment, flags);
+  requireAllResumed(deployment);
   const { record } = selection;
   const folders = new NewFolders();
   if (record !== undefined) at('--record', () => folders.create(record), 'Name another folder.');
@@ -73,7 +75,7 @@ class Supervisor implements SupervisorCalls {
   private killer: NodeJS.Timeout | undefined;
   private failureCode: number | undefined;
   private signalCode: number | undefined;
-  private hasLostInput = false;
+  private hasLost = false;
   private lateLines = 0;
   private isOutputClosed = false;
   private hasRun = false;
@@ -86,7 +88,7 @@ class Supervisor implements SupervisorCalls {
         (this.children.find(({ name }) => name === node) as Child).calls.deliver(delivery),
       print: (line) => this.print(line),
       // At the end, one sentence counts the lines that are left.
-      complain: (text) => (this.isEnding ? void (this.lateLines += 1) : this.loseInput(text)),
+      complain: (text) => (this.isEnding ? void (this.lateLines += 1) : void this.lose(text)),
     });
   }
 
@@ -116,7 +118,7 @@ class Supervisor implements SupervisorCalls {
     for (const signal of stopSignals) process.off(signal, interrupt);
     if (this.signalCode === undefined) await this.printed;
     return {
-      exitCode: this.failureCode ?? this.signalCode ?? Number(this.hasLostInput),
+      exitCode: this.failureCode ?? this.signalCode ?? Number(this.hasLost),
       hasRun: this.hasRun,
       hasResumed,
     };
@@ -157,8 +159,8 @@ class Supervisor implements SupervisorCalls {
       ).unref();
   }
 
-  private loseInput(text: string): void {
-    this.hasLostInput = true;
+  async lose(text: string): Promise<void> {
+    this.hasLost = true;
     say(text);
   }
 
@@ -213,7 +215,7 @@ class Supervisor implements SupervisorCalls {
     const { nodes, isWhole, limitMilliseconds } = this.selection;
     const data = nodes.map(({ directory }) =>
       directory === undefined
-        ? ''
+        ? ', with no data on disk'
         : `, with ${existsSync(directory) ? 'the earlier' : 'new'} data in ${relative('', directory)}`,
     );
     const addresses = new Map<string, Addresses>(
@@ -300,6 +302,6 @@ class Supervisor implements SupervisorCalls {
     await this.ask((calls) => calls.close());
     const left = unread + this.lateLines;
     if (left > 0 && !this.isOutputClosed)
-      this.loseInput(`The spec has not read or answered ${left} of the lines.`);
+      await this.lose(`The spec has not read or answered ${left} of the lines.`);
   }
 }

@@ -126,6 +126,9 @@ const variable: MakerOf<'SharedVariable'> = {
 const channelOf = ({ shared, initial }: Order): Resource =>
   shared({}, () => resources.newChannel(asInteger(fieldOf(initial, 'capacity'))));
 
+/** The channels whose `inputs` have ended. */
+export const exhaustedChannels = new WeakSet<object>();
+
 async function feed(
   channel: resources.InputChannel,
   inputs: Iterable<Plain> | AsyncIterable<Plain>,
@@ -138,6 +141,7 @@ async function feed(
   try {
     for (let next = await iterator.next(); next.done !== true && !ended.aborted; next = await iterator.next())
       await channel.send(next.value);
+    exhaustedChannels.add(channel);
   } catch (error) {
     if (!ended.aborted && !hasCode(error, 'RESOURCE_CLOSED')) throw error;
   }

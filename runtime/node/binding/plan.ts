@@ -133,8 +133,7 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
     };
   const { onOneNode, ...options } = read;
   if (isShared === true && onOneNode !== true) {
-    const remedy =
-      'If they all run on this node, give it the option onOneNode: true. Otherwise use mailboxes, Replicated or Crdt.';
+    const remedy = `If they all run on this node, pass ${parameter}: { onOneNode: true } in params. Otherwise use mailboxes, Replicated or Crdt.`;
     return {
       lack: 'shared',
       cause: `several processes share ${variable}, and a node would only have a copy`,

@@ -7,14 +7,14 @@ import type { Value } from '../../tla/index.ts';
 import { isAddress } from '../peers.ts';
 import type { Plan, Start } from './plan.ts';
 
-const stemOf = ({ archetype }: Start, { parameter, mapping }: Plan): string =>
+const stemOf = ({ archetype }: Pick<Start, 'archetype'>, { parameter, mapping }: Plan): string =>
   mapping.variable ?? `${archetype.name}.${parameter}`;
 
 const isPrivate = ({ mapping }: Plan): boolean =>
   mapping.variable === undefined || mapping.isOwnElement === true;
 
 /** The node's own id is left out, as it may be an address that changes. */
-export function defaultName(start: Start, plan: Plan, node: Value): string {
+export function defaultName(start: Pick<Start, 'archetype' | 'iface'>, plan: Plan, node: Value): string {
   const { self } = start.iface;
   return stemOf(start, plan) + (isPrivate(plan) && !sameValue(self, node) ? `[${toTlaString(self)}]` : '');
 }

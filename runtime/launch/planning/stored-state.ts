@@ -1,0 +1,62 @@
+/**
+ * Each node's directory lists what it holds. Other settings or an edited spec could leave that behind, and the run would
+ * then start from the initial values as if it had resumed.
+ */
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { defaultName } from '../../node/binding/stored-names.ts';
+import { toTlaString } from '../../tla/index.ts';
+import { at, listed, Refusal } from '../refusal.ts';
+import type { Deployment, PlannedNode } from './deployment.ts';
+import { isMaker } from './parameters.ts';
+import type { BoundProcess } from './parameters.ts';
+
+const listFile = 'CONTENTS';
+
+/** Tells whether the resource that a user's `create` gives for a parameter is stored. */
+type StoredTest = (process: BoundProcess, parameter: string) => boolean;
+
+function contentsOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
+  const entries = processes.flatMap((process) => [
+    ...(process.durable === false ? [] : [`the durable archetype ${process.title}`]),
+    ...process.references.flatMap(({ name, plan, given }) => {
+      if (isMaker(given) && isStored(process, name)) return `the resource ${name} of ${process.title}`;
+      if (plan?.isStored !== true) return [];
+      return `the variable ${plan.options['name'] ?? defaultName(process, plan, self)} of ${toTlaString(self)}`;
+    }),
+  ]);
+  return [...new Set(entries)];
+}
+
+/** Call it before the node's first section. */
+export function listContents(node: PlannedNode, isStored: StoredTest): void {
+  if (node.directory === undefined) return;
+  const path = join(node.directory, listFile);
+  const lines = contentsOf(node, isStored).map((entry) => `${entry}\n`);
+  writeFileSync(`${path}.new`, lines.join(''), { flush: true });
+  renameSync(`${path}.new`, path);
+}
+
+/** Throws a Refusal if the data folder holds something that this run would not read. */
+export function requireAllResumed({ data, nodes }: Deployment): void {
+  const remedy = 'Name another folder.';
+  const folders = existsSync(data) ? at('--data', () => readdirSync(data), remedy) : [];
+  const problems = folders.sort().flatMap((folder) => {
+    const path = relative('', join(data, folder, listFile));
+    if (!existsSync(path)) return [];
+    const node = nodes.find(({ directory }) => basename(directory ?? '') === folder);
+    const resumed = node === undefined ? [] : contentsOf(node, () => true);
+    const left = at('--data', () => readFileSync(path, 'utf8'), remedy)
+      .split(/\r?\n/)
+      .filter((entry) => entry !== '' && !resumed.includes(entry));
+    return left.length === 0 ? [] : `${path}: this run would not resume ${listed(left)}.`;
+  });
+  if (problems.length > 0)
+    throw new Refusal(
+      [
+        ...problems,
+        '  Pass the settings of the earlier run, with the same nodes. Give a renamed variable its old name with the option name.',
+        `  To start afresh, pass --data with a new folder. To go on without an entry, delete its line in ${listFile}.`,
+      ].join('\n'),
+    );
+}
