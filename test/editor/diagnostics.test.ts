@@ -3,7 +3,35 @@ import { module, Project, shop, uriOf } from './project.ts';
 
 const config = 'CONSTANT Limit = 2\nINVARIANT Inv\n';
 
+const relay = module(
+  'M',
+  `EXTENDS Resources
+\\* @reads A.net: [type: {"ping"}, from: Nat]
+\\* @writes A.out: Nat
+(* --mpcal M {
+  archetype A(ref net[_], ref out) {
+    a: with (m = net[self])
+      if (m.type = "ping")
+        out := m.from
+  }
+  process (P = 1) == instance A(NewMailboxes({1}), 0) mapping @1[_] via TcpMailbox;
+} *)`,
+);
+
 describe('diagnostics', () => {
+  it.each([
+    ['m.from', 'm.form', 'M.tla:9 MP919'],
+    ['= "ping"', '= "pong"', 'M.tla:8 MP919'],
+    ['m.from', 'TRUE', 'M.tla:9 MP919'],
+    ['m.from', 'net[self].from', 'M.tla:9 MP920'],
+  ])('warn when %s becomes %s', (right, wrong, expected) => {
+    const project = new Project({ 'M.tla': relay });
+    expect(project.problems()).toEqual([]);
+    project.service.workspace.open(project.uri, relay.replace(right, wrong));
+    expect(project.problems()).toEqual([expected]);
+    expect(project.service.diagnostics().get(project.uri)).toMatchObject([{ severity: 2 }]);
+  });
+
   it('follow the unsaved text of another module, and its file once it is closed', () => {
     const project = new Project({
       'M.tla': module('M', 'EXTENDS Base\nA == Op'),
@@ -86,6 +114,13 @@ describe('a quick fix mends', () => {
     ['a semicolon', 'bump(count);', 'bump(count)'],
   ])('%s', (_, right, wrong) => {
     expect(fixed({ 'Shop.tla': shop.replace(right, wrong) })['Shop.tla']).toBe(shop);
+  });
+
+  it.each([
+    ['a field', 'm.from', 'm.form'],
+    ['a tag', '= "ping"', '= "pong"'],
+  ])('%s', (_, right, wrong) => {
+    expect(fixed({ 'M.tla': relay.replace(right, wrong) })['M.tla']).toBe(relay);
   });
 
   it.each([
