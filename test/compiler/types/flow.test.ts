@@ -3,13 +3,25 @@ import { describe, expect, it } from 'vitest';
 import { Source, check, spanText } from '../../../compiler/internals.ts';
 import type { Diagnostic } from '../../../compiler/internals.ts';
 import { seededRandom } from '../../../runtime/testing/seeded-random.ts';
-import { annotatedSpecs, misspelt, placesIn, specs, warningsOf } from './misspellings.ts';
+import {
+  annotatedSpecs,
+  misspelt,
+  partlyAnnotatedSpecs,
+  placesIn,
+  specs,
+  warningsOf,
+} from './misspellings.ts';
 
 const tla = String.raw;
 
+const counts = tla`\* @values A.free: UNION {[D -> Nat] : D \in SUBSET {"done", "busy"}}`;
+
+const repeated = (count: number, text: (at: number) => string): string =>
+  Array.from({ length: count }, (_, at) => text(at)).join('');
+
 function warnings(body: string, definitions = '', units = ''): readonly Diagnostic[] {
   const text = tla`---- MODULE Spec ----
-EXTENDS Resources
+EXTENDS Resources, TLC
 CONSTANT Nil
 Ping == "ping"
 Note == [type: {Ping}, from: Nat] \cup [type: {"stop"}, count: 1..9]
@@ -62,6 +74,20 @@ describe('a misspelling is reported with its correction', () => {
     ['cuont count', 'print [m EXCEPT !.cuont = 1]'],
     ['cuont count', 'log[1].cuont := 1'],
     ['tpye type', 'log := Append(log, [tpye |-> "stop", count |-> 1])'],
+    [
+      'cuont count',
+      'print Twice(m, LAMBDA e : e.cuont)',
+      'Do(v, F(_)) == F(v)\nTwice(v, G(_)) == 2 * Do(v, G)',
+    ],
+    ['cuont count', 'print SortSeq(log, LAMBDA u, v : u.count < v.cuont)'],
+    ['cuont count', tla`print {u.cuont : <<u, v>> \in {m} \X {1}}`],
+    ['cuont count', 'print ([hops |-> 1] @@ m).cuont'],
+    ['cuont count', 'x := [cuont |-> m.count]; c: print x.count'],
+    ['stpo stop', 'await <<m.type, 1>> = <<"stpo", 1>>'],
+    ['stpo stop', 'print [ping |-> 1, stpo |-> 2][m.type]'],
+    ['dnoe done', 'print free.dnoe', counts],
+    ['dnoe done', 'free := [dnoe |-> 1]', counts],
+    ['dnoe done', 'free := ("dnoe" :> 1) @@ free', counts],
     ['reqest request', 'print api.reqest'],
     ['vlaue value', 'print work.vlaue'],
     ['pnig ping', 'await "pnig" # work.value[1].type'],
@@ -121,6 +147,47 @@ describe('there is no warning', () => {
       '',
       'macro Put(isFree, v) { if (isFree) { free := v } else { net[1] := v } }',
     ],
+    ['for a tested field that is also a tag', tla`if ("stop" \in DOMAIN m) { print m.stop }`],
+    [
+      'for a tag that a condition keeps away',
+      tla`either { x := "done" } or { x := "gone" }; c: if (x \in {"done"}) { api := [id |-> 1, reply |-> x] }`,
+    ],
+    ['for a tag that the local holds at another time', 'tag := m.type; await tag # "none"'],
+    ['for a failing branch', 'net[1] := CASE free -> m [] OTHER -> Assert(FALSE, "unreachable")'],
+    ...['IsStop(e)', 'e["type"] = "stop"', tla`e \in [type: {"stop"}, count: Nat]`].map(
+      (test): [string, string, string] => [
+        `in an operator that tests ${test}`,
+        'if (m.type = Ping) { print Size(m) }',
+        `IsStop(e) == e.type = "stop"\nSize(e) == IF ${test} THEN e.count ELSE 0`,
+      ],
+    ),
+    [
+      'in a macro that selects with await',
+      'Put(TRUE, 1)',
+      '',
+      'macro Put(c, v) { either { await c; free := v } or { await ~c; net[1] := v } }',
+    ],
+    [
+      'in a macro that selects with CASE',
+      'Put(TRUE, 1)',
+      '',
+      'macro Put(c, v) { net[1] := CASE c -> m [] OTHER -> v }',
+    ],
+    [
+      'in a procedure that selects a label',
+      'call P(FALSE, 1, ref net[_])',
+      '',
+      'procedure P(c, v, ref r[_]) { p: if (c) { send: r[1] := v }; last: return }',
+    ],
+    [
+      'for nested definitions that each call the next twice',
+      `print ${repeated(26, (at) => `LET F${at}(v${at}) == `)} m ${repeated(26, (at) => ` IN <<F${25 - at}(1), F${25 - at}(2)>>`)}`,
+    ],
+    [
+      'for deeply nested unions',
+      `x := ${'[inner |-> '.repeat(30)}1${']'.repeat(30)}`,
+      `T0 == Nat\n${repeated(30, (at) => `T${at + 1} == [inner: T${at}] \\cup [inner: T${at}, more: Nat]\n`)}\\* @values A.x: T30`,
+    ],
     ['for a value that grows without end', 'x := <<x, [inner |-> x], m>>; goto b'],
     ['below a comment that allows it', 'skip;\n\\* mpcal-ts-allow MP919\nprint m.form'],
   ])('%s', (_, ...parts) => {
@@ -128,16 +195,19 @@ describe('there is no warning', () => {
   });
 
   it('in our specs, the template and the manual', () => {
-    expect(specs.flatMap(warningsOf).map(({ message }) => message)).toEqual([]);
+    expect([...specs, ...partlyAnnotatedSpecs].flatMap(warningsOf).map(({ message }) => message)).toEqual([]);
   });
 });
 
 const seed = 1;
 
-it(`36 of 40 misspellings in our annotated specs are reported (seed ${seed})`, () => {
+it.each([
+  ['our annotated specs', annotatedSpecs],
+  ['partly annotated specs', partlyAnnotatedSpecs],
+])(`36 of 40 misspellings in %s are reported (seed ${seed})`, (_, sources) => {
   const random = seededRandom(seed);
   const below = (count: number): number => Math.floor(random() * count);
-  const left = annotatedSpecs.map((source) => ({ source, places: [...placesIn(source)] }));
+  const left = sources.map((source) => ({ source, places: [...placesIn(source)] }));
   const reported: boolean[] = [];
   while (reported.length < 40) {
     const { source, places } = left[below(left.length)] as (typeof left)[number];

@@ -22,6 +22,11 @@ export const specs: readonly Source[] = [
 
 export const annotatedSpecs = specs.filter(({ text }) => /@(reads|writes|values) /.test(text));
 
+/** Specs that annotate only one side of a network or of a shared variable. */
+export const partlyAnnotatedSpecs: readonly Source[] = sourceFiles
+  .filter((path) => path.startsWith('test/compiler/types/specs/'))
+  .map((path) => new Source(path, read(path)));
+
 const modules = new Map<string, Source>();
 
 function finderFor(source: Source): FindModule {

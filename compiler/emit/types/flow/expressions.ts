@@ -15,10 +15,11 @@ import { specialNames } from '../../expressions/block.ts';
 import type { SpecTypes } from '../derive.ts';
 import type { Literal, SpecType } from '../spec-type.ts';
 import { any, boolean, integer, onlyValueOf, standardName } from '../value-types.ts';
+import type { Shape } from '../value-types.ts';
 import type { Expectation, Findings } from './findings.ts';
-import { admits } from './misfits.ts';
+import { admits, tagsIn } from './misfits.ts';
 import { nothing, placeholder } from './type-pool.ts';
-import type { TypePool } from './type-pool.ts';
+import type { RecordShape, TypePool } from './type-pool.ts';
 
 /** The types of names, innermost first. A condition binds a name again, to the variants that it leaves. */
 export type Scope = { readonly name: object; readonly type: SpecType; readonly outer: Scope } | undefined;
@@ -27,6 +28,8 @@ export type Scope = { readonly name: object; readonly type: SpecType; readonly o
 export interface Surroundings {
   typeOf(symbol: object): SpecType;
   read(parameter: object, indices: readonly Core[], scope: Scope): SpecType;
+  /** True if an argument of a macro or a procedure decides whether the current statement runs. */
+  isInDoubt(): boolean;
 }
 
 /** A definition, with its result for each list of argument types. */
@@ -40,6 +43,8 @@ interface Closure {
 /** Beyond these limits, the arguments or the result of a call are unknown. */
 const mostResults = 64;
 const deepestCall = 32;
+const mostInnerCalls = 5000;
+const string: SpecType = { kind: 'string' };
 const oldValue = { name: '@' };
 
 /** Infers the type of an expression in its context, and tells `findings` of its fields and comparisons. */
@@ -51,7 +56,13 @@ export class ExpressionFlow {
   private readonly closures = new Map<unknown, Closure>();
   /** The type of each expression at its last visit. */
   private readonly latest = new Map<CoreArgument | undefined, SpecType>();
+  /** The operators that were passed as arguments, by the unknown type that stands for each. */
+  private readonly passed = new Map<SpecType | undefined, (args: readonly SpecType[]) => SpecType>();
   private depth = 0;
+  private innerCalls = 0;
+  /** The number of conditions around the current expression that stand in definitions. */
+  private guards = 0;
+  private readonly isInDoubt = (): boolean => this.guards > 0 || this.surroundings.isInDoubt();
 
   constructor(
     spec: LoweredSpec,
@@ -118,7 +129,7 @@ export class ExpressionFlow {
     const isEquality = operator === '=' || operator === '#' || operator === '/=';
     const isListed = (operator === '\\in' || operator === '\\notin') && right.kind === 'set';
     if (!isEquality && !isListed) return scope;
-    const isSwapped = isEquality && left.kind !== 'field';
+    const isSwapped = isEquality && left.kind !== 'field' && left.kind !== 'name';
     const values = (isListed ? right.elements : [isSwapped ? left : right]).map((one) =>
       onlyValueOf(this.seen(one)),
     );
@@ -143,10 +154,15 @@ export class ExpressionFlow {
         : root.kind === 'apply' && root.args.length === 0
           ? root.operator
           : undefined;
-    if (name === undefined || path.length === 0 || this.seen(root).kind === 'any') return scope;
+    if (name === undefined || this.seen(root).kind === 'any') return scope;
+    const isPossible = (tag: Shape): boolean =>
+      isAmong
+        ? values.some((value) => admits(tag, value))
+        : tag.kind !== 'oneOf' || tag.values.some((value) => !values.includes(value));
     const kept = (type: SpecType, depth: number): SpecType => {
       const all = pool.shapesOf(type);
       const left = all.map((shape): SpecType => {
+        if (path.length === 0) return pool.origins.has(shape) && !isPossible(shape) ? nothing : shape;
         const field =
           shape.kind === 'record' ? shape.fields.find((one) => one[0] === path[depth]) : undefined;
         if (shape.kind !== 'record' || field === undefined) return shape;
@@ -160,14 +176,7 @@ export class ExpressionFlow {
                 shape,
               );
         }
-        const isPossible = pool
-          .shapesOf(field[1])
-          .some((tag) =>
-            isAmong
-              ? values.some((value) => admits(tag, value))
-              : tag.kind !== 'oneOf' || tag.values.some((value) => !values.includes(value)),
-          );
-        return isPossible ? shape : nothing;
+        return pool.shapesOf(field[1]).some(isPossible) ? shape : nothing;
       });
       return left.every((one, at) => one === all[at]) ? type : pool.join(left);
     };
@@ -176,6 +185,25 @@ export class ExpressionFlow {
 
   private seen(core: CoreArgument | undefined): SpecType {
     return this.latest.get(core) ?? any;
+  }
+
+  /** Visits an expression that is evaluated only under a condition. */
+  private guarded(core: Core, scope: Scope): SpecType {
+    const before = this.guards;
+    if (this.depth > 0) this.guards += 1;
+    const type = this.of(core, scope);
+    this.guards = before;
+    return type;
+  }
+
+  /** To compare a name with a literal that it holds at another time is redundant, but not wrong. */
+  private atAnyTime(core: Core, type: SpecType, scope: Scope): SpecType {
+    const { pool } = this;
+    if (core.kind !== 'name' || type.kind === 'any') return type;
+    const types = [this.surroundings.typeOf(core.symbol)];
+    for (let inner = scope; inner !== undefined; inner = inner.outer)
+      if (inner.name === core.symbol) types.push(inner.type);
+    return pool.join([type, ...types.flatMap(pool.shapesOf).filter((shape) => pool.origins.has(shape))]);
   }
 
   private each(cores: readonly CoreArgument[], scope: Scope): SpecType[] {
@@ -198,6 +226,7 @@ export class ExpressionFlow {
       case 'functionApplication': {
         const type = this.of(core.function, scope);
         const keys = this.each(core.args, scope);
+        if (keys.length === 1) this.table(type, keys[0] as SpecType, core);
         return this.selected(
           type,
           keys.length === 1 ? onlyValueOf(keys[0] as SpecType) : undefined,
@@ -230,6 +259,11 @@ export class ExpressionFlow {
         );
       case 'tuple':
         return pool.tuple(this.each(core.elements, scope));
+      case 'product':
+        return pool.collection(
+          'subset',
+          pool.tuple(this.each(core.factors, scope).map((set) => pool.elementsOf(set))),
+        );
       case 'set':
         return pool.collection('subset', pool.join(this.each(core.elements, scope)));
       case 'setFilter':
@@ -263,8 +297,12 @@ export class ExpressionFlow {
       case 'let':
         return this.let(core, scope);
       case 'lambda':
-      case 'operatorReference':
-        return this.applied(core, [], scope);
+      case 'operatorReference': {
+        this.applied(core, [], scope);
+        const type: SpecType = { kind: 'any' };
+        this.passed.set(type, (args) => this.applied(core, args, scope));
+        return type;
+      }
       case 'unbounded':
         return placeholder;
       default:
@@ -273,8 +311,17 @@ export class ExpressionFlow {
     }
   }
 
+  /** A record in which an annotated tag is looked up should have the tags as its fields. */
+  private table(type: SpecType, key: SpecType, { span }: Core): void {
+    const { pool } = this;
+    if (type.kind !== 'record' || !pool.origins.has(type)) return;
+    const tags = tagsIn(pool.shapesOf(key).filter((shape) => pool.declared.has(shape)));
+    const wanted: SpecType = { kind: 'record', fields: tags.map((tag) => [tag, any]) };
+    this.findings.value(type, { type: wanted, subject: 'the tags that select from this record' }, span, true);
+  }
+
   private selected(type: SpecType, key: Literal | undefined, at: Core): SpecType {
-    if (typeof key === 'string') this.findings.field(type, key, at.span);
+    if (typeof key === 'string') this.findings.field(type, key, at.span, this.isInDoubt);
     return this.pool.valuesOf(type, key);
   }
 
@@ -304,9 +351,9 @@ export class ExpressionFlow {
       this.of(condition, rest);
       const inner = this.assuming(condition, true, rest);
       rest = this.assuming(condition, false, rest);
-      return this.of(value, inner);
+      return this.guarded(value, inner);
     });
-    if (other !== undefined) types.push(this.of(other, rest));
+    if (other !== undefined) types.push(this.guarded(other, rest));
     return this.pool.join(types);
   }
 
@@ -334,7 +381,8 @@ export class ExpressionFlow {
     if (operator === '/\\' || operator === '\\/' || operator === '=>') {
       let inner = scope;
       args.forEach((one, at) => {
-        this.of(one, inner);
+        if (at === 0) this.of(one, inner);
+        else this.guarded(one, inner);
         if (at + 1 < args.length) inner = this.assuming(one, operator !== '\\/', inner);
       });
       return boolean;
@@ -348,12 +396,12 @@ export class ExpressionFlow {
       case '=':
       case '#':
       case '/=':
-        findings.comparison(left, first, second, right.span);
-        findings.comparison(right, second, first, left.span);
+        this.equated(left, first, right, second, scope);
+        this.equated(right, second, left, first, scope);
         return boolean;
       case '\\in':
       case '\\notin':
-        this.among(left, first, right);
+        this.among(left, this.atAnyTime(left, first, scope), right);
         findings.comparison(right, pool.elementsOf(second), first, left.span);
         return boolean;
       case '\\subseteq':
@@ -376,6 +424,15 @@ export class ExpressionFlow {
     }
   }
 
+  private equated(subject: Core, type: SpecType, other: Core, value: SpecType, scope: Scope): void {
+    const { pool } = this;
+    if (subject.kind !== 'tuple')
+      return this.findings.comparison(subject, this.atAnyTime(subject, type, scope), value, other.span);
+    subject.elements.forEach((part, at) =>
+      this.equated(part, pool.valuesOf(type, at + 1), other, pool.valuesOf(value, at + 1), scope),
+    );
+  }
+
   /** A set that is defined elsewhere may have more elements than this test needs. */
   private among(subject: Core, type: SpecType, set: Core): void {
     if (set.kind !== 'set')
@@ -386,17 +443,26 @@ export class ExpressionFlow {
   private standard(core: CoreApply, scope: Scope): SpecType {
     const { pool } = this;
     const { args, operator } = core;
-    if (operator.name === 'SelectSeq') {
+    if (operator.name === 'SelectSeq' || operator.name === 'SortSeq') {
       const element = pool.valuesOf(this.of(args[0] as Core, scope));
-      this.applied(args[1] as CoreArgument, [element], scope);
+      this.applied(
+        args[1] as CoreArgument,
+        operator.name === 'SortSeq' ? [element, element] : [element],
+        scope,
+      );
       return pool.collection('sequence', element);
     }
     const types = this.each(args, scope);
     const first = types[0] ?? any;
     const second = types[1] ?? any;
     switch (operator.name) {
+      // In a branch that must not be reached, it stands for a value of any type.
+      case 'Assert':
+        return placeholder;
       case 'Head':
         return pool.valuesOf(first, 1);
+      case 'ToString':
+        return string;
       case 'Last':
         return pool.valuesOf(first);
       case 'Append':
@@ -405,7 +471,6 @@ export class ExpressionFlow {
       case 'Front':
       case 'SubSeq':
       case 'Reverse':
-      case 'SortSeq':
       case 'RemoveAt':
       case '\\o': {
         const whole = operator.name === '\\o' ? pool.join(types) : first;
@@ -427,15 +492,19 @@ export class ExpressionFlow {
       case ':>':
         return pool.function(first, second);
       case '@@': {
-        if (
-          first.kind === 'record' &&
-          second.kind === 'record' &&
-          !pool.open.has(first) &&
-          !pool.open.has(second)
-        )
-          return pool.record(
-            [...new Map([...second.fields, ...first.fields])],
-            pool.origins.has(second) ? second : first,
+        const isClosed = (shape: Shape): shape is RecordShape =>
+          shape.kind === 'record' && !pool.open.has(shape);
+        const [lefts, rights] = [pool.shapesOf(first), pool.shapesOf(second)];
+        if (lefts.every(isClosed) && rights.every(isClosed) && Math.min(lefts.length, rights.length) === 1)
+          return pool.join(
+            lefts.flatMap((left) =>
+              rights.map((right) =>
+                pool.record(
+                  [...new Map([...right.fields, ...left.fields])],
+                  rights.length > 1 || (lefts.length === 1 && pool.origins.has(right)) ? right : left,
+                ),
+              ),
+            ),
           );
         const both = pool.join(types);
         // As a function, a record would seem to have the values of all its fields in each.
@@ -465,7 +534,7 @@ export class ExpressionFlow {
 
   private application(core: CoreApply, scope: Scope): SpecType {
     const { operator, args } = core;
-    if (args.length > 0) return this.call(operator, this.each(args, scope));
+    if (args.length > 0) return this.call(operator, this.each(args, scope), scope);
     const body = this.closures.get(operator)?.definition;
     // The mistake is more likely the choice of a named tag than its definition.
     if (body?.kind === 'operator' && body.body.kind === 'string')
@@ -475,15 +544,17 @@ export class ExpressionFlow {
 
   /** Visits an operator that is an argument. */
   private applied(operator: CoreArgument, args: readonly SpecType[], scope: Scope): SpecType {
-    if (operator.kind === 'lambda') this.of(operator.body, withArguments(operator.params, args, scope));
-    else if (operator.kind === 'operatorReference') this.call(operator.operator, args);
-    return any;
+    if (operator.kind === 'lambda')
+      return this.of(operator.body, withArguments(operator.params, args, scope));
+    return operator.kind === 'operatorReference' ? this.call(operator.operator, args, scope) : any;
   }
 
   /** The result of a definition. Missing arguments are unknown. */
-  call(symbol: unknown, given: readonly SpecType[]): SpecType {
+  call(symbol: unknown, given: readonly SpecType[], caller?: Scope): SpecType {
+    this.innerCalls = this.depth === 0 ? 0 : this.innerCalls + 1;
+    if (this.depth > deepestCall || this.innerCalls > mostInnerCalls) return any;
     const closure = this.closures.get(symbol);
-    if (closure === undefined || this.depth > deepestCall) return any;
+    if (closure === undefined) return this.passed.get(lookUp(symbol, caller))?.(given) ?? any;
     const { definition, scope, results, isActive } = closure;
     const keyOf = (types: readonly SpecType[]): string =>
       types.every((type) => type === any) ? '' : types.map(this.pool.idOf).join();
@@ -505,7 +576,7 @@ export class ExpressionFlow {
   }
 }
 
-function lookUp(name: object, scope: Scope): SpecType | undefined {
+function lookUp(name: unknown, scope: Scope): SpecType | undefined {
   for (let inner = scope; inner !== undefined; inner = inner.outer)
     if (inner.name === name) return inner.type;
   return undefined;

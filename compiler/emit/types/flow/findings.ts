@@ -15,7 +15,7 @@ import { typesIn } from '../spec-type.ts';
 import type { SpecType } from '../spec-type.ts';
 import { any } from '../value-types.ts';
 import type { Shape } from '../value-types.ts';
-import { fieldsIn, misfitsOf, tagsIn } from './misfits.ts';
+import { fieldsIn, listedKeys, misfitsOf, tagsIn } from './misfits.ts';
 import type { Misfit } from './misfits.ts';
 import { nothing, placeholder } from './type-pool.ts';
 import type { TypePool } from './type-pool.ts';
@@ -37,7 +37,7 @@ interface Visit {
 interface Occurrence {
   readonly word: string;
   readonly span: Span;
-  readonly role: 'string' | 'built' | 'selected';
+  readonly role: 'string' | 'built' | 'selected' | 'tested';
 }
 
 const isSame = (a: Span, b: Span): boolean => a.start === b.start && a.end === b.end && a.source === b.source;
@@ -70,11 +70,12 @@ export class Findings {
     return found.filter((one, at) => found.findIndex(({ span }) => isSame(span, one.span)) === at);
   }
 
-  /** Notes that the text at `span` selects a field from a value of this type. */
-  field(type: SpecType, name: string, span: Span): void {
+  /** Notes that the text at `span` selects a field. In doubt, a condition may keep values of this type away. */
+  field(type: SpecType, name: string, span: Span, isInDoubt: () => boolean): void {
     const { pool } = this;
     const visits = this.note({ span, type, other: name });
     if (type.kind === 'any' || type === nothing || this.mayHave(type, name)) return;
+    const isGuarded = isInDoubt();
     this.suspicions.push(() => {
       const types = visits
         .filter((visit) => visit.other === name && isSame(visit.span, span))
@@ -85,16 +86,33 @@ export class Findings {
         (one) => one.role !== 'selected' && !isSame(one.span, span),
       );
       // The spec may test for the field, as in `"name" \in DOMAIN r`.
-      if (others.some(({ role }) => role === 'string') && !this.isTag(name)) return undefined;
-      const fields = fieldsIn(shapes);
+      if (others.some(({ role }) => role === 'tested' || (role === 'string' && !this.isTag(name))))
+        return undefined;
+      if (isGuarded && this.variantsBeside(shapes).some((one) => this.mayHave(one, name))) return undefined;
+      const fields = [...fieldsIn(shapes), ...shapes.flatMap((shape) => listedKeys(shape, pool))];
       const near = nearest(name, fields);
       const isCertain =
         shapes.some((shape) => pool.declared.has(shape)) && shapes.every(({ kind }) => kind !== 'any');
-      if (!isCertain && (near === undefined || others.length > 0)) return undefined;
+      if (!isCertain && near === undefined) return undefined;
+      if (!isCertain && others.length > 0) return this.builtWrongly(shapes, near as string, name, span);
       const otherwise = fields.length > 0 ? listed(fields) : 'a record';
       const message = `This value has no field ${name}. Here it is ${this.described(shapes)}.`;
       return warning(wordIn(span, name) ?? span, message, name, near, otherwise, []);
     });
+  }
+
+  /** A record has the field `word`, which nothing reads, where the text at `use` looks for `name`. */
+  private builtWrongly(
+    shapes: readonly Shape[],
+    word: string,
+    name: string,
+    use: Span,
+  ): Diagnostic | undefined {
+    const core = this.pool.origins.get(shapes.find((shape) => this.mayHave(shape, word)) ?? any);
+    if (core === undefined || shapes.some(({ kind }) => kind === 'any') || !this.occursOnce(word))
+      return undefined;
+    const message = `This record has the field ${word}, but is asked for ${name}.`;
+    return warning(spanOf(word, core), message, word, name, name, relatedAt(use, 'used here'));
   }
 
   /** Notes that `subject`, of this type, is compared with the value at `span`. */
@@ -107,6 +125,8 @@ export class Findings {
       if (misfit.kind === 'value' || !pool.origins.has(misfit.actual)) continue;
       this.suspicions.push(() => {
         if (!misfit.isCertain && this.isTag(misfit.word)) return undefined;
+        const fits = (variant: Shape): boolean => misfitsOf(misfit.actual, variant, pool).length === 0;
+        if (this.variantsBeside(misfit.expected).some(fits)) return undefined;
         const candidates = misfit.kind === 'tag' ? this.withExcludedTags(misfit) : misfit.candidates;
         if (candidates.includes(misfit.word)) return undefined;
         const isAlike = (one: Visit['other']): boolean =>
@@ -144,8 +164,24 @@ export class Findings {
     return pool.shapesOf(type).some((shape) => {
       if (shape.kind === 'record')
         return shape.fields.some((field) => field[0] === name) || pool.open.has(shape);
-      return shape.kind === 'function' || shape === any;
+      const keys = listedKeys(shape, pool);
+      return keys.length > 0 ? keys.includes(name) : shape.kind === 'function' || shape === any;
     });
+  }
+
+  /** The records of each annotated union to which one of these records belongs. */
+  private variantsBeside(shapes: readonly Shape[]): readonly Shape[] {
+    const { pool } = this;
+    const families = shapes.map((shape) => pool.familyOf(shape));
+    return [...pool.declared]
+      .map((type) => pool.shapesOf(type).filter(({ kind }) => kind === 'record'))
+      .filter((variants) => variants.some((one) => families.includes(one)))
+      .flat();
+  }
+
+  private occursOnce(word: string): boolean {
+    const places = this.occurrencesOf(word).map(({ span }) => span);
+    return places.every((span) => isSame(span, places[0] as Span));
   }
 
   private isTag(word: string): boolean {
@@ -184,8 +220,7 @@ export class Findings {
     const near = nearest(word, candidates);
     if (isInDoubt || !misfit.isCertain) {
       if (near === undefined || origin === undefined || spanText(origin) !== word) return undefined;
-      const places = this.occurrencesOf(word).map(({ span }) => span);
-      if (places.some((span) => !isSame(span, places[0] as Span))) return undefined;
+      if (!this.occursOnce(word)) return undefined;
       if (kind === 'tag' && typesIn([...this.initials]).includes(actual)) return undefined;
     }
     const isInside = origin !== undefined && startsIn(origin, use);
@@ -259,6 +294,11 @@ export class Findings {
           });
         else if ('fields' in core)
           for (const { name } of core.fields) found.push({ word: name, span, role: 'built' });
+        else if (core.kind === 'primitive') {
+          const [key, set] = core.args;
+          if (key?.kind === 'string' && set?.kind === 'primitive' && set.operator === 'DOMAIN')
+            found.push({ word: key.value, span: key.span, role: 'tested' });
+        }
         return undefined;
       });
     }

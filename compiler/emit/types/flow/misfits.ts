@@ -21,9 +21,21 @@ export interface Misfit {
 
 const anyCertain = (misfits: readonly Misfit[]): boolean => misfits.some(({ isCertain }) => isCertain);
 
+/** Variants share their parts, so without this each level of nested unions would multiply the work. */
+const judged = new WeakMap<TypePool, Map<string, readonly Misfit[]>>();
+
 /** One of the results is certain only if the types share no value, apart from empty collections. */
 export function misfitsOf(actual: SpecType, expected: SpecType, pool: TypePool): readonly Misfit[] {
   if (actual === expected || actual.kind === 'any') return [];
+  let results = judged.get(pool);
+  if (results === undefined) judged.set(pool, (results = new Map()));
+  const key = `${pool.idOf(actual)} ${pool.idOf(expected)}`;
+  const misfits = results.get(key) ?? ofAlternatives(actual, expected, pool);
+  results.set(key, misfits);
+  return misfits;
+}
+
+function ofAlternatives(actual: SpecType, expected: SpecType, pool: TypePool): readonly Misfit[] {
   const all = pool.shapesOf(expected);
   const known = all.filter((shape) => shape !== placeholder);
   if (known.length === 0 || known.some((shape) => shape === any)) return [];
@@ -67,14 +79,26 @@ function ofShape(actual: Shape, expected: readonly Shape[], pool: TypePool): rea
       typeof word === 'string' && candidates.length > 0 ? { ...whole, kind: 'tag', word, candidates } : whole,
     ];
   }
-  const attempts = expected.flatMap((shape) => {
+  // Most records fit, and need no comparison with the other variants.
+  const alike = expected.filter((shape) => haveSameFields(actual, shape));
+  const results = alike.map((shape) => against(actual, shape, pool) ?? []);
+  if (results.some((misfits) => misfits.length === 0)) return [];
+  const attempts = (
+    results.every(anyCertain)
+      ? expected
+      : expected.filter((shape) => shape.kind !== 'record' || pool.open.has(shape) || alike.includes(shape))
+  ).flatMap((shape) => {
     const misfits = against(actual, shape, pool);
     return misfits === undefined ? [] : [{ shape, misfits }];
   });
   const fitting = attempts.filter(({ misfits }) => !anyCertain(misfits));
   const fewest = (some: typeof attempts): readonly Misfit[] =>
     some.map(({ misfits }) => misfits).sort((a, b) => a.length - b.length)[0] ?? [whole];
-  if (actual.kind !== 'record' || attempts.length < 2) return fewest(fitting.length > 0 ? fitting : attempts);
+  if (
+    actual.kind !== 'record' ||
+    expected.filter(({ kind }) => kind === 'record' || kind === 'function').length < 2
+  )
+    return fewest(fitting.length > 0 ? fitting : attempts);
   // A tag is judged by all variants together, and then selects the one that was meant.
   const variants = pool.join(expected);
   const tags = actual.fields.flatMap(([field, type]) =>
@@ -90,6 +114,15 @@ function ofShape(actual: Shape, expected: readonly Shape[], pool: TypePool): rea
     ),
   );
   return fewest(meant.length > 0 ? meant : attempts);
+}
+
+function haveSameFields(a: Shape, b: Shape): boolean {
+  return (
+    a.kind === 'record' &&
+    b.kind === 'record' &&
+    a.fields.length === b.fields.length &&
+    a.fields.every((field) => b.fields.some((other) => other[0] === field[0]))
+  );
 }
 
 /** Undefined if the shapes are of different kinds. */
@@ -110,7 +143,25 @@ function against(actual: Shape, expected: Shape, pool: TypePool): readonly Misfi
     return actual.parts.length === expected.parts.length
       ? actual.parts.flatMap((part, at) => misfitsOf(part, expected.parts[at] as SpecType, pool))
       : undefined;
-  return valuesIn(actual).flatMap((part) => misfitsOf(part, pool.valuesOf(expected), pool));
+  return [
+    ...ofKeys(actual, expected, pool),
+    ...valuesIn(actual).flatMap((part) => misfitsOf(part, pool.valuesOf(expected), pool)),
+  ];
+}
+
+/** The keys that an annotated function may have, if the annotation lists them as tags. */
+export function listedKeys(shape: Shape, pool: TypePool): readonly string[] {
+  const keys = shape.kind === 'function' && pool.declared.has(shape) ? pool.shapesOf(shape.key) : [];
+  return keys.every(({ kind }) => kind === 'oneOf') ? tagsIn(keys) : [];
+}
+
+function ofKeys(actual: Shape, expected: Shape, pool: TypePool): readonly Misfit[] {
+  const candidates = listedKeys(expected, pool);
+  if (candidates.length === 0) return [];
+  if (actual.kind === 'function') return misfitsOf(actual.key, pool.keysOf(expected), pool);
+  return fieldsIn([actual])
+    .filter((word) => !candidates.includes(word))
+    .map((word) => ({ kind: 'tag', actual, expected: [expected], word, candidates, isCertain: true }));
 }
 
 function ofRecord(actual: RecordShape, expected: RecordShape, pool: TypePool): readonly Misfit[] {

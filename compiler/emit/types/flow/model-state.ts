@@ -7,6 +7,7 @@ import type { MappedParameter } from '../../system/processes.ts';
 import type { SpecTypes } from '../derive.ts';
 import type { SpecType } from '../spec-type.ts';
 import { any } from '../value-types.ts';
+import { placeholder } from './type-pool.ts';
 import type { TypePool } from './type-pool.ts';
 
 export interface ModelVariable {
@@ -31,9 +32,8 @@ export function modelVariables(
 ): ReadonlyMap<object, ModelVariable> {
   const { instances, globals, processes, procedures } = algorithm;
   const found = new Map<object, ModelVariable>();
-  const isAlone = (instance: LoweredInstance): boolean =>
-    instances.every((other) => other === instance || other.archetype !== instance.archetype);
-  for (const instance of instances.filter(isAlone)) {
+  const alone = soleInstances(instances);
+  for (const instance of alone) {
     const { name, params, variables } = archetypeOf(instance, algorithm);
     for (const symbol of [...params.filter(({ ref }) => !ref), ...variables.map((one) => one.symbol)]) {
       const type = types.of(`${name}.${symbol.name}`);
@@ -60,7 +60,7 @@ export function modelVariables(
       global === undefined ? [one] : all.filter((user) => user.mapping.variable === mapping.variable);
     if (
       global === undefined
-        ? !isAlone(instance)
+        ? !alone.includes(instance)
         : changed.includes(global.symbol) || global.initial?.relation !== '='
     )
       continue;
@@ -71,7 +71,8 @@ export function modelVariables(
     const typeOf = (role: 'reads' | 'writes'): SpecType =>
       pool.join(
         users.flatMap(
-          (user) => types.of(nameOf(user), role) ?? (user.mapping.uses.includes(role.charAt(0)) ? any : []),
+          (user) =>
+            types.of(nameOf(user), role) ?? (user.mapping.uses.includes(role.charAt(0)) ? placeholder : []),
         ),
       );
     const macro = algorithm.mappingMacros.find(({ name }) => name === mapping.macro);
@@ -88,7 +89,7 @@ export function modelVariables(
     );
     // The write of a user's macro may store anything.
     if (model === undefined && types.of(nameOf(one)) === undefined) continue;
-    if (type === any) continue;
+    if (type.kind === 'any') continue;
     for (let index = 0; index < parameter.arity + (depth ?? 0); index += 1) type = pool.function(any, type);
     found.set(global?.symbol ?? parameter, {
       type,
@@ -101,6 +102,13 @@ export function modelVariables(
   return found;
 }
 
+/** The instances that have their archetype to themselves, so that its locals keep their names in properties. */
+export function soleInstances(instances: readonly LoweredInstance[]): readonly LoweredInstance[] {
+  return instances.filter((one) =>
+    instances.every((other) => other === one || other.archetype !== one.archetype),
+  );
+}
+
 /** For a macro whose read only yields `$variable[self]` or the like, the number of indices. */
 function depthOfView([step, ...rest]: readonly Step[] = []): number | undefined {
   if (step?.kind !== 'yield' || rest.length > 0) return undefined;
@@ -110,21 +118,30 @@ function depthOfView([step, ...rest]: readonly Step[] = []): number | undefined 
   return core.kind === 'special' ? depth : undefined;
 }
 
-/** The parameters that read what is written to this one, if it is a built-in mailbox or channel. */
-export function receiversOf(
+/** The parameters that read, or write, the variable of this one, if values are likely to pass through it unchanged. */
+export function peersOf(
   parameter: object,
+  use: 'r' | 'w',
   mapped: readonly MappedParameter[],
 ): readonly MappedParameter[] {
-  const carries = ({ mapping }: MappedParameter): boolean =>
-    mapping.variable !== undefined &&
-    (isMailbox(bindableModelOf(mapping)) || bindableModelOf(mapping) === 'Channel');
+  const carries = ({ mapping }: MappedParameter): boolean => {
+    const model = bindableModelOf(mapping);
+    return (
+      mapping.variable !== undefined &&
+      (model === undefined || model === 'Channel' || isMailbox(model) || plainModels.includes(model))
+    );
+  };
   const own = mapped.filter((one) => one.parameter === parameter);
   if (own.length === 0 || !own.every(carries)) return [];
   return mapped.filter(
-    ({ mapping }) =>
-      mapping.uses.includes('r') &&
-      mapping.macro !== 'MailboxLength' &&
-      own.some((one) => one.mapping.variable === mapping.variable),
+    ({ mapping, parameter: { arity } }) =>
+      mapping.uses.includes(use) &&
+      own.some(
+        (one) =>
+          one.mapping.variable === mapping.variable &&
+          one.parameter.arity === arity &&
+          (one.mapping.macro === mapping.macro || isMailbox(bindableModelOf(mapping))),
+      ),
   );
 }
 

@@ -3,7 +3,7 @@ import { anyCore, endsPath } from '../../../lower/index.ts';
 import type {
   CallStep,
   Core,
-  IfStep,
+  CoreArgument,
   LoweredArchetype,
   LoweredSpec,
   LoweredVariable,
@@ -13,7 +13,8 @@ import type {
 import { isOfLibrary } from '../../../resolve/index.ts';
 import type { AnnotationRole, Symbol } from '../../../resolve/index.ts';
 import { startsIn } from '../../../source/index.ts';
-import { stepExpressions } from '../../definitions.ts';
+import type { Span } from '../../../source/index.ts';
+import { stepExpressions, stepsWithin } from '../../definitions.ts';
 import { specialNames } from '../../expressions/block.ts';
 import { mappedParameters } from '../../system/processes.ts';
 import type { MappedParameter } from '../../system/processes.ts';
@@ -24,7 +25,7 @@ import { any, onlyValueOf } from '../value-types.ts';
 import { ExpressionFlow } from './expressions.ts';
 import type { Scope, Surroundings } from './expressions.ts';
 import { Findings } from './findings.ts';
-import { modelVariables, nameOf, receiversOf } from './model-state.ts';
+import { modelVariables, nameOf, peersOf, soleInstances } from './model-state.ts';
 import type { ModelVariable } from './model-state.ts';
 import { TypePool, nothing, placeholder } from './type-pool.ts';
 
@@ -64,6 +65,12 @@ interface Frame {
   readonly callees: Map<CallStep, Frame>;
 }
 
+/** A condition, and the span of the statement or expression that has it. */
+interface Guard {
+  readonly condition: Core;
+  readonly span: Span;
+}
+
 /** Beyond these limits, a local or the arguments of a procedure are unknown. */
 const mostGrowths = 64;
 const mostTasks = 5000;
@@ -74,15 +81,19 @@ class StatementFlow implements Surroundings {
   private readonly pool: TypePool;
   private readonly findings: Findings;
   private readonly variables: ReadonlyMap<object, ModelVariable>;
+  /** The parameters that have an annotation, or share a variable with one that has. */
   private readonly mapped: readonly MappedParameter[];
   private readonly tasks: Task[] = [];
   private readonly pending = new Set<Task>();
   /** The bodies that have been entered with unknown arguments. */
   private readonly entered = new Set<LoweredArchetype>();
+  /** The types of the archetypes' locals, as properties see them. */
+  private readonly locals = new Map<object, SpecType>();
+  private readonly arrivals = new Map<object, SpecType>();
   private expressions: ExpressionFlow;
   private task: Task = { frame: { slots: new Map(), callees: new Map() }, visit: () => this.model() };
-  /** The `if` statements around the current step, and the locals that the current task has assigned. */
-  private readonly guards: IfStep[] = [];
+  /** The conditions that lead to the current step, and the locals that the current task has assigned. */
+  private readonly guards: Guard[] = [];
   private assigned: object[] = [];
   private isSecondPass = false;
 
@@ -91,7 +102,15 @@ class StatementFlow implements Surroundings {
     this.types = types;
     this.pool = new TypePool(types.annotations.map(({ type }) => type));
     this.findings = new Findings(spec, this.pool);
-    this.mapped = spec.algorithm === undefined ? [] : mappedParameters(spec.algorithm);
+    const mapped = spec.algorithm === undefined ? [] : mappedParameters(spec.algorithm);
+    const names = new Set(types.annotations.map(({ target }) => target.name));
+    const typed = new Set(
+      mapped.filter((one) => names.has(nameOf(one))).map(({ mapping }) => mapping.variable),
+    );
+    const parameters = new Set(
+      mapped.filter(({ mapping }) => typed.has(mapping.variable)).map((one) => one.parameter),
+    );
+    this.mapped = mapped.filter(({ parameter }) => parameters.has(parameter));
     this.variables =
       spec.algorithm === undefined
         ? new Map()
@@ -101,10 +120,13 @@ class StatementFlow implements Surroundings {
 
   warnings(): readonly Diagnostic[] {
     const { archetypes = [], procedures = [] } = this.spec.algorithm ?? {};
-    this.add(this.task);
+    const model = this.task;
     for (const body of archetypes) if (this.meetsTypes(body)) this.enter(body);
     this.settle();
     for (const body of procedures) if (!this.tasks.some(({ frame }) => frame.body === body)) this.enter(body);
+    this.settle();
+    this.exposeLocals();
+    this.add(model);
     this.settle();
     if (this.findings.take().length === 0) return [];
     // The early visits saw incomplete types, and may have left out other uses of an operator.
@@ -129,7 +151,7 @@ class StatementFlow implements Surroundings {
     if (kind === 'constant') return this.types.of(name) ?? placeholder;
     if (kind === 'self') return this.types.of(`${task.frame.body?.name}.self`) ?? any;
     const variable = this.variables.get(symbol);
-    if (variable === undefined) return any;
+    if (variable === undefined) return this.locals.get(symbol) ?? any;
     const { type, initial, isPlain, isPerProcess } = variable;
     const own =
       isPlain === true && initial !== undefined
@@ -142,18 +164,70 @@ class StatementFlow implements Surroundings {
     this.index(parameter, indices, scope);
     // An annotation of a ref parameter describes one element, but that of a local describes the whole.
     const own = this.annotationsOf(parameter, 'reads')[0];
-    return own === undefined
-      ? indices.reduce((type) => this.pool.valuesOf(type), this.typeOf(parameter))
-      : this.elementOf(own, indices.length);
+    if (own !== undefined) return this.elementOf(own, indices.length);
+    const type = indices.reduce((outer) => this.pool.valuesOf(outer), this.typeOf(parameter));
+    return type === any ? this.arriving(this.task.frame.slots.get(parameter)?.target ?? parameter) : type;
   }
 
-  /** False if every annotation is that of another archetype, to which this one sends nothing. */
+  isInDoubt(inner: readonly Guard[] = []): boolean {
+    const { body, caller } = this.task.frame;
+    const decides = ({ condition, span }: Guard): boolean =>
+      anyCore(
+        condition,
+        (node) =>
+          !startsIn(node.span, span) ||
+          (node.kind === 'name' && 'owner' in node.symbol && node.symbol.owner === 'procedure'),
+      );
+    if (this.guards.some(decides) || inner.some(decides)) return true;
+    if (caller === undefined || body === undefined) return false;
+    // A condition under another label may lead here.
+    return stepsWithin(body.sections.flatMap((section) => section.body)).some(
+      (step) =>
+        step.kind === 'if' &&
+        [step.then, step.else].some((branch) => endsPath(branch)) &&
+        anyCore(
+          step.condition,
+          (node) => node.kind === 'name' && body.params.some((one) => one === node.symbol),
+        ),
+    );
+  }
+
+  /** A read without an annotation of its own is likely to give what the writers have declared. */
+  private arriving(parameter: object): SpecType {
+    let type = this.arrivals.get(parameter);
+    if (type !== undefined) return type;
+    const written = peersOf(parameter, 'w', this.mapped).flatMap(
+      (one) => this.types.of(nameOf(one), 'writes') ?? [],
+    );
+    type = written.length === 0 ? any : this.pool.join([placeholder, ...written]);
+    this.arrivals.set(parameter, type);
+    return type;
+  }
+
+  private exposeLocals(): void {
+    const { pool } = this;
+    for (const { archetype, relation } of soleInstances(this.spec.algorithm?.instances ?? [])) {
+      const frame = this.tasks.find((task) => task.frame.body?.name === archetype)?.frame;
+      for (const [symbol, { cell }] of frame?.slots ?? []) {
+        if (cell.type === any) continue;
+        const type = pool.join([placeholder, cell.type]);
+        this.locals.set(symbol, relation === '\\in' ? pool.function(any, type) : type);
+      }
+    }
+  }
+
+  /** False if every annotation is that of another archetype, with which this one exchanges nothing. */
   private meetsTypes(body: LoweredArchetype): boolean {
     const others = this.spec.algorithm?.archetypes.filter((one) => one !== body) ?? [];
     return (
       this.types.annotations.some(
         ({ target }) => !others.some(({ name }) => target.name.startsWith(`${name}.`)),
-      ) || body.params.some((parameter) => receiversOf(parameter, this.mapped).length > 0)
+      ) ||
+      body.params.some(
+        (parameter) =>
+          this.arriving(parameter) !== any ||
+          peersOf(parameter, 'r', this.mapped).some((one) => this.types.of(nameOf(one)) !== undefined),
+      )
     );
   }
 
@@ -196,11 +270,13 @@ class StatementFlow implements Surroundings {
         if (!ref && argument?.kind === 'value')
           expect(argument.value, types.of(`${archetype}.${name}`), `${archetype}.${name}`, false);
       });
-    // Only an annotated constant or variable can bring a type into a definition that no code uses.
+    const isLocal = (node: CoreArgument): boolean => node.kind === 'name' && this.locals.has(node.symbol);
+    // Only a constant or a variable can bring a type into a definition that no code uses.
     if (
       this.variables.size > 0 ||
       types.annotations.some(({ target }) => target.kind === 'constant') ||
-      this.isSecondPass
+      this.isSecondPass ||
+      spec.operators.some(({ definition }) => anyCore(definition.body, isLocal))
     )
       for (const { symbol, params } of spec.operators) if (params.length === 0) expressions.call(symbol, []);
     for (const assumption of spec.assumptions) expressions.of(assumption, undefined);
@@ -320,8 +396,14 @@ class StatementFlow implements Surroundings {
 
   private branches(branches: readonly (readonly Step[])[], scopes: readonly Scope[], before: Scope): Scope {
     const first = this.assigned.length;
+    const guardCount = this.guards.length;
     const ends = branches
-      .map((steps, at) => this.steps(steps, scopes[at] ?? before))
+      .map((steps, at) => {
+        for (const step of steps) if (step.kind === 'await') this.guards.push(step);
+        const end = this.steps(steps, scopes[at] ?? before);
+        this.guards.length = guardCount;
+        return end;
+      })
       .filter((_, at) => !endsPath(branches[at] ?? []));
     if (ends.length < 2) return ends[0];
     return [...new Set(this.assigned.slice(first))].reduce<Scope>(
@@ -373,14 +455,14 @@ class StatementFlow implements Surroundings {
   private send({ parameter, indices: [index], value }: WriteStep): void {
     const { expressions, types } = this;
     if (this.annotationsOf(parameter, 'writes').length > 0) return;
-    const all = receiversOf(this.task.frame.slots.get(parameter)?.target ?? parameter, this.mapped);
-    if (all.length === 0) return;
+    const all = peersOf(this.task.frame.slots.get(parameter)?.target ?? parameter, 'r', this.mapped);
+    if (all.every((one) => types.of(nameOf(one)) === undefined)) return;
     const id = index && onlyValueOf(types.ofValue(index));
     const addressed = all.filter(
       ({ instance }) => id !== undefined && onlyValueOf(types.ofValue(instance.id)) === id,
     );
     const names = [...new Set((addressed.length > 0 ? addressed : all).map(nameOf))];
-    const type = this.pool.join(names.map((name) => types.of(name) ?? any));
+    const type = this.pool.join(names.map((name) => types.of(name) ?? placeholder));
     expressions.expect(value, { type, subject: `the type of ${names.join(' or ')}` }, true);
   }
 
@@ -416,18 +498,8 @@ class StatementFlow implements Surroundings {
   private expect(core: Core, { target, roles, span }: TypedAnnotation, type: SpecType): void {
     const subject = `the ${roles.includes('indices') ? 'indices' : 'type'} of ${target.name}`;
     // One argument of a macro or a procedure may decide where another goes.
-    const conditions = [
-      ...this.guards.map((guard) => ({ condition: guard.condition, span: guard.span })),
-      ...(core.kind === 'if' ? [core] : []),
-    ];
-    const isInDoubt = conditions.some(({ condition, span: around }) =>
-      anyCore(
-        condition,
-        (node) =>
-          !startsIn(node.span, around) ||
-          (node.kind === 'name' && 'owner' in node.symbol && node.symbol.owner === 'procedure'),
-      ),
-    );
-    this.expressions.expect(core, { type, subject, span }, isInDoubt);
+    const arms = core.kind === 'if' ? [core] : core.kind === 'case' ? core.arms : [];
+    const inner = arms.map(({ condition }) => ({ condition, span: core.span }));
+    this.expressions.expect(core, { type, subject, span }, this.isInDoubt(inner));
   }
 }

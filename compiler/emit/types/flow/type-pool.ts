@@ -7,7 +7,7 @@ import type { Shape } from '../value-types.ts';
 export type RecordShape = Extract<Shape, { kind: 'record' }>;
 
 export const nothing: SpecType = { kind: 'union', parts: [] };
-/** A constant without an annotation. It may be anything, but beside other alternatives it is mostly a `Nil`. */
+/** A constant or a resource without an annotation. It may be anything, but is mostly a `Nil` or like the alternatives beside it. */
 export const placeholder: Shape = { kind: 'any' };
 
 /** Larger inferred types become `any`. */
@@ -114,7 +114,7 @@ export class TypePool {
   }
 
   /** A union has one alternative of each family. Otherwise each `s.field := e` would double the alternatives of `s`. */
-  private familyOf(shape: Shape): unknown {
+  familyOf(shape: Shape): unknown {
     if (shape.kind === 'record') return this.ancestors.get(shape) ?? shape;
     if (this.declared.has(shape)) return shape;
     return shape.kind === 'tuple'
