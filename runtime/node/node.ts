@@ -53,8 +53,13 @@ export interface DurableOptions extends DurableStateOptions {
   readonly name?: string;
 }
 
-/** The bindings of a generated factory, where `self` is the node's by default. */
-export type NodeBindings<Bindings, Self, By extends Method = 'run'> = HostBindings<Bindings, By> &
+/**
+ * The bindings of a generated factory, where `self` is the node's by default. With `By`, they may leave to that method
+ * what the spec says.
+ */
+export type NodeBindings<Bindings, Self, By extends Method | undefined = undefined> = (By extends Method
+  ? HostBindings<Bindings, By>
+  : Omit<Bindings, 'self'>) &
   (Bindings extends { readonly self: infer Id }
     ? [Self] extends [Id]
       ? { readonly self?: Id }
@@ -274,7 +279,7 @@ export class SystemNode<Self = Plain> {
    */
   run<Bindings>(
     factory: Factory<Bindings>,
-    bindings: NoInfer<NodeBindings<Bindings, Self>>,
+    bindings: NoInfer<NodeBindings<Bindings, Self> | NodeBindings<Bindings, Self, 'run'>>,
     ...configs: MPCalContextConfig[]
   ): Promise<void> {
     return this.launch(factory, bindings, configs);

@@ -297,6 +297,7 @@ await node.run(newA, { params: { api: node.endpoint(), work: node.task(work), ti
 await node.run(newB, { constants, params: { total, out } });
 await node.run(newB, { params: { net: node.tcpMailboxes(), total, out } });
 await node.run(newC, {});
+export const wrap = <B extends { params: object }>(factory: (b: B) => import('mpcal-ts/runtime').MPCalContext, b: import('mpcal-ts/runtime').NodeBindings<B, 1>) => [b.params, node.run(factory, b)];
 ${[
   'resources.api.call(1)',
   "all.call(1, 'api', 1)",
