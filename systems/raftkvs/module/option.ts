@@ -1,5 +1,5 @@
-import { guarded, optionFaults } from '../../../catalogue/options.ts';
-import type { Rules } from '../../../catalogue/options.ts';
+import { guarded, optionFaults } from '../../../runtime/option-faults.ts';
+import type { Rules } from '../../../runtime/option-faults.ts';
 import { RaftkvsError } from '../errors.ts';
 import { shippedSpec } from './compiled-spec.ts';
 import type { CompiledSpec, Host } from './compiled-spec.ts';
