@@ -3,7 +3,7 @@ import type { Span } from '../compiler/internals.ts';
 import type { Config } from './config/index.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
-import { startSampler } from './host.ts';
+import { endsWithin, startSampler } from './host.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
@@ -163,7 +163,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const reach = shown.result === 'ok' ? 'everything' : partial;
   const reached =
     shown.result === 'ok'
-      ? (options.guard ?? unguarded)(() => reachedBy(model, outcome.statistics, () => performance.now()))
+      ? reachedBy(model, outcome.statistics, { now: () => performance.now(), endsWithin })
       : undefined;
   const lacksCoverage = options.requireCoverage === true && (reached?.notes.length ?? 0) > 0;
   const report = {

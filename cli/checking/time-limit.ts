@@ -1,4 +1,4 @@
-import { createContext, Script } from 'node:vm';
+import { endsWithin } from '../../checker/host.ts';
 import { UsageError } from '../failures.ts';
 import { secondsOf } from './amounts.ts';
 
@@ -21,7 +21,7 @@ export class TimeLimit {
   readonly #begin = performance.now();
   readonly #seconds: number | undefined;
   readonly #graceMilliseconds: number;
-  #runner: { readonly script: Script; readonly context: { work?: (() => unknown) | undefined } } | undefined;
+  #isEnforcing = false;
 
   /** Without `seconds`, there is no limit. */
   constructor(seconds: number | undefined, graceMilliseconds = 0) {
@@ -43,26 +43,17 @@ export class TimeLimit {
     return () => clearTimeout(timer);
   }
 
-  /**
-   * Runs `work`, and throws Overtime if it outlasts the limit and the grace. V8 then ends it anywhere, without running
-   * its `finally` blocks, so nothing that it was changing may be used again.
-   */
+  /** Runs `work`, and throws Overtime if it outlasts the limit and the grace. See `endsWithin`. */
   readonly enforce = <T>(work: () => T): T => {
-    if (this.#seconds === undefined || this.#runner?.context.work !== undefined) return work();
-    const { script, context } = (this.#runner ??= {
-      script: new Script('work()'),
-      context: createContext({}),
-    });
-    const timeout = Math.ceil(this.#leftMilliseconds + this.#graceMilliseconds) || 1;
-    context.work = work;
+    if (this.#seconds === undefined || this.#isEnforcing) return work();
+    let result: T | undefined;
+    this.#isEnforcing = true;
     try {
-      return script.runInContext(context, { timeout, displayErrors: false }) as T;
-    } catch (error) {
-      throw (error as NodeJS.ErrnoException | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
-        ? new Overtime()
-        : error;
+      if (endsWithin(this.#leftMilliseconds + this.#graceMilliseconds, () => void (result = work())))
+        return result as T;
+      throw new Overtime();
     } finally {
-      context.work = undefined;
+      this.#isEnforcing = false;
     }
   };
 }

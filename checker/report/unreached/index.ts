@@ -40,15 +40,13 @@ const MOST_IN_NOTE = 3;
 export function reachedBy(
   model: BuiltModel,
   statistics: SearchStatistics,
-  now: () => number,
+  time: Pick<Effort, 'now' | 'endsWithin'>,
 ): Reached | undefined {
   if (model.isContinuation === true || !(model instanceof ExecutableModel)) return undefined;
   const { branches, coverage, generated, depth } = statistics;
   // Without a record, a step that was taken stands for all its branches.
   const gaps = gapsOf(model, branches?.map(BigInt) ?? coverage.map(({ taken }) => (taken > 0 ? -1n : 0n)));
-  const causes = model.context.with({ output: () => undefined }, () =>
-    withoutWarnings(() => causesOf(model, gaps, { states: FEWEST_STATES + generated / 1000, depth, now })),
-  );
+  const causes = causesOf(model, gaps, { ...time, states: FEWEST_STATES + generated / 1000, depth });
   const unreached = gaps.flatMap((gap): UnreachedCode[] => {
     const { kind, label, text, span, needsBound } = gap;
     const bounds = (causes.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
@@ -63,21 +61,20 @@ function causesOf(
   gaps: readonly Gap[],
   effort: Effort,
 ): ReadonlyMap<Gap, readonly ModelBound[]> {
-  const { parts, impurities } = searched;
-  // Steps outside the model must not write files or registers, or count in a profile.
+  const { parts, impurities, context } = searched;
+  // Steps outside the model must not write files or registers.
   const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
   if (gaps.length === 0 || uses.some(({ operator }) => !harmless.has(operator))) return new Map();
-  const model = parts.profiler === undefined ? searched : newModel({ ...parts, profiler: undefined });
-  const bounds = boundsOf(model);
-  const causes = new Map(bounds.length === 0 ? [] : new Scout(model, gaps, bounds, effort).search());
-  const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
-  const crashing = others.length === 0 ? undefined : withRestart(model);
-  if (crashing === undefined) return causes;
-  const wider = boundsOf(crashing);
-  return new Map([
-    ...causes,
-    ...new Scout(crashing, others, wider, effort).search(wider.filter(({ kind }) => kind === 'restarts')),
-  ]);
+  const search = (): ReadonlyMap<Gap, readonly ModelBound[]> => {
+    const copy = boundsOf(searched).length === 0 ? undefined : newModel({ ...parts, profiler: undefined });
+    const causes = new Map(copy && new Scout(copy, gaps, effort).search());
+    const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
+    const crashing = others.length === 0 ? undefined : withRestart(searched);
+    return crashing === undefined
+      ? causes
+      : new Map([...causes, ...new Scout(crashing, others, effort).search('restarts')]);
+  };
+  return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 
 const boundNames: Readonly<Record<ModelBound['kind'], string>> = {

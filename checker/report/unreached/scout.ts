@@ -10,6 +10,7 @@ import { Random, StepFailure } from '../../model/index.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 import type { Bound, ModelBound } from './bounds.ts';
+import { boundsOf } from './bounds.ts';
 import type { Gap } from './gaps.ts';
 import { groupedBy } from './gaps.ts';
 
@@ -20,6 +21,8 @@ export interface Effort {
   readonly depth: number;
   /** In milliseconds. Beyond its bounds, the steps of a spec may get ever more costly. */
   readonly now: () => number;
+  /** One of them may not end at all, as with `\A t \in 0..clock`. */
+  readonly endsWithin: (milliseconds: number, work: () => void) => boolean;
 }
 
 interface Position {
@@ -32,6 +35,7 @@ const MOST_SUCCESSORS = 256;
 /** A step that takes this long ends its trip, and a few of them end all trips. */
 const SLOW_MILLISECONDS = 100;
 const MOST_SLOW_STEPS = 5;
+const MOST_MILLISECONDS = 3000;
 const ENOUGH = new Error('model: enough states');
 
 export class Scout {
@@ -45,10 +49,11 @@ export class Scout {
   private statesLeft: number;
   private slowSteps = 0;
 
-  constructor(model: ExecutableModel, gaps: readonly Gap[], bounds: readonly Bound[], effort: Effort) {
+  /** The model may be left in the middle of a step, so nothing else may use it. */
+  constructor(model: ExecutableModel, gaps: readonly Gap[], effort: Effort) {
     this.model = model;
     this.gaps = gaps;
-    this.bounds = bounds;
+    this.bounds = boundsOf(model);
     this.effort = effort;
     this.statesLeft = effort.states;
     const marks = gaps.flatMap((gap) =>
@@ -57,8 +62,15 @@ export class Scout {
     this.marks = groupedBy(marks, ({ step }) => step);
   }
 
-  /** The fewest bounds past which each gap was seen to run. The model itself is already past `passed`. */
-  search(passed: readonly ModelBound[] = []): ReadonlyMap<Gap, readonly ModelBound[]> {
+  /** The fewest bounds past which each gap was seen to run. The model itself is already past those of the kind `raised`. */
+  search(raised?: ModelBound['kind']): ReadonlyMap<Gap, readonly ModelBound[]> {
+    this.effort.endsWithin(MOST_MILLISECONDS, () =>
+      this.makeTrips(this.bounds.filter(({ kind }) => kind === raised)),
+    );
+    return this.causes;
+  }
+
+  private makeTrips(passed: readonly ModelBound[]): void {
     const { model, bounds, random } = this;
     const starts: State[] = [];
     this.attempt(() =>
@@ -80,7 +92,6 @@ export class Scout {
         this.trip({ state, passed }, lifted, this.effort.depth + (16 << (round % 5)));
       }
     }
-    return this.causes;
   }
 
   private get isOver(): boolean {

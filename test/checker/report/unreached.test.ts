@@ -188,6 +188,11 @@ describe('the bound that cut code off', () => {
     expect(await unreachedIn({ body })).toEqual(['A.a: macro v']);
   });
 
+  itInBulk('is given up if a step beyond it does not end', async () => {
+    const code = tla`a: n := r; b: await \A t, u \in 0..n : t + u >= 0; c: await FALSE;`;
+    expect(await unreachedIn(using('Clock', 'NewClock(1)', code))).toEqual(['A.c']);
+  });
+
   it('is found without printing', async () => {
     const onPrint = vi.fn();
     expect(await unreachedIn(using('Clock', 'NewClock(1)', 'a: await r > 5; print 1;'), { onPrint })).toEqual(
