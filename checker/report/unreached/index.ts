@@ -32,7 +32,7 @@ export interface Reached {
 }
 
 /** The scout may generate this many states, and one more for each thousand of the search. */
-const FEWEST_STATES = 3000;
+const FEWEST_STATES = 1200;
 const harmless = new Set(['Print', 'PrintT', 'AssertEq', 'TLCGet']);
 const MOST_NOTES = 4;
 const MOST_IN_NOTE = 3;
