@@ -72,7 +72,7 @@ function causesOf(
     const crashing = others.length === 0 ? undefined : withRestart(searched);
     return crashing === undefined
       ? causes
-      : new Map([...causes, ...new Scout(crashing, others, effort).search('restarts')]);
+      : new Map([...causes, ...new Scout(crashing, others, effort, 'restarts').search()]);
   };
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }

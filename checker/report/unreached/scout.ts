@@ -15,7 +15,7 @@ import type { Gap } from './gaps.ts';
 import { groupedBy } from './gaps.ts';
 
 export interface Effort {
-  /** The number of states that may be generated. */
+  /** The number of states that may be generated. Each kind of bound other than a constraint adds twice as many. */
   readonly states: number;
   /** The depth of the real search. */
   readonly depth: number;
@@ -43,6 +43,8 @@ export class Scout {
   private readonly model: ExecutableModel;
   private readonly gaps: readonly Gap[];
   private readonly bounds: readonly Bound[];
+  /** The bounds of the kind `raised`, which the model itself has passed. */
+  private readonly passed: readonly ModelBound[];
   private readonly effort: Effort;
   private readonly marks: ReadonlyMap<number, readonly { readonly gap: Gap; readonly bit: number }[]>;
   private readonly random = new Random(0);
@@ -50,28 +52,30 @@ export class Scout {
   private slowSteps = 0;
 
   /** The model may be left in the middle of a step, so nothing else may use it. */
-  constructor(model: ExecutableModel, gaps: readonly Gap[], effort: Effort) {
+  constructor(model: ExecutableModel, gaps: readonly Gap[], effort: Effort, raised?: ModelBound['kind']) {
     this.model = model;
     this.gaps = gaps;
-    this.bounds = boundsOf(model);
+    this.bounds = boundsOf(model).filter(
+      ({ kind }) => raised === undefined || kind === raised || kind === 'constraint',
+    );
+    this.passed = this.bounds.filter(({ kind }) => kind === raised);
     this.effort = effort;
-    this.statesLeft = effort.states;
+    const widening = this.bounds.filter(({ widened }) => widened !== undefined);
+    this.statesLeft = effort.states * (1 + 2 * new Set(widening.map(({ kind }) => kind)).size);
     const marks = gaps.flatMap((gap) =>
       gap.marks.flatMap(({ steps, bit }) => steps.map((step) => ({ gap, bit, step }))),
     );
     this.marks = groupedBy(marks, ({ step }) => step);
   }
 
-  /** The fewest bounds past which each gap was seen to run. The model itself is already past those of the kind `raised`. */
-  search(raised?: ModelBound['kind']): ReadonlyMap<Gap, readonly ModelBound[]> {
-    this.effort.endsWithin(MOST_MILLISECONDS, () =>
-      this.makeTrips(this.bounds.filter(({ kind }) => kind === raised)),
-    );
+  /** The fewest bounds past which each gap was seen to run. */
+  search(): ReadonlyMap<Gap, readonly ModelBound[]> {
+    this.effort.endsWithin(MOST_MILLISECONDS, () => this.makeTrips());
     return this.causes;
   }
 
-  private makeTrips(passed: readonly ModelBound[]): void {
-    const { model, bounds, random } = this;
+  private makeTrips(): void {
+    const { model, bounds, passed, random } = this;
     const starts: State[] = [];
     this.attempt(() =>
       model.initialStates((state) => {

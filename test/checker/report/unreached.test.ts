@@ -174,7 +174,7 @@ describe('the bound that cut code off', () => {
     'is a constraint before a step that could be merged (reduce: %s)',
     async (reduce) => {
       const given = {
-        body: 'variables n = 0; process (P = 1) { a: n := 1; b: skip; }',
+        body: tla`variables n = 0; process (P \in Ids) { a: n := 1; b: skip; }`,
         units: 'Zero == n = 0',
         config: 'CONSTRAINT Zero',
       };
