@@ -84,7 +84,7 @@ it('a reader follows a base that is replaced under it, and reports one that is l
       for (const n of range(100)) await add(n);
       return get(key);
     });
-  expect((await all.get('a'))?.variables).toEqual({ seen });
+  expect(await all.get('a').then((one) => one?.variables, String)).toEqual({ seen });
   await storage.write([{ kind: 'delete', key: 'instances:seen:base:a' }]);
   await expect(all.get('a')).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
 });
