@@ -109,10 +109,7 @@ function rowEngineOf(
   };
   const labels = sections.map(({ section }) => section.label);
   const isPure = (step: number): boolean =>
-    remembers &&
-    step < stepping.steps.length &&
-    purity.ofStep(instances?.[step]?.index) &&
-    stepping.mayMeetBound?.(step) !== true;
+    remembers && step < stepping.steps.length && purity.ofStep(instances?.[step]?.index);
   const observerOf = (spec?: MachineSpec): StepObservation['observer'] =>
     once(() => {
       const observed = observedMachine(spec);

@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { except, fieldOf, sameValue } from '../../../runtime/tla/index.ts';
+import { except, fieldOf, hashOf, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
 import { DID_NOT_RUN } from '../branches.ts';
 import type { SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
@@ -8,6 +8,8 @@ import { MappedReference } from './reference.ts';
 import type { Target } from './reference.ts';
 import { SectionRunner, failureOf } from './section-runner.ts';
 import type { RunnerProcess, RunnerStep, SlotValuesSink } from './section-runner.ts';
+
+const MOST_SEARCHES = 1 << 12;
 
 interface Bound {
   readonly part: Target;
@@ -33,6 +35,8 @@ export class BoundedRunner extends SectionRunner {
   /** The constant values that the code at a label mentions. */
   private readonly constantsAt: (label: string) => readonly Value[];
   private readonly constants: (readonly Value[] | undefined)[] = [];
+  /** The results of recent searches for a span of time, by the hash of all that they depend on. */
+  private readonly searches = new Map<number, { readonly key: Value; readonly isFound: boolean }>();
 
   constructor(
     constantsAt: BoundedRunner['constantsAt'],
@@ -111,10 +115,20 @@ export class BoundedRunner extends SectionRunner {
     if (ends.length === 0) return false;
     const constants = (this.constants[step.number] ??= this.constantsAt(state[process.pcSlot] as string));
     const { sharedSize, declarations } = this.machine.layout;
-    const own = state.slice(process.base, process.base + (declarations[process.declaration]?.size ?? 0));
-    return likelyTimes(Math.min(...ends), [...own, ...state.slice(0, sharedSize)], constants).some((time) =>
+    const reached = this.stateWith(state, bounds, 'reached');
+    const own = reached.slice(process.base, process.base + (declarations[process.declaration]?.size ?? 0));
+    const variables = [...own, ...reached.slice(0, sharedSize)];
+    // Of other processes, an archetype can see only whether they have ended.
+    const ended = this.processes.map(({ pcSlot }) => state[pcSlot] === 'Done');
+    const key = makeTupleFrom([step.number, known.join(';'), bounds.length, ...ended, ...variables]);
+    const place = hashOf(key) & (MOST_SEARCHES - 1);
+    const earlier = this.searches.get(place);
+    if (earlier !== undefined && sameValue(earlier.key, key)) return earlier.isFound;
+    const isFound = likelyTimes(Math.min(...ends), variables, constants).some((time) =>
       gains(bounds.map((bound) => passedAt(bound, time))),
     );
+    this.searches.set(place, { key, isFound });
+    return isFound;
   }
 
   private boundsOf(step: RunnerStep, accessed: readonly (() => readonly [Target, Value])[]): Bound[] {

@@ -52,6 +52,7 @@ export class OwnSteps {
       pcSlots: algorithm.pcSlots,
       stepAt: (process, label) => algorithm.stepAt(process, label),
       writesOf: (step) => (step < first ? algorithm.writesOf(step) : slots),
+      mayMeetBound: (step) => step < first && algorithm.mayMeetBound?.(step) === true,
       initialStates: (visit) => algorithm.initialStates(visit),
       successorsOf: (state, step, sink) =>
         step < first ? algorithm.successorsOf(state, step, sink) : this.take(state, step, sink),

@@ -1,4 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from '../branches.ts';
 import type { Stepping } from '../machine/section-runner.ts';
 import { StepFailure } from '../model.ts';
 import type { Profiler } from '../profiler.ts';
@@ -36,6 +37,8 @@ export class RememberedSteps {
   /** The root of a step's diagram is the number of the step. */
   private readonly decisions: Decisions;
   private readonly policies: readonly CachePolicy[];
+  /** By step. Observed code does not meet bounds, so such a step runs again if it is blocked. */
+  private readonly mayMeetBound: readonly boolean[];
   /** Indexed by the answer of a diagram. The first is that of a blocked step. */
   private readonly outcomes: (readonly Outcome[])[] = [[]];
 
@@ -46,6 +49,7 @@ export class RememberedSteps {
     this.out = out;
     this.inflater = new Inflater(rows);
     this.decisions = new Decisions(rows.size);
+    this.mayMeetBound = runner.steps.map((_, step) => runner.mayMeetBound?.(step) === true);
     this.policies = runner.steps.map((_, step) => {
       this.decisions.add();
       const policy = new CachePolicy(observationPrices, Math.floor(EARLY_MISSES / runner.steps.length));
@@ -65,6 +69,7 @@ export class RememberedSteps {
     policy.found();
     const outcomes = this.outcomes[answer] as readonly Outcome[];
     for (let index = 0; index < outcomes.length; index += 1) this.give(outcomes[index] as Outcome);
+    if (this.mayMeetBound[step] === true && isBlocked(outcomes)) this.finish(step, row);
   }
 
   /** Runs the generated code unobserved, and gives the successors that an earlier attempt did not get to. */
@@ -107,9 +112,16 @@ export class RememberedSteps {
       return this.finish(step, row);
     }
     const footprint = outcomes.length <= MOST_OUTCOMES && decisions.hasRoom ? machine.footprint() : undefined;
-    if (footprint === undefined) return;
-    for (const { words } of outcomes) for (const word of words) this.rows.heap.pin(word);
-    const answer = outcomes.length === 0 ? 0 : this.outcomes.push(outcomes) - 1;
-    if (!decisions.learn(step, footprint.parts, footprint.words, answer)) policy.giveUp();
+    if (footprint !== undefined) {
+      for (const { words } of outcomes) for (const word of words) this.rows.heap.pin(word);
+      const answer = outcomes.length === 0 ? 0 : this.outcomes.push(outcomes) - 1;
+      if (!decisions.learn(step, footprint.parts, footprint.words, answer)) policy.giveUp();
+    }
+    if (this.mayMeetBound[step] === true && isBlocked(outcomes)) this.finish(step, row);
   }
+}
+
+/** Waits come last. */
+function isBlocked([first]: readonly Outcome[]): boolean {
+  return first === undefined || first.branches === DID_NOT_RUN;
 }
