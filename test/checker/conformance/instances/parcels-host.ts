@@ -50,6 +50,7 @@ export async function openDepot(
   const parcels = await node.instances('parcel', newAParcel, {
     ...options,
     constants,
+    waive: hasLedger ? [] : ['ledger'],
     params: () => ({
       api: node.endpoint(),
       charge: node.task(charge, { timeoutMilliseconds: 200 }),
