@@ -6,7 +6,8 @@ import type { CheckedModel } from './checked-model.ts';
 import type { Counterexample } from './counterexample.ts';
 import { finiteBehaviour } from './counterexample.ts';
 import { Emptiness } from './emptiness.ts';
-import { holdsByExcuse } from './excuses.ts';
+import { excuseOf } from './excuses.ts';
+import type { Excuse } from './excuses.ts';
 import type { MemoryWatch } from './product.ts';
 import { LeafFailure, STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
@@ -22,8 +23,7 @@ export type PropertyVerdict =
       readonly kind: 'holds';
       readonly property: TemporalProperty;
       readonly notes: readonly VacuityNote[];
-      /** See `holdsByExcuse`. */
-      readonly isExcused?: boolean;
+      readonly excuse?: Excuse | undefined;
     }
   | {
       readonly kind: 'violated';
@@ -112,7 +112,7 @@ function* checkProperty(
       kind: 'holds',
       property,
       notes,
-      isExcused: yield* holdsByExcuse(emptiness, property.formula, assumed),
+      excuse: yield* excuseOf(emptiness, property.formula, assumed),
     };
   } catch (error) {
     if (!(error instanceof LeafFailure)) throw error;

@@ -8,43 +8,52 @@ import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
 
 /**
- * True if a conjunct fails without its excuse, and no step reaches its goal. Most properties need their excuse in some
- * behaviour, since a wait may begin at the end of time. That alone is not worth a note.
+ * How a property depends on its excuse. With `only`, no step reaches its goal. With `borrowed`, a process is excused
+ * because another might unblock it later, which no state shows.
  */
-export function* holdsByExcuse(emptiness: Emptiness, formula: Formula, assumed: Term): Work<boolean> {
+export type Excuse = 'only' | 'borrowed';
+
+/** Most properties need their excuse in some behaviour, since a wait may begin at the end of time. That gives undefined. */
+export function* excuseOf(emptiness: Emptiness, formula: Formula, assumed: Term): Work<Excuse | undefined> {
   if (formula.kind === 'and') {
+    let excuse: Excuse | undefined;
     for (const operand of formula.operands)
-      if (yield* holdsByExcuse(emptiness, operand, assumed)) return true;
-    return false;
+      if (excuse !== 'only') excuse = (yield* excuseOf(emptiness, operand, assumed)) ?? excuse;
+    return excuse;
   }
-  const strict = withoutExcuses(formula);
-  if (strict === formula) return false;
   const { table } = emptiness;
+  const violationOf = (stricter: Formula): Work<unknown> =>
+    emptiness.behaviourOf(table.and([table.not(termOf(table, stricter)), assumed]));
+  const strict = withLeaves(formula, ({ unexcused }) => unexcused);
+  const own = withLeaves(formula, ({ withOwnExcuses }) => withOwnExcuses?.());
   try {
-    if (yield* comesTrue(emptiness, termOf(table, goalOf(strict)))) return false;
-    return (
-      (yield* emptiness.behaviourOf(table.and([table.not(termOf(table, strict)), assumed]))) !== undefined
-    );
+    const lacksGoal = strict !== formula && !(yield* comesTrue(emptiness, termOf(table, goalOf(strict))));
+    if (lacksGoal && (yield* violationOf(strict)) !== undefined) return 'only';
+    return own !== formula && (yield* violationOf(own)) !== undefined ? 'borrowed' : undefined;
   } catch (error) {
     // The excuse guarded the rest of its predicate, so nothing has been shown.
-    if (error instanceof LeafFailure) return false;
+    if (error instanceof LeafFailure) return undefined;
     throw error;
   }
 }
 
-/** Returns the same object if there are none. */
-function withoutExcuses(formula: Formula): Formula {
-  if (formula.kind === 'state') return formula.unexcused ?? formula;
+/** Returns the same object if no leaf is replaced. */
+function withLeaves(
+  formula: Formula,
+  replace: (leaf: Extract<Formula, { kind: 'state' }>) => Formula | undefined,
+): Formula {
+  const inner = (part: Formula): Formula => withLeaves(part, replace);
+  if (formula.kind === 'state') return replace(formula) ?? formula;
   if ('operand' in formula) {
-    const operand = withoutExcuses(formula.operand);
+    const operand = inner(formula.operand);
     return operand === formula.operand ? formula : { ...formula, operand };
   }
   if ('left' in formula) {
-    const [left, right] = [withoutExcuses(formula.left), withoutExcuses(formula.right)];
+    const [left, right] = [inner(formula.left), inner(formula.right)];
     return left === formula.left && right === formula.right ? formula : { ...formula, left, right };
   }
   if (!('operands' in formula)) return formula;
-  const operands = formula.operands.map(withoutExcuses);
+  const operands = formula.operands.map(inner);
   return operands.every((each, index) => each === formula.operands[index])
     ? formula
     : { ...formula, operands };

@@ -99,11 +99,20 @@ export class Excuses {
       case 'state': {
         const test = formula.holdsOnValues;
         if (test === undefined || at.goal === 'none') return formula;
-        const holds = (state: State): boolean =>
-          formula.holds(state) === at.wanted && this.isJustified(test, state, at) ? at.wanted : !at.wanted;
+        let hasBorrowed = false;
+        const holdsIf =
+          (mayBorrow: boolean) =>
+          (state: State): boolean => {
+            const grounds = formula.holds(state) === at.wanted ? this.groundsOf(test, state, at) : 'none';
+            hasBorrowed ||= grounds === 'borrowed';
+            return (grounds === 'own' || (mayBorrow && grounds === 'borrowed')) === at.wanted;
+          };
+        const holds = holdsIf(true);
         return {
           ...formula,
           holds,
+          withOwnExcuses: () =>
+            hasBorrowed ? { ...formula, holds: holdsIf(false), isUntouched: undefined } : undefined,
           isOverruled: (state) => holds(state) !== formula.holds(state),
           isUntouched: undefined,
         };
@@ -126,24 +135,34 @@ export class Excuses {
     }
   }
 
-  /** False if the predicate has its wanted value only because of a clock that holds up nobody who matters to it. */
-  private isJustified(test: Test, state: State, { wanted, goal, conjunct }: Position): boolean {
+  /**
+   * Why the predicate has its wanted value. `none` if that takes a clock which holds up nobody who matters to it, and
+   * `borrowed` if the clock only holds up a process that might unblock such a one.
+   */
+  private groundsOf(
+    test: Test,
+    state: State,
+    { wanted, goal, conjunct }: Position,
+  ): 'own' | 'borrowed' | 'none' {
     const { rows } = this.engine;
     const hasTimeLeft = (clock: Value): boolean => withTimeLeft(clock) === clock;
-    if ([...this.clocks].every((slot) => hasTimeLeft(rows.valueIn(asRow(state), slot)))) return true;
+    if ([...this.clocks].every((slot) => hasTimeLeft(rows.valueIn(asRow(state), slot)))) return 'own';
     const values = rows.valuesOf(asRow(state));
     const early = values.map((value, slot) => (this.clocks.has(slot) ? withTimeLeft(value) : value));
     const read = new Set<number>();
-    if (this.observed(test, early, read) === wanted) return true;
+    if (this.observed(test, early, read) === wanted) return 'own';
     // In `<>Done \/ <>TimeIsUp(clock)`, the excuse stands alone.
     if (read.size === 0)
       for (const { holdsOnValues = test } of predicatesIn(conjunct))
         this.observed(holdsOnValues, early, read);
-    if (read.size === 0) return true;
-    const excused = this.parts.spec.context.with({ output: () => undefined }, () =>
-      this.withAwaitedEnds(early, values, read, goal === 'lasting'),
-    );
-    return this.observed(test, excused, read) === wanted;
+    if (read.size === 0) return 'own';
+    const isExcused = (mayBorrow: boolean): boolean => {
+      const excused = this.parts.spec.context.with({ output: () => undefined }, () =>
+        this.withAwaitedEnds(early, values, read, goal === 'lasting', mayBorrow),
+      );
+      return this.observed(test, excused, new Set()) === wanted;
+    };
+    return isExcused(false) ? 'own' : isExcused(true) ? 'borrowed' : 'none';
   }
 
   /** `early` with the clocks of `values` that hold up a change to one of the `slots`. */
@@ -152,6 +171,7 @@ export class Excuses {
     values: SlotValues,
     slots: Set<number>,
     isLasting: boolean,
+    mayBorrow: boolean,
   ): SlotValues {
     let result = early;
     const asked = new Set<RunnerProcess>();
@@ -164,6 +184,7 @@ export class Excuses {
         // A loop may look at the time in only one of its steps.
         for (const clock of isLasting && !attempt.isBlocked ? clocksOf(process) : [])
           result = result.with(clock.slot, values[clock.slot] as Value);
+        if (!mayBorrow) continue;
         const used = this.used.get(process);
         for (const each of used && attempt.isBlocked ? attempt.slots : (used ?? values.keys()))
           slots.add(each);

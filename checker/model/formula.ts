@@ -21,6 +21,8 @@ type FormulaNode =
       holds(state: State): boolean;
       /** The same with FALSE for `TimeIsUp`, if it uses that. */
       readonly unexcused?: Formula | undefined;
+      /** The same without the excuses that a blocked process takes from others. Undefined if it has needed none so far. */
+      readonly withOwnExcuses?: () => Formula | undefined;
       /** True if it has another value than its text, because TimeIsUp does not count. See excuses.ts. */
       readonly isOverruled?: (state: State) => boolean;
       /** The same, with the generated code. */

@@ -333,12 +333,16 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
         )
       : [],
   );
-  const excused = verdicts
-    .filter((verdict) => verdict.kind === 'holds' && verdict.isExcused === true)
-    .map(
-      ({ property }) =>
-        `Property ${property.name} holds only through TimeIsUp: no step reaches its goal before the clock ends`,
-    );
+  const excuses = {
+    only: 'holds only through TimeIsUp: no step reaches its goal before the clock ends',
+    borrowed:
+      'assumes, through TimeIsUp, that a process which waits for a later time will then unblock another',
+  };
+  const excused = verdicts.flatMap((verdict) =>
+    verdict.kind === 'holds' && verdict.excuse !== undefined
+      ? `Property ${verdict.property.name} ${excuses[verdict.excuse]}`
+      : [],
+  );
   return [...given.map((warning) => warnings[warning]), ...vacuous, ...excused];
 }
 

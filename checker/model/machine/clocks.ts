@@ -14,7 +14,12 @@ export function clocksOf({ references }: RunnerProcess): readonly MappedReferenc
     .filter((each) => each.builtIn === 'Clock');
 }
 
-export function asClock(value: Value): { readonly now: number; readonly end: number } | undefined {
+interface Times {
+  readonly now: number;
+  readonly end: number;
+}
+
+export function asClock(value: Value): Times | undefined {
   if (!(value instanceof TlaRecord)) return undefined;
   const [now, end] = [value.get('now'), value.get('end')];
   return typeof now === 'number' && typeof end === 'number' ? { now, end } : undefined;
@@ -37,10 +42,19 @@ export function laterClocks(value: Value): readonly Value[] {
 
 /** A variable in which TimeIsUp holds for no clock. It is the same object if that was so before. */
 export function withTimeLeft(value: Value): Value {
-  const clock = asClock(value);
-  if (clock !== undefined) return clock.now === clock.end ? except(value, 'end', clock.end + 1) : value;
+  return withClocks(value, (clock, { now, end }) => (now === end ? except(clock, 'end', end + 1) : clock));
+}
+
+/** A variable whose clocks all stand `delay` after their ends. */
+export function pastEnd(value: Value, delay: number): Value {
+  return withClocks(value, (clock, { end }) => except(except(clock, 'now', end + delay), 'end', end + delay));
+}
+
+function withClocks(value: Value, change: (clock: Value, times: Times) => Value): Value {
+  const times = asClock(value);
+  if (times !== undefined) return change(value, times);
   return entriesOf(value).reduce((whole: Value, [key, part]) => {
-    const changed = withTimeLeft(part);
+    const changed = withClocks(part, change);
     return changed === part ? whole : except(whole, key, changed);
   }, value);
 }

@@ -8,6 +8,7 @@ import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 import type { ModelBound } from './bounds.ts';
 import { boundsOf, withRestart } from './bounds.ts';
+import { closingWaitNotes } from './closing-waits.ts';
 import type { Gap } from './gaps.ts';
 import { gapsOf, groupedBy } from './gaps.ts';
 import type { Effort } from './scout.ts';
@@ -53,7 +54,8 @@ export function reachedBy(
     return needsBound && bounds.length === 0 ? [] : [{ kind, label, text, place: placeOf(span), bounds }];
   });
   const doubt = 'Some branches may never have run: the version that saved this search did not record them';
-  return { unreached, notes: [...notesOf(unreached), ...(branches === undefined ? [doubt] : [])] };
+  const late = beyond(model, () => closingWaitNotes(model, { ...time, depth })) ?? [];
+  return { unreached, notes: [...notesOf(unreached), ...late, ...(branches === undefined ? [doubt] : [])] };
 }
 
 function causesOf(
@@ -61,12 +63,10 @@ function causesOf(
   gaps: readonly Gap[],
   effort: Effort,
 ): ReadonlyMap<Gap, readonly ModelBound[]> {
-  const { parts, impurities, context } = searched;
-  // Steps outside the model must not write files or registers.
-  const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
-  if (gaps.length === 0 || uses.some(({ operator }) => !harmless.has(operator))) return new Map();
+  if (gaps.length === 0) return new Map();
   const search = (): ReadonlyMap<Gap, readonly ModelBound[]> => {
-    const copy = boundsOf(searched).length === 0 ? undefined : newModel({ ...parts, profiler: undefined });
+    const copy =
+      boundsOf(searched).length === 0 ? undefined : newModel({ ...searched.parts, profiler: undefined });
     const causes = new Map(copy && new Scout(copy, gaps, effort).search());
     const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
     const crashing = others.length === 0 ? undefined : withRestart(searched);
@@ -74,6 +74,13 @@ function causesOf(
       ? causes
       : new Map([...causes, ...new Scout(crashing, others, effort, 'restarts').search()]);
   };
+  return beyond(searched, search) ?? new Map();
+}
+
+/** Takes steps outside the model, in silence. Undefined if they could write files or registers. */
+function beyond<Result>({ impurities, context }: ExecutableModel, search: () => Result): Result | undefined {
+  const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
+  if (uses.some(({ operator }) => !harmless.has(operator))) return undefined;
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 

@@ -180,6 +180,30 @@ describe('time', () => {
     expect(await resultOf(timed(body), ends)).toBe('ok');
   });
 
+  it.each([
+    ['await r < 1000', true],
+    [tla`x := r; b: await r \in x..(x + 3)`, true],
+    ['await r >= 2', false],
+    [tla`await (r \div 3600) % 24 = 0`, false],
+  ])('says whether only its end keeps a wait open: %s', async (body, isNamed) => {
+    const { result, notes } = await check(timed(body), { properties: [ends] });
+    expect([result, notes.join().includes('comes too late')]).toEqual(['ok', isNamed]);
+  });
+
+  it.each([
+    ['await ready[1]', true],
+    ['await ready[1] \\/ clock > 9', false],
+  ])('says whether an excuse comes from another process: %s', async (wait, isNamed) => {
+    const block = tla`archetype A(ref ready[_], ref clock) { a: ${wait} }
+      archetype B(ref ready[_], ref clock) variables due = 1; { b: while (TRUE) { await clock >= due; due := clock + 1; ready[2] := TRUE } }
+      variables flags \in [1..2 -> BOOLEAN], v = NewClock(2);
+      fair process (P = 1) == instance A(ref flags[_], ref v) mapping v via Clock;
+      fair process (Q = 2) == instance B(ref flags[_], ref v) mapping v via Clock;`;
+    expect((await check(block, { properties: [ends] })).notes.join().includes('unblock another')).toBe(
+      isNamed,
+    );
+  });
+
   it('excuses a process that waits for one that waits for its end', async () => {
     const block = tla`archetype A(ref ready) { a: await ready }
       archetype B(ref ready, ref clock) { b: await clock > 9; c: ready := TRUE }

@@ -19,7 +19,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'time-excuses-all',
     promise: 'The end of time excuses only a process that waits for it.',
     file: 'checker/model/excuses.ts',
-    edit: ['this.observed(test, excused, read)', 'this.observed(test, values, read)'],
+    edit: ['this.observed(test, excused, new Set())', 'this.observed(test, values, read)'],
     caughtBy: [['checker/model/waits.test.ts', 'excuses only a process that waits for its end: %s']],
   },
   {

@@ -252,7 +252,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'excuse-unnoticed',
     promise: 'An ok says if a property holds only through TimeIsUp.',
     file: 'checker/liveness/excuses.ts',
-    edit: ['formula.unexcused ?? formula', 'formula'],
+    edit: ['replace(formula) ?? formula', 'formula'],
     caughtBy: [['checker/report/unreached.test.ts', 'gets a note if only the excuse comes true: %s']],
   },
   {
