@@ -60,7 +60,7 @@ export async function explain(seed: number, found: Difference): Promise<string> 
   return [
     `make random-systems SEED=${seed} COUNT=1`,
     specText(system),
-    `Nodes: ${system.nodes.length}. Restarts: ${system.restarts}. ${places.join(', ')}.`,
+    `${system.variables.map(({ name, kind }) => `${name}: ${kind}. `).join('')}Nodes: ${system.nodes.length}. Restarts: ${system.restarts}. ${places.join(', ')}.`,
     `${found.kind}: ${text}`,
   ].join('\n');
 }

@@ -41,12 +41,15 @@ export class Host {
   /** The resources that the host creates itself, by variable. */
   private readonly own = new Map<string, rt.Resource>();
   private readonly isSlow: boolean;
+/** Its first sections are far apart, so that faults and messages come between them. */
+private readonly dawdles: boolean;
   private readonly prefersNoAddress: boolean;
   private leadMilliseconds = 0;
 
   constructor(system: System, program: Program, id: number, random: () => number) {
     [this.system, this.program, this.id, this.random] = [system, program, id, random];
-    this.isSlow = random() < 0.4;
+    this.isSlow = random() < 0.5;
+this.dawdles = random() < 0.5;
     this.prefersNoAddress = random() < 0.5;
   }
 
@@ -95,7 +98,8 @@ export class Host {
       const commits = turns.get(context) ?? 0;
       this.contexts.set(context.self as number, context);
       context.afterSection(() => turns.set(context, commits + 1));
-      return delayBefore(context) + (commits > 12 ? 2 * unitMilliseconds * this.random() : 0);
+      const waits = commits > 12 || (this.dawdles && clock.nowMilliseconds() < 5 * unitMilliseconds);
+return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0);
     };
   }
 

@@ -52,7 +52,7 @@ const timer: Kind = {
 };
 const output: Kind = { reach: 'process', weight: 3, grows: true, initial: () => '<<>>', write };
 const mailbox: Kind = {
-  ...{ reach: 'all', weight: 3, hasIndex: true, isQueue: true, grows: true },
+  ...{ reach: 'all', weight: 2, hasIndex: true, isQueue: true, grows: true },
   initial: () => 'NewMailboxes(1..3)',
   read: ({ at }, name) => [`${at}[self]`, name],
   write: ({ at, peer }, bit) => `${at}[${peer}] := ${bit};`,
@@ -70,7 +70,7 @@ export const ownMacros: Readonly<Record<string, string>> = {
 export const kinds: Readonly<Record<KindName, Kind>> = {
   // No test tells apart two times of one unit, or two after the model's end. So the model covers every run.
   Clock: {
-    ...{ reach: 'node', weight: 7, initial: () => 'NewClock(2)' },
+    ...{ reach: 'node', weight: 10, initial: () => 'NewClock(2)' },
     read({ at, pick }, name) {
       const [source, time] = pick([
         [at, name],
@@ -84,7 +84,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   Timer: timer,
   ElectionTimer: timer,
   Endpoint: {
-    ...{ reach: 'all', weight: 6, initial: () => `NewEndpoint({0, 1}, ${mostRequests})` },
+    ...{ reach: 'all', weight: 5, initial: () => `NewEndpoint({0, 1}, ${mostRequests})` },
     read: ({ at, id, variant }, name) => [
       at,
       `${name}.request`,
@@ -153,7 +153,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
       `${at} := ${variant % 3 === 0 ? 1 : `${pick(['Add', 'Add', 'Remove'])}Element(${bit})`};`,
   },
   Nested: {
-    ...{ reach: 'node', weight: 6, macro: nestedMacro },
+    ...{ reach: 'node', weight: 8, macro: nestedMacro },
     initial: (variant) => (nestedMacro(variant) === 'Timer' ? 'NewTimer' : '0'),
     read: ({ at, variant }, name) => [at, nestedMacro(variant) === 'Timer' ? bitOf(name) : name],
     write,

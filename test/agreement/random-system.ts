@@ -13,6 +13,9 @@ const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
   new Array<KindName>(weight).fill(name as KindName),
 );
 
+const compounds = ['either', 'if', 'with'] as const;
+type Construct = (typeof compounds)[number] | 'access' | 'assignment';
+
 interface Scope {
   readonly id: number;
   /** The bits that enclosing statements have read or chosen, the innermost first. */
@@ -35,11 +38,14 @@ class Writer {
   /** One in this many reads and choices has a guard. */
   private readonly guardOdds: number;
   private readonly hasAssertions: boolean;
-  private names = 0;
+  /** Each system has much of one construct, since an even mix seldom nests or repeats any. */
+private readonly favourite: Construct | 'loop';
+private names = 0;
 
   constructor(draw: Draw) {
     this.draw = draw;
-    this.guardOdds = this.pick([2, 3, 12]);
+    this.guardOdds = this.pick([2, 2, 3, 12]);
+this.favourite = this.pick(['access', 'either', 'with', 'loop']);
     this.hasAssertions = draw(7) === 0;
   }
 
@@ -48,13 +54,13 @@ class Writer {
     const ids = [1, 2, 3].slice(0, pick([1, 1, 2, 2, 2, 2, 3]));
     const processes = ids.map((id) => ({
       id,
-      node: pick([1, id]),
+      node: pick([1, 1, id, id, id]),
       life: pick(['volatile', 'volatile', 'volatile', 'durable', 'durable', 'instance'] as const),
       hasTwin: id === 1 && ids.length < 3 && draw(5 * ids.length) === 0,
       hasParameter: draw(4) === 0,
       sections: [] as Section[],
     }));
-    for (let count = pick([2, 2, 3, 3, 4]); this.users.size < count; ) this.addVariable(processes);
+    for (let count = pick([1, 2, 2, 3, 3, 4]); this.users.size < count; ) this.addVariable(processes);
     const turns = [...processes, ...Array.from({ length: 1 + draw(2) }, () => pick(processes))];
     for (const { id, sections } of turns) sections.push(this.section(id, `s${id}_${sections.length}`));
     const variables = [...this.users.keys()];
@@ -74,7 +80,9 @@ class Writer {
   /** Adds none if the manual rules out the one that it draws. */
   private addVariable(processes: readonly Process[]): void {
     const { draw, pick, users } = this;
-    const kind = pick(weightedKinds);
+    // Several processes that share nothing would only multiply the states.
+const mustJoin = users.size === 0 && processes.length > 1 && draw(3) > 0;
+const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'].includes(kinds[name].reach)));
     const { reach, hasIndex, second } = kinds[kind];
     const isSingle = kind === 'Replicated' || kind === 'Clock' || kind === 'Endpoint';
     if (isSingle && [...users.keys()].some((other) => other.kind === kind)) return;
@@ -89,7 +97,7 @@ class Writer {
       process: [first],
       node: able.filter(({ node }) => node === first.node),
       replicas: able.filter((one) => one === able.find(({ node }) => node === one.node)),
-      all: kind === 'Endpoint' && draw(2) === 0 ? [first] : able,
+      all: !hasIndex && draw(3) === 0 ? [first] : able,
     }[reach];
     const forms: Variable['form'][] = reach === 'process' && first.hasTwin && !hasIndex ? [] : ['global', 'global'];
     const mayBeOwn = !hasIndex && !second && !['Replicated', 'Crdt', 'Nested'].includes(kind);
@@ -102,7 +110,7 @@ class Writer {
   private section(id: number, label: string): Section {
     const scope = { id, bits: [], depth: 2, isRepeated: false };
     const retry = this.draw(3) === 0 ? this.retry(id) : undefined;
-    const body = retry ?? (this.draw(7) === 0 ? [this.loop(scope, label)] : this.block(scope));
+    const body = retry ?? (this.draw(this.favourite === 'loop' ? 2 : 12) === 0 ? [this.loop(scope, label)] : this.block(scope));
     this.filled.push(...this.filling.splice(0));
     return { label, body, isCalled: this.draw(8) === 0 };
   }
@@ -130,14 +138,13 @@ class Writer {
     const { draw, pick } = this;
     const inner = (): Block => this.block({ ...scope, depth: scope.depth - 1 });
     if (this.hasAssertions && draw(5) === 0) return statement(`assert ${this.test(scope)};`);
-    switch (draw(scope.depth > 0 ? 10 : 2)) {
-      case 1:
+    switch (this.construct(scope)) { case 'assignment':
         return this.assignment(scope);
-      case 2:
+      case 'either':
         return statement(`${pick(['', '', fair])}either { § } or { § };`, inner(), inner());
-      case 3:
+      case 'if':
         return statement(`if (${this.test(scope)}) { § } else { § };`, inner(), inner());
-      case 4: {
+      case 'with': {
         const [name, bit] = [this.newName(), this.operand(scope)];
         const set = pick([`${bit}..1`, `{0, 1 - ${bit}}`, tla`{n \in {0, 1} : n >= ${bit}}`]);
         return statement(tla`with (${name} \in ${set}) { § };`, this.using(scope, name));
@@ -147,7 +154,15 @@ class Writer {
     }
   }
 
-  private access(scope: Scope): Statement | undefined {
+  private construct({ depth, bits, isRepeated }: Scope): Construct {
+const { draw, pick, favourite } = this;
+if (depth <= 0) return pick(['access', 'access', 'assignment']);
+if (favourite !== 'loop' && draw(4) < (bits.length > 0 ? 3 : 1)) return favourite;
+if (draw(isRepeated ? 2 : 12) === 0) return 'assignment';
+return draw(5) === 0 ? pick(compounds) : 'access';
+}
+
+private access(scope: Scope): Statement | undefined {
     const { draw, pick, filled } = this;
     const { id } = scope;
     const variables = this.variablesOf(id);
