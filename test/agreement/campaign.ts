@@ -10,13 +10,15 @@ import type { System } from './system.ts';
 
 export const systemOf = (seed: number): System => randomSystem(drawFrom(seed));
 
-function pairsOf(names: readonly string[]): readonly string[] {
+export function pairsOf(names: readonly string[]): readonly string[] {
   return names.flatMap((one) => names.filter((other) => one < other).map((other) => `${one} and ${other}`));
 }
 
 export function resourcesOf(system: System): readonly string[] {
   const parameters = system.processes.flatMap((process) => parametersOf(system, process));
-  return [...new Set(parameters.map(({ macro, variable }) => (variable.kind === 'Nested' ? 'Nested' : macro)))].sort();
+  return [
+    ...new Set(parameters.map(({ macro, variable }) => (variable.kind === 'Nested' ? 'Nested' : macro))),
+  ].sort();
 }
 
 export class Campaign {

@@ -55,7 +55,9 @@ class Comparison {
     const trials: Trial[] = [];
     await inSandbox(async () => {
       for (let run = 0; run < runsPerSystem; run += 1)
-        trials.push(await new Trial(system, program, seed * runsPerSystem + run, quietMilliseconds).execute());
+        trials.push(
+          await new Trial(system, program, seed * runsPerSystem + run, quietMilliseconds).execute(),
+        );
     });
     if (model.extent === 'whole') model.lookUp(trials.map(({ facts }) => facts));
     const verdict = model.extent === 'too large' ? model.extent : (await model.verdict()).result;
@@ -67,26 +69,44 @@ class Comparison {
   /** A model with several violations may show another one first. */
   private async ofReduction(verdict: Compared['verdict']): Promise<Difference | undefined> {
     const { model } = this;
-    const other = (await model.reducedVerdicts()).find(({ result }) => (model.extent === 'fails' ? result === 'ok' : result !== verdict));
-    return other && { kind: 'reduced', text: `The verdict is ${verdict}, but ${other.result} with --reduce.` };
+    const other = (await model.reducedVerdicts()).find(({ result }) =>
+      model.extent === 'fails' ? result === 'ok' : result !== verdict,
+    );
+    return (
+      other && { kind: 'reduced', text: `The verdict is ${verdict}, but ${other.result} with --reduce.` }
+    );
   }
 
   private async ofRun(trial: Trial, verdict: Compared['verdict']): Promise<Difference | undefined> {
     const { model } = this;
-    const { outcome, facts, complaints: [complaint] } = trial;
+    const {
+      outcome,
+      facts,
+      complaints: [complaint],
+    } = trial;
     const { problem } = outcome;
     const reader = new LogReader();
     const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
-    const isCovered = model.extent === 'whole' && !exceedsBounds(trial, logs);
+    const failure = logs.flatMap(({ stops }) => stops).find(({ reason }) => reason === 'failure');
+    const isCovered =
+      model.extent === 'whole' && !exceedsBounds(trial, logs, (problem ?? failure) !== undefined);
     if (problem !== undefined)
-      return isCovered || problem.code !== 'NODE_FAILED' ? { kind: 'fails', text: problem.message } : undefined;
+      return isCovered || problem.code !== 'NODE_FAILED'
+        ? { kind: 'fails', text: problem.message }
+        : undefined;
+    // A crash may come before the node has reported its failure.
+    if (failure !== undefined) return isCovered ? { kind: 'fails', text: failure.message } : undefined;
     if (complaint !== undefined) return { kind: complaint[0], text: complaint[1] };
-    const report = outcome.sections === 0 ? undefined : validateRun(this.specFor(trial), logs, { strict: true, restarts: {} });
+    const report =
+      outcome.sections === 0
+        ? undefined
+        : validateRun(this.specFor(trial), logs, { strict: true, restarts: {} });
     if (report !== undefined && report.result !== 'conforms' && report.result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (!isCovered) return undefined;
     this.ends += 1;
-    if (!(await model.mayEndWith(facts))) return { kind: trial.end, text: 'No fair behaviour of the model ends so.' };
+    if (!(await model.mayEndWith(facts)))
+      return { kind: trial.end, text: 'No fair behaviour of the model ends so.' };
     if (trial.end === 'stuck' && verdict === 'ok' && model.checksDeadlock)
       return { kind: 'deadlock', text: 'The program is stuck, but the model has no deadlock.' };
     return undefined;
@@ -95,7 +115,9 @@ class Comparison {
   /** Only a crash can make the model's outputs and calls differ from the logged ones. */
   private specFor({ limits, outcome }: Trial): TraceSpec {
     const { system, specs } = this;
-    const invariant = ['TRUE', ...new Set(outcome.sightings.faults.includes('crash') ? limits : [])].join(' /\\ ');
+    const invariant = ['TRUE', ...new Set(outcome.sightings.faults.includes('crash') ? limits : [])].join(
+      ' /\\ ',
+    );
     const constants = Object.entries({ ...times, Twins: twinsText(system) }).map((pair) => pair.join(' = '));
     const spec = specs.get(invariant) ?? {
       source: new Source('Spec.tla', specText(system, `AsTheHostSaw == ${invariant}`)),
@@ -108,7 +130,7 @@ class Comparison {
 }
 
 /** True if the run has read more calls than the model makes. A section that fails may have read any. */
-function exceedsBounds({ calls, outcome }: Trial, logs: readonly Log[]): boolean {
+function exceedsBounds({ calls }: Trial, logs: readonly Log[], hasFailed: boolean): boolean {
   const events = logs.flatMap((log) => log.events).filter(({ isAborted }) => !isAborted);
   return calls.some(({ variable, self }) => {
     const shares = (other: unknown): boolean => variable.form === 'global' || other === self;
@@ -116,12 +138,22 @@ function exceedsBounds({ calls, outcome }: Trial, logs: readonly Log[]): boolean
     const reads = events
       .flatMap(({ context, accesses }) => (shares(context.self) ? accesses : []))
       .filter((access) => access.kind === 'read' && access.variable.endsWith(`.${variable.name}`));
-    return (outcome.problem === undefined ? reads : offered).length > mostRequests;
+    return (hasFailed ? offered : reads).length > mostRequests;
   });
 }
 
-function withRun(difference: Difference | undefined, { facts, outcome, calls }: Trial): Difference | undefined {
-  const requests = calls.map(({ self, request, givesUp }) => `${request} to ${self}${givesUp ? ' (gives up)' : ''}`);
-  const lines = [`The end: ${factsText(facts)}`, `Requests: ${requests.join(', ') || 'none'}`, ...outcome.schedule, ...outcome.output];
+function withRun(
+  difference: Difference | undefined,
+  { facts, outcome, calls }: Trial,
+): Difference | undefined {
+  const requests = calls.map(
+    ({ self, request, givesUp }) => `${request} to ${self}${givesUp ? ' (gives up)' : ''}`,
+  );
+  const lines = [
+    `The end: ${factsText(facts)}`,
+    `Requests: ${requests.join(', ') || 'none'}`,
+    ...outcome.schedule,
+    ...outcome.output,
+  ];
   return difference && { ...difference, text: [difference.text.trimEnd(), ...lines].join('\n') };
 }

@@ -14,7 +14,12 @@ import { idsOf, usersOf } from './system.ts';
 import type { Process, System, Variable } from './system.ts';
 
 export const unitMilliseconds = 100;
-export const times = { Origin: epochMilliseconds, Unit: unitMilliseconds, Latest: epochMilliseconds + 2 * unitMilliseconds, Pause: 30 };
+export const times = {
+  Origin: epochMilliseconds,
+  Unit: unitMilliseconds,
+  Latest: epochMilliseconds + 2 * unitMilliseconds,
+  Pause: 30,
+};
 export const monitorAddress = 'monitor:7000';
 
 const nested = programOf('nested', readFileSync(new URL('nested.tla', import.meta.url), 'utf8'));
@@ -41,15 +46,15 @@ export class Host {
   /** The resources that the host creates itself, by variable. */
   private readonly own = new Map<string, rt.Resource>();
   private readonly isSlow: boolean;
-/** Its first sections are far apart, so that faults and messages come between them. */
-private readonly dawdles: boolean;
+  /** Its first sections are far apart, so that faults and messages come between them. */
+  private readonly dawdles: boolean;
   private readonly prefersNoAddress: boolean;
   private leadMilliseconds = 0;
 
   constructor(system: System, program: Program, id: number, random: () => number) {
     [this.system, this.program, this.id, this.random] = [system, program, id, random];
     this.isSlow = random() < 0.5;
-this.dawdles = random() < 0.5;
+    this.dawdles = random() < 0.5;
     this.prefersNoAddress = random() < 0.5;
   }
 
@@ -69,7 +74,13 @@ this.dawdles = random() < 0.5;
       hosts.get(system.processes.find((one) => one.id === peer)?.node ?? Number(peer))?.address;
     this.own.clear();
     this.slowDown();
-    this.node = await rt.openNode({ self: id, directory: 'data', strict: true, peers, ...(address && { listen: address }) });
+    this.node = await rt.openNode({
+      self: id,
+      directory: 'data',
+      strict: true,
+      peers,
+      ...(address && { listen: address }),
+    });
     for (const variable of system.variables)
       if (variable.kind === 'Replicated' && !usersOf(system, variable).some(({ node }) => node === id))
         await this.node.replicated(variable.name, variable.variant % 2, { replicas: system.nodes });
@@ -79,18 +90,24 @@ this.dawdles = random() < 0.5;
   async standingOf(self: number): Promise<Standing> {
     const stored = await this.instances.get(self)?.get(self);
     const inspected = this.contexts.get(self)?.inspect();
-    const { label, variables } = (stored ?? { ...inspected, ...inspected?.callers.at(-1), label: inspected?.label }) as Standing;
+    const { label, variables } = (stored ?? {
+      ...inspected,
+      ...inspected?.callers.at(-1),
+      label: inspected?.label,
+    }) as Standing;
     return { label: label.split('.').at(-1) as string, variables };
   }
 
   /** Computing takes no time in the simulation. Here time may pass between any two readings, and a busy loop gets slower. */
   private slowDown(): void {
-    const { clock, simulation } = (currentTenant() as SimulatedProcess).environment as Required<rt.Environment>;
+    const { clock, simulation } = (currentTenant() as SimulatedProcess)
+      .environment as Required<rt.Environment>;
     const [{ unixMilliseconds }, { delayBefore }] = [clock as Required<typeof clock>, simulation];
     const turns = new Map<rt.MPCalContext, number>();
     if (this.isSlow)
       clock.unixMilliseconds = () => {
-        if (this.leadMilliseconds < 3 * unitMilliseconds) this.leadMilliseconds += Math.floor(60 * this.random());
+        if (this.leadMilliseconds < 3 * unitMilliseconds)
+          this.leadMilliseconds += Math.floor(60 * this.random());
         return unixMilliseconds() + this.leadMilliseconds;
       };
     simulation.delayBefore = (context) => {
@@ -99,7 +116,7 @@ this.dawdles = random() < 0.5;
       this.contexts.set(context.self as number, context);
       context.afterSection(() => turns.set(context, commits + 1));
       const waits = commits > 12 || (this.dawdles && clock.nowMilliseconds() < 5 * unitMilliseconds);
-return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0);
+      return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0);
     };
   }
 
@@ -107,13 +124,20 @@ return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0)
     const { node, system } = this;
     const { id, life, hasParameter } = process;
     const factory = this.program(`A${id}`);
-    const constants = { ...times, Twins: new Set(system.processes.filter(({ hasTwin }) => hasTwin).flatMap(idsOf)) };
+    const constants = {
+      ...times,
+      Twins: new Set(system.processes.filter(({ hasTwin }) => hasTwin).flatMap(idsOf)),
+    };
     const input = hasParameter ? { [`b${id}`]: 0 } : {};
     const params = (self: number): object =>
       Object.fromEntries(parametersOf(system, process).map((one) => [one.name, this.settingOf(one, self)]));
     if (life === 'instance') {
       const onFailure = (_id: unknown, error: Error): void => currentTenant()?.died(error);
-      const instances = (await node.instances(`p${id}`, factory, { constants, params, onFailure } as never)) as unknown as rt.Instances;
+      const instances = (await node.instances(`p${id}`, factory, {
+        constants,
+        params,
+        onFailure,
+      } as never)) as unknown as rt.Instances;
       for (const self of idsOf(process)) {
         this.instances.set(self, instances);
         await instances.start(self, input);
@@ -122,8 +146,14 @@ return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0)
     }
     for (const self of idsOf(process)) {
       const durable = life === 'durable' && { name: `p${self}` };
-      const { resources } = await node.start(factory, { self, constants, durable, params: { ...params(self), ...input } });
-      for (const [name, resource] of Object.entries(resources)) this.resources.set(`${self} ${name}`, resource as rt.Resource);
+      const { resources } = await node.start(factory, {
+        self,
+        constants,
+        durable,
+        params: { ...params(self), ...input },
+      });
+      for (const [name, resource] of Object.entries(resources))
+        this.resources.set(`${self} ${name}`, resource as rt.Resource);
     }
   }
 
@@ -146,7 +176,8 @@ return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0)
         };
       case 'OutputChannel':
       case 'SingleOutputChannel':
-        return (value: rt.Plain) => void outputs.set(`${self} ${name}`, [...(outputs.get(`${self} ${name}`) ?? []), value]);
+        return (value: rt.Plain) =>
+          void outputs.set(`${self} ${name}`, [...(outputs.get(`${self} ${name}`) ?? []), value]);
       case 'FailureDetector':
         return { monitors: () => monitorAddress };
       case 'FileSystem':
@@ -170,7 +201,10 @@ return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0)
     const params = { kept: rt.newLocalSharedVariable(0), jobs: rt.newChannel(8) };
     return this.node.nested(
       (requests, answers) => [
-        nested('AFront')({ self: 100 * this.id + this.own.size, params: { requests, answers, model, ...params } }),
+        nested('AFront')({
+          self: 100 * this.id + this.own.size,
+          params: { requests, answers, model, ...params },
+        }),
         nested('ABack')({ self: 100 * this.id + this.own.size, params }),
       ],
       { satisfiedModels: [model] },
@@ -187,7 +221,10 @@ return delayBefore(context) + (waits ? 2 * unitMilliseconds * this.random() : 0)
     };
     return rt.newFileSystem(name, {
       read: (path) => node.sleep(1).then(() => files.get(keyOf(path)) ?? '0'),
-      stage: (path, content) => node.sleep(1).then(() => ({ publish: () => publish(path, content), discard: () => Promise.resolve() })),
+      stage: (path, content) =>
+        node
+          .sleep(1)
+          .then(() => ({ publish: () => publish(path, content), discard: () => Promise.resolve() })),
       watch(path, changed) {
         watchers.set(changed, path);
         return () => void watchers.delete(changed);

@@ -32,8 +32,8 @@ export interface Kind {
   readonly hasIndex?: true;
   /** A read waits for an earlier write. */
   readonly isQueue?: true;
-/** A second write fails in the model, which says nothing about the program. */
-readonly isOnce?: true;
+  /** A second write fails in the model, which says nothing about the program. */
+  readonly isOnce?: true;
   /** Writes in a loop would make the model infinite. */
   readonly grows?: true;
   /** The expression that `name` is bound to, a bit that depends on it, and perhaps a statement that must follow. */
@@ -76,7 +76,11 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
         [at, name],
         [`[time |-> ${at}]`, `${name}.time`],
       ] as const);
-      const tests = ['>= Origin + Unit', '>= Origin + 2 * Unit', tla`\in (Origin + Unit)..(Origin + 2 * Unit - 1)`];
+      const tests = [
+        '>= Origin + Unit',
+        '>= Origin + 2 * Unit',
+        tla`\in (Origin + Unit)..(Origin + 2 * Unit - 1)`,
+      ];
       return [source, bitOf(`${time} ${pick(tests)}`)];
     },
     write: ({ at, id, pick }) => pick([`due${id} := Later(${at});`, `await ${at} >= due${id};`]),
@@ -97,7 +101,12 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     initial: () => 'NewTask({Ok(1), Failed("refused")})',
     read: ({ at }, name) => [at, bitOf(`${name}.ok`)],
   },
-  InputChannel: { reach: 'process', weight: 3, initial: () => `NewInputChannel({0, 1}, ${mostRequests})`, read },
+  InputChannel: {
+    reach: 'process',
+    weight: 3,
+    initial: () => `NewInputChannel({0, 1}, ${mostRequests})`,
+    read,
+  },
   OutputChannel: output,
   SingleOutputChannel: { ...output, weight: 2, isOnce: true },
   Channel: { reach: 'node', weight: 3, isQueue: true, initial: () => 'NewChannel(2)', read, write },

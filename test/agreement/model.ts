@@ -45,7 +45,9 @@ export class SystemModel {
   async reducedVerdicts(): Promise<readonly CheckReport[]> {
     const models = [this.safety];
     if (this.system.processes.some(({ hasTwin }) => hasTwin))
-      models.push(this.prepare(`${this.claims} SYMMETRY Swaps`, 'Swaps == Permutations(Twins)', '{one, two}'));
+      models.push(
+        this.prepare(`${this.claims} SYMMETRY Swaps`, 'Swaps == Permutations(Twins)', '{one, two}'),
+      );
     const reports: CheckReport[] = [];
     for (const model of models) {
       const { report } = await checkModel(model, { reduce: true });
@@ -59,9 +61,15 @@ export class SystemModel {
   lookUp(ends: readonly Facts[]): void {
     const expressions = [...new Set(ends.flat().map(([expression]) => expression))];
     const evaluate = this.safety.model.traceExpression(`<<${expressions.join(', ')}>>`);
-    const rows = this.resting.map((state) => evaluate(state, state)).map((tuple) => expressions.map((_, place) => toTlaString(applyFunction(tuple, place + 1))));
+    const rows = this.resting
+      .map((state) => evaluate(state, state))
+      .map((tuple) => expressions.map((_, place) => toTlaString(applyFunction(tuple, place + 1))));
     for (const facts of ends)
-      if (rows.some((row) => facts.every(([expression, value]) => row[expressions.indexOf(expression)] === value)))
+      if (
+        rows.some((row) =>
+          facts.every(([expression, value]) => row[expressions.indexOf(expression)] === value),
+        )
+      )
         this.answers.set(factsText(facts), true);
   }
 
@@ -69,7 +77,9 @@ export class SystemModel {
   async mayEndWith(facts: Facts): Promise<boolean> {
     const text = factsText(facts);
     if (!this.answers.has(text)) {
-      const { report } = await checkModel(this.prepare('PROPERTY Leaves CHECK_DEADLOCK FALSE', `Leaves == []<>~(${text})`));
+      const { report } = await checkModel(
+        this.prepare('PROPERTY Leaves CHECK_DEADLOCK FALSE', `Leaves == []<>~(${text})`),
+      );
       if (report.result !== 'ok' && report.result !== 'property') throw new Error(report.message);
       this.answers.set(text, report.result === 'property');
     }

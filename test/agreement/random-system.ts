@@ -39,13 +39,13 @@ class Writer {
   private readonly guardOdds: number;
   private readonly hasAssertions: boolean;
   /** Each system has much of one construct, since an even mix seldom nests or repeats any. */
-private readonly favourite: Construct | 'loop';
-private names = 0;
+  private readonly favourite: Construct | 'loop';
+  private names = 0;
 
   constructor(draw: Draw) {
     this.draw = draw;
     this.guardOdds = this.pick([2, 2, 3, 12]);
-this.favourite = this.pick(['access', 'either', 'with', 'loop']);
+    this.favourite = this.pick(['access', 'either', 'with', 'loop']);
     this.hasAssertions = draw(7) === 0;
   }
 
@@ -60,7 +60,7 @@ this.favourite = this.pick(['access', 'either', 'with', 'loop']);
       hasParameter: draw(4) === 0,
       sections: [] as Section[],
     }));
-    for (let count = pick([1, 2, 2, 3, 3, 4]); this.users.size < count; ) this.addVariable(processes);
+    for (let count = pick([1, 2, 2, 3, 3, 4]); this.users.size < count;) this.addVariable(processes);
     const turns = [...processes, ...Array.from({ length: 1 + draw(2) }, () => pick(processes))];
     for (const { id, sections } of turns) sections.push(this.section(id, `s${id}_${sections.length}`));
     const variables = [...this.users.keys()];
@@ -81,8 +81,10 @@ this.favourite = this.pick(['access', 'either', 'with', 'loop']);
   private addVariable(processes: readonly Process[]): void {
     const { draw, pick, users } = this;
     // Several processes that share nothing would only multiply the states.
-const mustJoin = users.size === 0 && processes.length > 1 && draw(3) > 0;
-const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'].includes(kinds[name].reach)));
+    const mustJoin = users.size === 0 && processes.length > 1 && draw(3) > 0;
+    const kind = pick(
+      weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'].includes(kinds[name].reach)),
+    );
     const { reach, hasIndex, second } = kinds[kind];
     const isSingle = kind === 'Replicated' || kind === 'Clock' || kind === 'Endpoint';
     if (isSingle && [...users.keys()].some((other) => other.kind === kind)) return;
@@ -99,18 +101,24 @@ const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'
       replicas: able.filter((one) => one === able.find(({ node }) => node === one.node)),
       all: !hasIndex && draw(3) === 0 ? [first] : able,
     }[reach];
-    const forms: Variable['form'][] = reach === 'process' && first.hasTwin && !hasIndex ? [] : ['global', 'global'];
+    const forms: Variable['form'][] =
+      reach === 'process' && first.hasTwin && !hasIndex ? [] : ['global', 'global'];
     const mayBeOwn = !hasIndex && !second && !['Replicated', 'Crdt', 'Nested'].includes(kind);
     if (mayBeOwn && chosen.length === 1)
       forms.push('expression', kind === 'Endpoint' && first.life === 'instance' ? 'expression' : 'element');
     const variable = { name: `r${users.size}`, kind, variant: draw(12), form: pick(forms) };
-    users.set(variable, chosen.map(({ id }) => id));
+    users.set(
+      variable,
+      chosen.map(({ id }) => id),
+    );
   }
 
   private section(id: number, label: string): Section {
     const scope = { id, bits: [], depth: 2, isRepeated: false };
     const retry = this.draw(3) === 0 ? this.retry(id) : undefined;
-    const body = retry ?? (this.draw(this.favourite === 'loop' ? 2 : 12) === 0 ? [this.loop(scope, label)] : this.block(scope));
+    const body =
+      retry ??
+      (this.draw(this.favourite === 'loop' ? 2 : 12) === 0 ? [this.loop(scope, label)] : this.block(scope));
     this.filled.push(...this.filling.splice(0));
     return { label, body, isCalled: this.draw(8) === 0 };
   }
@@ -119,7 +127,10 @@ const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'
     const [task, clock] = ['Task', 'Clock'].map((wanted) =>
       this.variablesOf(id).find(({ kind, form }) => kind === wanted && form !== 'element'),
     );
-    return task && clock && [statement(`call Retry(ref ${task.name}, ref ${clock.name}, 0, 2, Pause, ref result${id});`)];
+    return (
+      task &&
+      clock && [statement(`call Retry(ref ${task.name}, ref ${clock.name}, 0, 2, Pause, ref result${id});`)]
+    );
   }
 
   private loop(scope: Scope, label: string): Statement {
@@ -127,7 +138,11 @@ const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'
     const again = this.block({ ...scope, depth: 1, isRepeated: true });
     return draw(3) === 0
       ? statement(`while (a${scope.id} = 0) { § };`, again)
-      : statement(`${draw(4) > 0 ? fair : ''}either { § goto ${label}; } or { § };`, again, this.block(scope));
+      : statement(
+          `${draw(4) > 0 ? fair : ''}either { § goto ${label}; } or { § };`,
+          again,
+          this.block(scope),
+        );
   }
 
   private block(scope: Scope): Block {
@@ -138,7 +153,8 @@ const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'
     const { draw, pick } = this;
     const inner = (): Block => this.block({ ...scope, depth: scope.depth - 1 });
     if (this.hasAssertions && draw(5) === 0) return statement(`assert ${this.test(scope)};`);
-    switch (this.construct(scope)) { case 'assignment':
+    switch (this.construct(scope)) {
+      case 'assignment':
         return this.assignment(scope);
       case 'either':
         return statement(`${pick(['', '', fair])}either { § } or { § };`, inner(), inner());
@@ -155,14 +171,14 @@ const kind = pick(weightedKinds.filter((name) => !mustJoin || ['all', 'replicas'
   }
 
   private construct({ depth, bits, isRepeated }: Scope): Construct {
-const { draw, pick, favourite } = this;
-if (depth <= 0) return pick(['access', 'access', 'assignment']);
-if (favourite !== 'loop' && draw(4) < (bits.length > 0 ? 3 : 1)) return favourite;
-if (draw(isRepeated ? 2 : 12) === 0) return 'assignment';
-return draw(5) === 0 ? pick(compounds) : 'access';
-}
+    const { draw, pick, favourite } = this;
+    if (depth <= 0) return pick(['access', 'access', 'assignment']);
+    if (favourite !== 'loop' && draw(4) < (bits.length > 0 ? 3 : 1)) return favourite;
+    if (draw(isRepeated ? 2 : 12) === 0) return 'assignment';
+    return draw(5) === 0 ? pick(compounds) : 'access';
+  }
 
-private access(scope: Scope): Statement | undefined {
+  private access(scope: Scope): Statement | undefined {
     const { draw, pick, filled } = this;
     const { id } = scope;
     const variables = this.variablesOf(id);

@@ -5,7 +5,8 @@ const [first, count] = [Number(process.env['SEED'] ?? 1), Number(process.env['CO
 const campaign = new Campaign();
 for (let seed = first; seed < first + count; seed += 1) {
   const difference = await campaign.add(seed);
-  if (difference !== undefined) console.log(`Seed ${seed}: ${difference.kind}, with ${resourcesOf(systemOf(seed)).join(', ')}`);
+  if (difference !== undefined)
+    console.log(`Seed ${seed}: ${difference.kind}, with ${resourcesOf(systemOf(seed)).join(', ')}`);
 }
 console.log(campaign.summary());
 const [found] = campaign.differences;

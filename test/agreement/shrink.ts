@@ -3,11 +3,14 @@ import { withoutUnused } from './system.ts';
 import type { Block, Process, Section, System } from './system.ts';
 
 /** `differs` must be false for a system that does not compile. */
-export async function shrink(system: System, differs: (smaller: System) => Promise<boolean>): Promise<System> {
+export async function shrink(
+  system: System,
+  differs: (smaller: System) => Promise<boolean>,
+): Promise<System> {
   let smallest = system;
-  for (let before: System | undefined; before !== smallest; ) {
+  for (let before: System | undefined; before !== smallest;) {
     before = smallest;
-    for (let place = 0, candidates = smallerSystems(smallest); place < candidates.length; ) {
+    for (let place = 0, candidates = smallerSystems(smallest); place < candidates.length;) {
       const candidate = withoutUnused(candidates[place] as System);
       if (await differs(candidate)) candidates = smallerSystems((smallest = candidate));
       else place += 1;
@@ -40,7 +43,9 @@ function smallerProcesses(process: Process): readonly Process[] {
     ...(process.hasTwin ? [{ hasTwin: false }] : []),
     ...smallerLists(process.sections, 1, smallerSections).map((sections) => ({ sections })),
     ...(process.hasParameter ? [{ hasParameter: false }] : []),
-    ...(process.life === 'volatile' ? [] : [{ life: process.life === 'instance' ? 'durable' : 'volatile' } as const]),
+    ...(process.life === 'volatile'
+      ? []
+      : [{ life: process.life === 'instance' ? 'durable' : 'volatile' } as const]),
   ].map((change) => ({ ...process, ...change }));
 }
 
@@ -53,7 +58,9 @@ function smallerSections(section: Section): readonly Section[] {
 
 function smallerBlocks(block: Block): readonly Block[] {
   return [
-    ...smallerLists(block, 0, (one) => smallerLists(one.blocks, Infinity, smallerBlocks).map((blocks) => ({ ...one, blocks }))),
+    ...smallerLists(block, 0, (one) =>
+      smallerLists(one.blocks, Infinity, smallerBlocks).map((blocks) => ({ ...one, blocks })),
+    ),
     ...block.flatMap(({ blocks }, place) => blocks.map((inner) => block.toSpliced(place, 1, ...inner))),
   ];
 }

@@ -11,7 +11,10 @@ export interface Parameter {
   readonly variable: Variable;
 }
 
-export function parametersOf({ variables }: System, process: Pick<Process, 'sections'>): readonly Parameter[] {
+export function parametersOf(
+  { variables }: System,
+  process: Pick<Process, 'sections'>,
+): readonly Parameter[] {
   return variables
     .flatMap((variable) => {
       const { name, kind, variant } = variable;
@@ -19,7 +22,7 @@ export function parametersOf({ variables }: System, process: Pick<Process, 'sect
       const first = { name, macro: macro?.(variant) ?? kind, variable };
       return second === undefined ? [first] : [first, { name: `${name}x`, macro: second, variable }];
     })
-    .filter(({ name }) => mentions(process, name));
+    .filter(({ name }) => mentions(process, `${name}x?`));
 }
 
 /** The ids of some processes, as a set. */
@@ -28,11 +31,14 @@ export function idsText(processes: readonly Process[]): string {
 }
 
 export function twinsText({ processes }: System): string {
-  return `{${processes.filter(({ hasTwin }) => hasTwin).flatMap(idsOf).join(', ')}}`;
+  return `{${processes
+    .filter(({ hasTwin }) => hasTwin)
+    .flatMap(idsOf)
+    .join(', ')}}`;
 }
 
 export function localText({ id, hasTwin }: Process, local: string, self: number | string): string {
-  return `${local}${id}${hasTwin  ? `[${self}]` : ''}`;
+  return `${local}${id}${hasTwin ? `[${self}]` : ''}`;
 }
 
 export function specText(system: System, definitions = ''): string {
@@ -49,7 +55,9 @@ export function specText(system: System, definitions = ''): string {
     'CONSTANTS Twins, Origin, Unit, Latest, Pause',
     'Later(time) == IF time + Unit < Latest THEN time + Unit ELSE Latest',
     '(* --mpcal Spec {',
-    Object.entries(ownMacros).flatMap(([name, body]) => (macros.includes(name) ? `  mapping macro ${name} { ${body} }` : [])),
+    Object.entries(ownMacros).flatMap(([name, body]) =>
+      macros.includes(name) ? `  mapping macro ${name} { ${body} }` : [],
+    ),
     processes.flatMap((process) => archetypeLines(system, process)),
     globals.length > 0 ? `  variables ${globals.join(', ')};` : [],
     processes.map((process) => instanceText(system, process)),
@@ -79,24 +87,33 @@ function archetypeLines(system: System, process: Process): readonly string[] {
     const locals = [`a${id}`, `b${id}`, ...others].filter((name) => mentions(alone, name));
     const header = `Do_${label}(${[...references(alone), ...locals.map((name) => `ref ${name}`)].join(', ')})`;
     const procedure = `  procedure ${header} { ${step} ${label}_end: return; }`;
-// A parameter would take the name of the local in formulas.
-procedures.push(procedure.replace(/\b[ab]\d\b/g, 'my_$&'));
+    // A parameter would take the name of the local in formulas.
+    procedures.push(procedure.replace(/\b[ab]\d\b/g, 'my_$&'));
     return `    ${label}_call: call ${header};`;
   });
   const parameters = [...references(process), ...(hasParameter ? [`b${id}`] : [])];
   const locals = [`a${id}`, ...(hasParameter ? [] : [`b${id}`]), ...others].map(
     (name) => `${name} = ${name.startsWith('result') ? 'Ok(0)' : 0}`,
   );
-  return [...procedures, `  archetype A${id}(${parameters.join(', ')}) variables ${locals.join(', ')}; {`, ...steps, '  }'];
+  return [
+    ...procedures,
+    `  archetype A${id}(${parameters.join(', ')}) variables ${locals.join(', ')}; {`,
+    ...steps,
+    '  }',
+  ];
 }
 
 function instanceText(system: System, process: Process): string {
   const { id, hasTwin, hasParameter } = process;
   const parameters = parametersOf(system, process);
   const args = parameters.map(({ variable }) =>
-    variable.form === 'expression' ? kinds[variable.kind].initial(variable.variant) : `ref ${variable.name}${indexOf(variable)}`,
+    variable.form === 'expression'
+      ? kinds[variable.kind].initial(variable.variant)
+      : `ref ${variable.name}${indexOf(variable)}`,
   );
-  const mappings = parameters.map(({ macro, variable }, place) => ` mapping @${place + 1}${indexOf(variable)} via ${macro}`);
+  const mappings = parameters.map(
+    ({ macro, variable }, place) => ` mapping @${place + 1}${indexOf(variable)} via ${macro}`,
+  );
   const header = `fair process (P${id} ${hasTwin ? tla`\in Twins` : `= ${id}`})`;
   return `  ${header} == instance A${id}(${[...args, ...(hasParameter ? [0] : [])].join(', ')})${mappings.join('')};`;
 }
@@ -108,5 +125,9 @@ function invariantLines({ forbidden, processes }: System): readonly string[] {
     return tla`(\E p \in ${idsText([process])} : ${localText(process, local, 'p')} = ${value})`;
   });
   if (first === undefined) return ['Inv == TRUE'];
-  return ['RECURSIVE All(_, _)', tla`All(n, holds) == holds /\ (n = 0 \/ All(n - 1, ${second}))`, `Inv == ~All(1, ${first})`];
+  return [
+    'RECURSIVE All(_, _)',
+    tla`All(n, holds) == holds /\ (n = 0 \/ All(n - 1, ${second}))`,
+    `Inv == ~All(1, ${first})`,
+  ];
 }

@@ -56,7 +56,12 @@ export class Trial {
   private world!: World;
 
   constructor(system: System, program: Program, seed: number, quietMilliseconds: number) {
-    [this.system, this.program, this.seed, this.quietMilliseconds] = [system, program, seed, quietMilliseconds];
+    [this.system, this.program, this.seed, this.quietMilliseconds] = [
+      system,
+      program,
+      seed,
+      quietMilliseconds,
+    ];
   }
 
   /** Must be called inside `inSandbox`. */
@@ -72,7 +77,16 @@ export class Trial {
     const length = { sections, steps: 20 * sections, milliseconds: activeMilliseconds };
     const faults = planOf(this.seed, length, settings);
     return [
-      ...faults.slice(0, restarts).map((fault) => ({ ...fault, kind: 'crash' as const, ...(fault.seed % 2 === 0 && { measure: 'milliseconds' as const, after: fault.seed % activeMilliseconds }) })),
+      ...faults
+        .slice(0, restarts)
+        .map((fault) => ({
+          ...fault,
+          kind: 'crash' as const,
+          ...(fault.seed % 2 === 0 && {
+            measure: 'milliseconds' as const,
+            after: fault.seed % activeMilliseconds,
+          }),
+        })),
       ...faults.slice(restarts).filter(({ kind }) => kind !== 'crash'),
     ];
   }
@@ -83,7 +97,11 @@ export class Trial {
     if (world.random() < 0.3) await this.someTime();
     if (system.variables.some(({ kind }) => kind === 'FailureDetector')) this.startMonitor();
     for (const id of system.nodes) hosts.set(id, new Host(system, this.program, id, world.random));
-    for (const [id, host] of hosts) machines.set(id, world.start(`n${id}`, () => host.boot(hosts)));
+    for (const [id, host] of hosts)
+      machines.set(
+        id,
+        world.start(`n${id}`, () => host.boot(hosts)),
+      );
     for (const variable of system.variables) this.startCallers(variable);
     if (machines.size > 1 && world.random() < 0.25) await this.isolate();
     else await world.sleep(2 * activeMilliseconds);
@@ -123,7 +141,12 @@ export class Trial {
     for (const process of usersOf(this.system, variable))
       for (const self of idsOf(process))
         for (let number = 0; number < count; number += 1)
-          void this.call(process.node, { variable, self, request: Math.round(random()), givesUp: number >= mostRequests });
+          void this.call(process.node, {
+            variable,
+            self,
+            request: Math.round(random()),
+            givesUp: number >= mostRequests,
+          });
   }
 
   private async call(node: number, call: Call): Promise<void> {
@@ -148,9 +171,11 @@ export class Trial {
   }
 
   private commitsOf(processes: readonly Process[]): number {
-    const isOwn = (label: string): boolean =>
-      processes.some(({ id }) => label.includes(`.s${id}_`));
-    return [...this.run.recordings.labels].reduce((sum, [label, count]) => sum + (isOwn(label) ? count : 0), 0);
+    const isOwn = (label: string): boolean => processes.some(({ id }) => label.includes(`.s${id}_`));
+    return [...this.run.recordings.labels].reduce(
+      (sum, [label, count]) => sum + (isOwn(label) ? count : 0),
+      0,
+    );
   }
 
   private async movesWithin(milliseconds: number, processes = this.system.processes): Promise<boolean> {
@@ -164,7 +189,8 @@ export class Trial {
     const { system, world, quietMilliseconds } = this;
     const ties = system.variables.filter(
       (variable) =>
-        variable.kind !== 'Clock' && (kinds[variable.kind].reach === 'all' || usersOf(system, variable).length > 1),
+        variable.kind !== 'Clock' &&
+        (kinds[variable.kind].reach === 'all' || usersOf(system, variable).length > 1),
     );
     const loners = system.processes.filter((one) => !ties.some((tie) => usersOf(system, tie).includes(one)));
     const machines = [...this.machines.values()];
@@ -174,21 +200,31 @@ export class Trial {
     if (await this.movesWithin(quietMilliseconds, loners)) return;
     world.heal();
     if (await this.movesWithin(2 * quietMilliseconds, loners))
-      this.complaints.push(['held up', 'A process that needs no other node has waited for the end of a partition.']);
+      this.complaints.push([
+        'held up',
+        'A process that needs no other node has waited for the end of a partition.',
+      ]);
   }
 
   private async wakeAll(): Promise<void> {
     const moves = this.movesWithin(activeMilliseconds);
-    for (const node of this.system.nodes) await this.on(node, ({ contexts }) => contexts.forEach((context) => context.wake()));
-    if (await moves) this.complaints.push(['not woken', 'A waiting section could commit, but nothing woke it.']);
+    for (const node of this.system.nodes)
+      await this.on(node, ({ contexts }) => contexts.forEach((context) => context.wake()));
+    if (await moves)
+      this.complaints.push(['not woken', 'A waiting section could commit, but nothing woke it.']);
   }
 
   private async close(): Promise<void> {
-    const closings = await Promise.allSettled(this.system.nodes.map((id) => this.on(id, ({ node }) => node.close())));
+    const closings = await Promise.allSettled(
+      this.system.nodes.map((id) => this.on(id, ({ node }) => node.close())),
+    );
     await this.world.sleep(1);
-    if (closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT')))
+    if (
+      closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT'))
+    )
       this.complaints.push(['unsettled', 'Closing a node has timed out.']);
-    if (this.calls.some(({ isSettled }) => !isSettled)) this.complaints.push(['unsettled', 'A call has outlived its node.']);
+    if (this.calls.some(({ isSettled }) => !isSettled))
+      this.complaints.push(['unsettled', 'A call has outlived its node.']);
   }
 
   private async observeProcess(process: Process): Promise<void> {
@@ -197,7 +233,8 @@ export class Trial {
       this.facts.push([`pc[${self}]`, `"${label}"`]);
       if (this.end === 'busy') continue;
       if (label !== 'Done') this.end = 'stuck';
-      for (const local of 'ab') this.facts.push([localText(process, local, self), textOf(variables[`${local}${process.id}`])]);
+      for (const local of 'ab')
+        this.facts.push([localText(process, local, self), textOf(variables[`${local}${process.id}`])]);
     }
   }
 
@@ -213,10 +250,14 @@ export class Trial {
           facts.push([at, textOf(outputs.get(key) ?? [])]);
           limits.push(`Len(${at}) <= ${outputs.get(key)?.length ?? 0}`);
         } else if (kind === 'Endpoint') {
-          const calls = this.calls.filter((call) => call.variable === variable && (form === 'global' || call.self === self));
+          const calls = this.calls.filter(
+            (call) => call.variable === variable && (form === 'global' || call.self === self),
+          );
           const answered = calls.filter(({ reply }) => reply !== undefined);
           for (const request of [0, 1]) {
-            const lost = calls.filter((call) => call.request === request && call.reply === undefined && call.isSettled);
+            const lost = calls.filter(
+              (call) => call.request === request && call.reply === undefined && call.isSettled,
+            );
             const isLost = tla`${at}.calls[c.id].status = "lost" /\ c.request = ${request}`;
             limits.push(tla`Cardinality({c \in CallsSoFar(${at}) : ${isLost}}) <= ${lost.length}`);
           }
@@ -226,7 +267,10 @@ export class Trial {
           facts.push([`Cardinality(AnsweredCalls(${at}))`, `${answered.length}`]);
           facts.push([tla`{2 * c.request + c.reply : c \in AnsweredCalls(${at})}`, textOf(pairs)]);
         } else if (['SharedVariable', 'Persistent', 'Replicated', 'Crdt'].includes(kind))
-          facts.push([kind === 'Crdt' ? `CrdtValue(${at})` : at, rt.toTlaString((resources.get(key) as rt.Crdt).value)]);
+          facts.push([
+            kind === 'Crdt' ? `CrdtValue(${at})` : at,
+            rt.toTlaString((resources.get(key) as rt.Crdt).value),
+          ]);
       }
   }
 }
