@@ -28,11 +28,14 @@ export function movesBy(model: Model, state: State, step: number): readonly Stat
   return states;
 }
 
-/** The successors of all steps that do not fail. A failure ends only the behaviours that take that step. */
+/** The successors that each step gives before it fails. A search may have reported one of them. */
 export function possibleMoves(model: Model, state: State): readonly Move[] {
-  return [...model.steps.keys()].flatMap((step) =>
-    unlessStepFails([], () => movesBy(model, state, step)).map((next) => ({ step, state: next })),
-  );
+  const moves: Move[] = [];
+  for (const step of model.steps.keys())
+    unlessStepFails(undefined, () =>
+      model.successorsOf(state, step, (next) => moves.push({ step, state: [...next] })),
+    );
+  return moves;
 }
 
 /** True if none of the moves is a step of the spec. A possible crash does not end a deadlock. */
