@@ -183,9 +183,10 @@ LOCAL TcpMailbox_Refused(mailbox, accesses) ==
   LET Sender(access) == (CHOOSE queue \in access.before.unread : queue \notin access.after.unread).from
   IN  WithSenders(mailbox, [i \in DOMAIN Reads(accesses) |-> Sender(Reads(accesses)[i])])
 LOCAL RelaxedMailbox_Refused(mailbox, accesses) == TcpMailbox_Refused(mailbox, accesses)
-\* A count that is too low grows by itself.
+\* A count that is too low grows by itself. With "prompt", messages arrive at once, as those of the step itself do.
 LOCAL MailboxLength_Refused(mailbox, accesses) ==
   IF Last(accesses).value < UnreadCount(Last(accesses).after) THEN {}
+  ELSE IF Last(accesses).after # mailbox THEN {[prompt |-> TRUE] @@ mailbox}
   ELSE UNION {WithSenders(mailbox, Append(Arrived(mailbox), queue.from)) : queue \in mailbox.unread}
 LOCAL FailureDetector_Refused(detector, accesses) == {IF Last(accesses).value THEN "dead" ELSE "alive"}
 LOCAL MailboxLength_Fair(mailbox, access) == IF access.value > 0 THEN {"count a message"} ELSE {}
@@ -316,13 +317,14 @@ ${crdtModel.operators}
   }
   mapping macro MailboxLength {
     read {
-      with (arrived \in Len(${optional('$variable', 'arrived')})..
-                           (LET RECURSIVE Sum(_)
+      with (sentCount =    (LET RECURSIVE Sum(_)
                                 Sum(queues) ==
                                   IF queues = {} THEN 0
                                   ELSE LET queue == CHOOSE one \in queues : TRUE
                                        IN  Len(queue.messages) + Sum(queues \ {queue})
-                            IN  Sum($variable.unread))) { yield arrived; }
+                            IN  Sum($variable.unread)),
+            arrived \in (IF "prompt" \in DOMAIN $variable THEN sentCount
+                         ELSE Len(${optional('$variable', 'arrived')}))..sentCount) { yield arrived; }
     }
     ${unwritable}
   }

@@ -72,6 +72,14 @@ describe('a guard does not choose', () => {
     expect((await check(system(...parts), { properties: [`<>(${done})`] }, '')).result).toBe('ok');
   });
 
+  it('whether a length counts the message that its own step sends', async () => {
+    const block = `archetype A(ref r[_], ref length[_]) { a: r[1] := 0; await length[1] = 0 }
+      variables v = ${boxes};
+      fair process (P = 1) == instance A(ref v[_], ref v[_]) mapping @1[_] via TcpMailbox mapping @2[_] via MailboxLength;`;
+    expect((await check(block, {}, '')).result).toBe('deadlock');
+    expect((await check(block.replace('length[1] = 0', 'length[1] = 1'), {}, '')).result).toBe('ok');
+  });
+
   it('a result, through the fairness of a branch', async () => {
     const body = 'r := 1; b:\n\\* @fair\neither { await r.ok } or { await ~r.ok; goto a }';
     expect(await resultOf(system('Task', 'NewTask({Ok(1), Failed("no")})', body), `<>(${done})`)).toBe(
