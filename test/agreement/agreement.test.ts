@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { sized } from '../bulk.ts';
+import { itInBulk, sized } from '../bulk.ts';
 import { Campaign, explain, pairsOf, resourcesOf, systemOf } from './campaign.ts';
 import { compare } from './compare.ts';
 import { Host } from './host.ts';
@@ -20,7 +20,7 @@ it('the checker and the program agree on random systems', { timeout: 900_000 }, 
   expect(campaign.verdicts.get('ok')).toBeGreaterThanOrEqual(count / 3);
 });
 
-it('draws every pair of resources', () => {
+itInBulk('draws every pair of resources', () => {
   const pairs = seeds(5000).flatMap((seed) => pairsOf(resourcesOf(systemOf(seed))));
   expect(new Set(pairs)).toEqual(new Set(pairsOf(Object.keys(kinds))));
 });

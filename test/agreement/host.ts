@@ -45,6 +45,8 @@ export class Host {
   private readonly files = new Map<string, string>();
   /** The resources that the host creates itself, by variable. */
   private readonly own = new Map<string, rt.Resource>();
+  /** A process that resumes at its end runs no section, so its latest context may have died in the last commit. */
+  private readonly finished = new Set<number>();
   private readonly isSlow: boolean;
   /** Its first sections are far apart, so that faults and messages come between them. */
   private readonly dawdles: boolean;
@@ -73,6 +75,7 @@ export class Host {
     const peers = (peer: rt.Plain): string | undefined =>
       hosts.get(system.processes.find((one) => one.id === peer)?.node ?? Number(peer))?.address;
     this.own.clear();
+    this.finished.clear();
     this.slowDown();
     this.node = await rt.openNode({
       self: id,
@@ -95,7 +98,7 @@ export class Host {
       ...inspected?.callers.at(-1),
       label: inspected?.label,
     }) as Standing;
-    return { label: label.split('.').at(-1) as string, variables };
+    return { label: this.finished.has(self) ? 'Done' : (label.split('.').at(-1) as string), variables };
   }
 
   /** Computing takes no time in the simulation. Here time may pass between any two readings, and a busy loop gets slower. */
@@ -146,12 +149,13 @@ export class Host {
     }
     for (const self of idsOf(process)) {
       const durable = life === 'durable' && { name: `p${self}` };
-      const { resources } = await node.start(factory, {
+      const { resources, running } = await node.start(factory, {
         self,
         constants,
         durable,
         params: { ...params(self), ...input },
       });
+      void running.then(() => this.finished.add(self));
       for (const [name, resource] of Object.entries(resources))
         this.resources.set(`${self} ${name}`, resource as rt.Resource);
     }

@@ -129,7 +129,8 @@ export class LocalMailbox extends Resource implements Inbox {
       attempt.learn?.(message.clock);
       return message.value;
     }
-    const own = this.written[this.takenOwn];
+    // An earlier message that waits for the disk must come first.
+    const own = this.unreleased > 0 ? undefined : this.written[this.takenOwn];
     if (own !== undefined) this.takenOwn += 1;
     return own?.value;
   }

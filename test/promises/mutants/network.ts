@@ -433,4 +433,16 @@ export const networkMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'own-message-overtakes',
+    promise: 'TCP mailboxes deliver in commit order.',
+    file: 'runtime/resources/mailboxes/local-mailbox.ts',
+    edit: ['this.unreleased > 0 ? undefined : ', ''],
+    caughtBy: [
+      [
+        'agreement/found.test.ts',
+        'a message to the own mailbox does not overtake one that waits for the disk',
+      ],
+    ],
+  },
 ];

@@ -1,0 +1,33 @@
+/** Systems in which the checker and the program once disagreed. A change of the grammar would lose their seeds. */
+import { expect, it } from 'vitest';
+import { compare } from './compare.ts';
+import type { KindName } from './kinds.ts';
+import { statement } from './system.ts';
+import type { System } from './system.ts';
+
+/** One durable process with one resource. */
+function systemWith(kind: KindName, ...steps: readonly string[]): System {
+  const sections = steps.map((text, place) => ({
+    label: `s1_${place}`,
+    body: [statement(text)],
+    isCalled: false,
+  }));
+  return {
+    nodes: [1],
+    processes: [{ id: 1, node: 1, life: 'durable', hasTwin: false, hasParameter: false, sections }],
+    variables: [{ name: 'r0', kind, variant: 0, form: 'global' }],
+    restarts: 0,
+    forbidden: [],
+  };
+}
+
+it('a counterexample replays although another branch of its step fails', async () => {
+  const system = systemWith('SharedVariable', 'either { a1 := 1; } or { assert r0 = 1; };');
+  const compared = await compare({ ...system, forbidden: [{ id: 1, local: 'a', value: 1 }] }, 1);
+  expect(compared).toMatchObject({ verdict: 'invariant', difference: undefined });
+});
+
+it('a message to the own mailbox does not overtake one that waits for the disk', async () => {
+  const system = systemWith('TcpMailbox', 'r0[1] := 0;', 'r0[1] := 1; a1 := r0[self];');
+  expect(await compare(system, 1)).toEqual({ verdict: 'ok', ends: 3, difference: undefined });
+});
