@@ -77,7 +77,7 @@ export interface Checked {
 const uncovered: Pick<Finding, 'result' | 'message'> = {
   result: 'incomplete',
   message:
-    'Coverage is required, but some code never ran\n  Widen the model or shorten its waits. Begin code that must not run with assert FALSE.',
+    'Coverage is required, but some code or case was never reached\n  Widen the model or shorten its waits. Begin code that must not run with assert FALSE.',
 };
 
 /** Explores a model and returns the report. Runs of one prepared model take turns. */

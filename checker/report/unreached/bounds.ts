@@ -48,9 +48,12 @@ const outliveCrashes = new Set(['Task', 'Persistent', 'PersistentLog', 'FileSyst
 
 const AMPLE_CAPACITY = 1000;
 
-export function boundsOf(model: ExecutableModel): readonly Bound[] {
+/** Draws a time after `end`. `hints` has the state and the constants. */
+type Leap = (end: number, hints: readonly Value[], random: Random) => number;
+
+export function boundsOf(model: ExecutableModel, leap: Leap = anyLeap): readonly Bound[] {
   return [
-    ...ofResources(model),
+    ...ofResources(model, leap),
     ...model.constraints.map((each): Bound => ({
       kind: 'constraint',
       name: each.name,
@@ -103,7 +106,7 @@ interface BoundedVariable {
   readonly overrun: MappingBodies[7];
 }
 
-function ofResources({ parts, engine: { machine } }: ExecutableModel): readonly Bound[] {
+function ofResources({ parts, engine: { machine } }: ExecutableModel, leap: Leap): readonly Bound[] {
   const { layout, population, program, spec } = parts;
   const found = new Map<ModelVariable, BoundedVariable>();
   for (const { declaration, base } of population.places) {
@@ -124,7 +127,7 @@ function ofResources({ parts, engine: { machine } }: ExecutableModel): readonly 
     name,
     widened: (values, _, random) => {
       const widen = (state: Value): Value => {
-        if (kind === 'clock') return later(state, [...values, ...spec.constants], random);
+        if (kind === 'clock') return later(state, [...values, ...spec.constants], random, leap);
         if (kind === 'macro' && overrun !== undefined) {
           const passed = (): Value => fieldOf(overrun(machine, { get: () => state }), 'passed');
           return random.below(2) === 0 ? state : machine.evaluate(passed, values, values);
@@ -155,11 +158,16 @@ function atLeast(state: Value, field: string, least: number): Value {
   return (numberIn(state, field) ?? least) < least ? except(state, field, least) : state;
 }
 
-/** Sometimes moves a clock past its end. A wait for a span of time needs a close hit, so numbers in `hints` are tried too. */
-function later(clock: Value, hints: readonly Value[], random: Random): Value {
+/** Sometimes moves a clock past its end. */
+function later(clock: Value, hints: readonly Value[], random: Random, leap: Leap): Value {
   const end = numberIn(clock, 'end');
   if (end === undefined || random.below(2) === 0) return clock;
-  const deadlines = hints.filter((hint): hint is number => typeof hint === 'number' && hint > end);
-  const time = deadlines[random.below(2 * deadlines.length)] ?? end + 100 ** random.below(7);
+  const time = leap(end, hints, random);
   return time < Number.MAX_SAFE_INTEGER ? atLeast(atLeast(clock, 'now', time), 'end', time + 1) : clock;
+}
+
+/** A wait for a span of time needs a close hit, so numbers in `hints` are tried too. */
+function anyLeap(end: number, hints: readonly Value[], random: Random): number {
+  const deadlines = hints.filter((hint): hint is number => typeof hint === 'number' && hint > end);
+  return deadlines[random.below(2 * deadlines.length)] ?? end + 100 ** random.below(7);
 }

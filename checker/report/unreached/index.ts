@@ -11,6 +11,7 @@ import { boundsOf, withRestart } from './bounds.ts';
 import { closingWaitNotes } from './closing-waits.ts';
 import type { Gap } from './gaps.ts';
 import { gapsOf, groupedBy } from './gaps.ts';
+import { LateFailures } from './late-failures.ts';
 import type { Effort } from './scout.ts';
 import { Scout } from './scout.ts';
 
@@ -47,15 +48,22 @@ export function reachedBy(
   const { branches, coverage, generated, depth } = statistics;
   // Without a record, a step that was taken stands for all its branches.
   const gaps = gapsOf(model, branches?.map(BigInt) ?? coverage.map(({ taken }) => (taken > 0 ? -1n : 0n)));
-  const causes = causesOf(model, gaps, { ...time, states: FEWEST_STATES + generated / 1000, depth });
+  const effort = { ...time, states: FEWEST_STATES + generated / 1000, depth };
+  const causes = beyond(model, () => causesOf(model, gaps, effort));
   const unreached = gaps.flatMap((gap): UnreachedCode[] => {
     const { kind, label, text, span, needsBound } = gap;
-    const bounds = (causes.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
+    const bounds = (causes?.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
     return needsBound && bounds.length === 0 ? [] : [{ kind, label, text, place: placeOf(span), bounds }];
   });
   const doubt = 'Some branches may never have run: the version that saved this search did not record them';
-  const late = beyond(model, () => closingWaitNotes(model, { ...time, depth })) ?? [];
-  return { unreached, notes: [...notesOf(unreached), ...late, ...(branches === undefined ? [doubt] : [])] };
+  const hasClock = (bounds: readonly ModelBound[]): boolean => bounds.some(({ kind }) => kind === 'clock');
+  const isClockUnnamed = hasClock(boundsOf(model)) && !unreached.some(({ bounds }) => hasClock(bounds));
+  const late = isClockUnnamed ? beyond(model, () => lateFailureIn(model, effort)) : undefined;
+  const closing = beyond(model, () => closingWaitNotes(model, effort)) ?? [];
+  return {
+    unreached,
+    notes: notesOf(unreached).concat(late ?? [], closing, branches === undefined ? doubt : []),
+  };
 }
 
 function causesOf(
@@ -64,20 +72,26 @@ function causesOf(
   effort: Effort,
 ): ReadonlyMap<Gap, readonly ModelBound[]> {
   if (gaps.length === 0) return new Map();
-  const search = (): ReadonlyMap<Gap, readonly ModelBound[]> => {
-    const copy =
-      boundsOf(searched).length === 0 ? undefined : newModel({ ...searched.parts, profiler: undefined });
-    const causes = new Map(copy && new Scout(copy, gaps, effort).search());
-    const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
-    const crashing = others.length === 0 ? undefined : withRestart(searched);
-    return crashing === undefined
-      ? causes
-      : new Map([...causes, ...new Scout(crashing, others, effort, 'restarts').search()]);
-  };
-  return beyond(searched, search) ?? new Map();
+  const copy = boundsOf(searched).length === 0 ? undefined : copyOf(searched);
+  const causes = new Map(copy && new Scout(copy, gaps, effort).search());
+  const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
+  const crashing = others.length === 0 ? undefined : withRestart(searched);
+  return crashing === undefined
+    ? causes
+    : new Map([...causes, ...new Scout(crashing, others, effort, 'restarts').search()]);
 }
 
-/** Takes steps outside the model, in silence. Undefined if they could write files or registers. */
+function lateFailureIn(searched: ExecutableModel, effort: Effort): string | undefined {
+  const scout = new LateFailures(copyOf(searched), [], { ...effort, states: effort.states / 3 });
+  scout.search();
+  return scout.finding;
+}
+
+function copyOf({ parts }: ExecutableModel): ExecutableModel {
+  return newModel({ ...parts, profiler: undefined });
+}
+
+/** Steps outside the model must not print, or write files or registers. Undefined if they might. */
 function beyond<Result>({ impurities, context }: ExecutableModel, search: () => Result): Result | undefined {
   const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
   if (uses.some(({ operator }) => !harmless.has(operator))) return undefined;

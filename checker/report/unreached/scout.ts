@@ -25,7 +25,7 @@ export interface Effort {
   readonly endsWithin: (milliseconds: number, work: () => void) => boolean;
 }
 
-interface Position {
+export interface Position {
   readonly state: State;
   /** The bounds that the way here has passed. */
   readonly passed: readonly ModelBound[];
@@ -40,7 +40,7 @@ const ENOUGH = new Error('model: enough states');
 
 export class Scout {
   private readonly causes = new Map<Gap, readonly ModelBound[]>();
-  private readonly model: ExecutableModel;
+  protected readonly model: ExecutableModel;
   private readonly gaps: readonly Gap[];
   private readonly bounds: readonly Bound[];
   /** The bounds of the kind `raised`, which the model itself has passed. */
@@ -55,7 +55,7 @@ export class Scout {
   constructor(model: ExecutableModel, gaps: readonly Gap[], effort: Effort, raised?: ModelBound['kind']) {
     this.model = model;
     this.gaps = gaps;
-    this.bounds = boundsOf(model).filter(
+    this.bounds = this.boundsToTry().filter(
       ({ kind }) => raised === undefined || kind === raised || kind === 'constraint',
     );
     this.passed = this.bounds.filter(({ kind }) => kind === raised);
@@ -74,6 +74,20 @@ export class Scout {
     return this.causes;
   }
 
+  protected get isDone(): boolean {
+    return this.gaps.every((gap) => this.causes.get(gap)?.length === 1);
+  }
+
+  /** The constructor calls this. */
+  protected boundsToTry(): readonly Bound[] {
+    return boundsOf(this.model);
+  }
+
+  /** Gets one initial state before the first trip. */
+  protected begin?(start: State): void;
+  /** Gets each state of a trip, and the failure of a step from it. */
+  protected inspect?(position: Position, failure: StepFailure | undefined): void;
+
   private makeTrips(): void {
     const { model, bounds, passed, random } = this;
     const starts: State[] = [];
@@ -82,7 +96,9 @@ export class Scout {
         if (starts.push(state.slice()) === MOST_SUCCESSORS) throw ENOUGH;
       }),
     );
-    for (let round = 0; starts.length > 0 && !this.isOver; round += 1) {
+    if (starts.length === 0) return;
+    this.attempt(() => this.begin?.(starts[0] as State));
+    for (let round = 0; !this.isOver; round += 1) {
       const some = bounds.filter(() => round % 2 === 0 || random.below(2) === 0);
       // Where several bounds were passed, one of them may be needless.
       const fewer = [...this.causes.values()]
@@ -99,8 +115,7 @@ export class Scout {
   }
 
   private get isOver(): boolean {
-    if (this.statesLeft <= 0 || this.slowSteps >= MOST_SLOW_STEPS) return true;
-    return this.gaps.every((gap) => this.causes.get(gap)?.length === 1);
+    return this.statesLeft <= 0 || this.slowSteps >= MOST_SLOW_STEPS || this.isDone;
   }
 
   private trip(start: Position, lifted: readonly Bound[], length: number): void {
@@ -158,6 +173,7 @@ export class Scout {
     );
     if (failure instanceof StepFailure) this.note(failure.step, failure.branches, passed);
     this.statesLeft -= found.length;
+    this.inspect?.({ state, passed }, failure instanceof StepFailure ? failure : undefined);
     return found.sort((a, b) => a.rank - b.rank).map(({ next }) => next);
   }
 

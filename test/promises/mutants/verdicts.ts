@@ -271,4 +271,13 @@ export const verdictMutants: readonly CodeMutant[] = [
       ['checker/reduction/invariants.test.ts', 'see that a restart sets the value parameter of a process %s'],
     ],
   },
+  {
+    name: 'late-failure-unsought',
+    promise: 'An ok says if an invariant fails past the end of a clock.',
+    file: 'checker/report/unreached/late-failures.ts',
+    edit: ['this.largest <= this.end', 'true'],
+    caughtBy: [
+      ['checker/report/unreached.test.ts', 'gets a note if it breaks more than a bound on times (%#)'],
+    ],
+  },
 ];
