@@ -44,6 +44,7 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly minimize: boolean;
   readonly coverage: boolean;
   readonly requireCoverage?: boolean;
+  readonly replay?: string | undefined;
   readonly statistics: boolean;
   readonly json: boolean;
   /** Undefined prints a summary of the warnings. */
@@ -230,7 +231,8 @@ export class ModelRun {
     if (cause === 'signal') return exitCode.interrupted;
     // A script must not take an unfinished check for a passed one. A simulation is never complete.
     const isCutShort = stoppedBy === 'time-limit' && !('num' in this.#request);
-    const lacksCoverage = this.#request.requireCoverage === true && report.result === 'incomplete';
+    const { requireCoverage, replay } = this.#request;
+    const lacksCoverage = requireCoverage === true && replay === undefined && report.result === 'incomplete';
     return isCutShort || lacksCoverage ? exitCode.inputProblem : exitCodeOf(report);
   }
 

@@ -172,3 +172,10 @@ it.each([
   expect(code).toBe(2);
   expect(JSON.parse(out)).toEqual({ diagnostics: [], error: expect.stringContaining(option.slice(0, 7)) });
 });
+
+it('--require-coverage changes nothing about a replay', async () => {
+  const folder = folderWith(spec());
+  const check = (...args: string[]) => jsonOf(folder, 'check', 'Counter.tla', '--inv', 'Small', ...args);
+  writeFileSync(join(folder, 'trace.json'), JSON.stringify((await check()).report));
+  expect((await check('--require-coverage', '--replay', 'trace.json')).code).toBe(12);
+});

@@ -122,7 +122,10 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
-  for (const option of ['profile', 'reduce', 'require-coverage'] as const)
+  // A script may always pass it. --replay and --init-cfg make no search, so it asks nothing of them.
+  if (args.requireCoverage && args.engine === 'tlc')
+    throw new UsageError('--require-coverage cannot be combined with --engine tlc');
+  for (const option of ['profile', 'reduce'] as const)
     if (args[option] && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
       throw new UsageError(`--${option} cannot be combined with --replay, --init-cfg or --engine tlc`);
   if (args.restarts !== undefined && args.engine === 'tlc')
