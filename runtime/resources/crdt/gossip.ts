@@ -127,8 +127,13 @@ export class Gossip {
   /** Throws if the changes have no encoding. */
   private contentsFor(peer: Peer, known: number): Partial<Message> {
     const { replica, pushBytes } = this;
+    // A peer may refuse changes until later ones undo them. So a repetition has all that there are by now.
+    const mostBytes = peer.pushedAfter === known && !isFormer(peer.life) ? Infinity : pushBytes;
+    peer.pushedAfter = known;
+    if (peer.outgoing?.offset === 0 && peer.outgoing.position[1] < replica.released.number)
+      peer.outgoing = undefined;
     if (peer.outgoing === undefined) {
-      const { changes, position, isSmall } = this.changesAfter(known, peer.life);
+      const { changes, position, isSmall } = this.changesAfter(known, peer.life, mostBytes);
       if (isFormer(peer.life))
         return { position, changes: changes.map((change) => replica.inFormerForm(change)) };
       const bytes = isSmall ? undefined : encodeValue(makeTupleFrom(changes));
@@ -141,6 +146,7 @@ export class Gossip {
   private changesAfter(
     known: number,
     life: string,
+    mostBytes: number,
   ): { changes: Value[]; position: Position; isSmall: boolean } {
     const { replica, pushBytes } = this;
     const { released } = replica;
@@ -153,7 +159,7 @@ export class Gossip {
     for (; number < released.number; number += 1) {
       const entry = replica.entry(number + 1);
       if (entry.source === life && !echoes) continue;
-      if (bytes > 0 && bytes + entry.bytes > pushBytes) break;
+      if (bytes > 0 && bytes + entry.bytes > mostBytes) break;
       changes.push(entry.change);
       bytes += entry.bytes;
     }

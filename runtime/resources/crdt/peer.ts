@@ -20,6 +20,8 @@ export class Peer {
   life = '';
   /** The number of our changes that this life has. Undefined until it has said so. */
   known: number | undefined = undefined;
+  /** The value of `known` at the last push of changes. */
+  pushedAfter: number | undefined = undefined;
   hasLeft = false;
   /** The number of the last push. Acknowledgements of rounds before `firstValidRound` are out of date. */
   round = 0;
@@ -53,7 +55,7 @@ export class Peer {
   beginLife(life: string): void {
     this.life = life;
     this.hasLeft = false;
-    this.known = this.outgoing = undefined;
+    this.known = this.pushedAfter = this.outgoing = undefined;
     this.incoming.clear();
     for (const catchUp of this.catchUps) catchUp.target = undefined;
   }

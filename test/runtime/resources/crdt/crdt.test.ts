@@ -583,6 +583,21 @@ it("a schema ignores an element that a peer's changes add and remove", async () 
   expect([strict.data, warnings]).toEqual([new Set([7]), []]);
 });
 
+it.each([1, 30_000])(
+  'a refused element of %d letters blocks nothing once it is removed, however late',
+  async (length) => {
+    const { at, warnings } = await network(2, { frameLimitBytes: 40_000 });
+    const [lax, odd] = [closing(rt.newCrdt(rt.addWinsSet(), at(1))), 'x'.repeat(length)];
+    const strict = closing(rt.newCrdt(rt.addWinsSet(schema.oneOf('fits')), at(2)));
+    commit(lax, add(odd));
+    await until(() => warnings.length > 0);
+    for (let count = 0; count < 1500; count += 1) commit(lax, add('fits'));
+    commit(lax, remove(odd));
+    await until(() => strict.data.size > 0);
+    expect(strict.data).toEqual(new Set(['fits']));
+  },
+);
+
 it('fits only a parameter of its own type', () => {
   type Cart = ADeviceBindings['params']['cart'];
   expectTypeOf<rt.Crdt<Set<string>, rt.SetCommand<string>>>().toExtend<Cart>();
