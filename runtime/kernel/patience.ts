@@ -43,6 +43,7 @@ export class Patience implements Waiter {
   private awaited: Resource | undefined = undefined;
   private timer: Timer | undefined = undefined;
   private locked: readonly Resource[] = [];
+  private times: readonly (() => void)[] = [];
 
   constructor(context: Attempt, clock: Clock, resume: () => void) {
     this.context = context;
@@ -70,6 +71,7 @@ export class Patience implements Waiter {
     if (wait.hasRunOut) return false;
     wait.position = position;
     this.keepsTime = keeps !== undefined;
+    if (this.keepsTime) this.times = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);
     const mayGrow = isFair || this.keepsTime;
     const limit = mayGrow ? terms.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
@@ -101,6 +103,7 @@ export class Patience implements Waiter {
   /** Call this before each evaluation, and when the context ends. */
   release(): void {
     this.stopListening();
+    if (this.keepsTime) for (const restore of this.times) restore();
     this.keepsTime = this.hasPassedOver = false;
     for (const resource of this.locked) {
       resource.owner = undefined;

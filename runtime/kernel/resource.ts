@@ -299,6 +299,9 @@ export abstract class Resource {
     return this;
   }
 
+  /** Kernel only: a clock returns a function that gives the section its present time again, if that is still sound. */
+  keepTime?(attempt: Attempt): () => void;
+
   /** Called when the context stops during an asynchronous commit. A slow `preCommit` should then veto. */
   onStopping(): void {}
 

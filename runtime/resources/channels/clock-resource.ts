@@ -2,11 +2,11 @@ import { Agenda } from '../../agenda.ts';
 import type { Clock, Environment, Timer } from '../../kernel/environment.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
-import type { Attempt, Waiter } from '../../kernel/resource.ts';
+import type { Attempt, Verdict, Waiter } from '../../kernel/resource.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { Alarm } from './alarm.ts';
-import { warnOfPoorWait } from './poor-waits.ts';
+import { warnOfLostTime, warnOfPoorWait } from './poor-waits.ts';
 
 export interface ClockOptions {
   /** The interval at which a blocked section reads the clock again, if its deadline is unknown. Default: 20. */
@@ -39,6 +39,8 @@ export class ClockResource extends Resource {
   private offsetMilliseconds = -Infinity;
   private reading: number | undefined = undefined;
   private evaluation: number | undefined = undefined;
+  /** The latest time with which a section has begun to commit. */
+  private latestUsed = -Infinity;
   private closed = false;
 
   constructor(options: ClockOptions) {
@@ -116,6 +118,20 @@ export class ClockResource extends Resource {
     if (evaluation !== this.evaluation) this.reading = undefined;
     this.evaluation = evaluation;
     return (this.reading ??= this.now());
+  }
+
+  /** Once another section has committed a later time, the earlier one would make time go back. */
+  override keepTime(attempt: Attempt): () => void {
+    const { reading, evaluation } = this;
+    return () => {
+      if ((reading ?? Infinity) >= this.latestUsed) [this.reading, this.evaluation] = [reading, evaluation];
+      else warnOfLostTime(attempt, this.environment);
+    };
+  }
+
+  override preCommit(_attempt: Attempt): Verdict {
+    this.latestUsed = this.reading ?? this.latestUsed;
+    return true;
   }
 
   override toLock(): undefined {}

@@ -23,9 +23,11 @@ export class FileResource extends Resource implements Outlet {
   /** The content read from disk. Cached until a section that read it ends, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
+  /** Since the load began, the file was written, or all sections that wanted it have ended. */
+  private isLoadStale = false;
   /** The error of the last load, to be thrown in the section that started it. */
   private loadFailure: ResourceError | undefined = undefined;
-  /** The contexts whose current section has read `content`. */
+  /** The contexts whose current section has read the file, or waits for it. */
   private readonly readers = new Set<Attempt>();
   private stopWatching: (() => void) | undefined = undefined;
   /** The content written by the current section. */
@@ -107,7 +109,7 @@ export class FileResource extends Resource implements Outlet {
   protected override readValue(attempt: Attempt): Value | undefined {
     if (!this.isUsable(attempt)) return undefined;
     const known = this.written ?? this.unpublished ?? this.content;
-    if (this.content !== undefined) this.forgetAfter(attempt);
+    this.forgetAfter(attempt);
     if (known !== undefined) return known;
     const failure = this.loadFailure;
     if (failure !== undefined) {
@@ -170,11 +172,12 @@ export class FileResource extends Resource implements Outlet {
   }
 
   private load(): Promise<unknown> {
+    this.isLoadStale = false;
     return this.files
       .read(this.path)
       .then(
-        (content) => (this.content = content),
-        (error: unknown) => (this.loadFailure = fileError(this.path, 'read', error)),
+        (content) => this.isLoadStale || (this.content = content),
+        (error: unknown) => this.isLoadStale || (this.loadFailure = fileError(this.path, 'read', error)),
       )
       .finally(() => {
         this.loading = undefined;
@@ -194,7 +197,8 @@ export class FileResource extends Resource implements Outlet {
   }
 
   private forget(): void {
-    this.content = undefined;
+    this.content = this.loadFailure = undefined;
+    this.isLoadStale = true;
     this.stopWatching?.();
     this.stopWatching = undefined;
   }

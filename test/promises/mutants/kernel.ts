@@ -359,4 +359,11 @@ export const kernelMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'stale-load-kept',
+    promise: 'A section reads the last committed content of a file.',
+    file: 'runtime/resources/files/file-resource.ts',
+    edit: ['this.isLoadStale = true;', ''],
+    caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets nothing from a load during which %s']],
+  },
 ];

@@ -106,6 +106,54 @@ describe('a section', () => {
     expect([run.outcome, n.owner]).toEqual(['done', undefined]);
   });
 
+  it('reads back the time although a second one tries the same', async () => {
+    const { environment, start, pass, slowRegister } = setUp();
+    const params = { from: rt.newClock({ environment }), x: slowRegister(20) };
+    const runs = [start(spec.newAEcho, params), start(spec.newAEcho, params)];
+    await pass(3_000);
+    expect(runs).toEqual([{ outcome: 'done' }, { outcome: 'done' }]);
+  });
+
+  it('warns if the commits of others keep it from reading back the time', async () => {
+    const { environment, start, pass, slowRegister } = setUp();
+    const warnings: string[] = [];
+    const from = rt.newClock({
+      environment: { ...environment, warn: ({ message }) => void warnings.push(message) },
+    });
+    const run = start(spec.newAEcho, { from, x: slowRegister(20) });
+    for (let count = 0; count < 60; count += 1) {
+      start(spec.newACopy, { from, to: new Shared(0) });
+      await pass(10);
+    }
+    expect([run.outcome, ...warnings]).toEqual([
+      'open',
+      expect.stringMatching(/^AEcho.echo .*may never finish/),
+    ]);
+  });
+
+  it.each(['its section has ended', 'another section has written the file'])(
+    'gets nothing from a load during which %s',
+    async (event) => {
+      const { startBody, pass, sleep } = setUp();
+      let [text, seen]: [string, rt.Value | undefined] = ['old', undefined];
+      const files = rt.newFileSystem(tmpdir(), {
+        read: (_, found = text) => sleep(50).then(() => found),
+        stage: (_, content) =>
+          Promise.resolve({ publish: () => void (text = content), discard: () => Promise.resolve() }),
+        watch: () => () => undefined,
+      });
+      const isWritten = event.includes('written');
+      startBody((iface) => (iface.readAt(files, 'f') !== 'never' && isWritten ? BLOCKED : DONE));
+      await pass(10);
+      if (isWritten) startBody((iface) => (iface.writeAt(files, 'f', 'new') ? DONE : BLOCKED));
+      else text = 'new';
+      await pass(50);
+      startBody((iface) => ((seen = iface.readAt(files, 'f')) === undefined ? BLOCKED : DONE));
+      await pass(100);
+      expect(seen).toBe('new');
+    },
+  );
+
   it('passes validation although a nested archetype refuses its write', async () => {
     await simulate({ spec: path, seeds: [1], faults: [] }, async (world) => {
       const machine = world.start('a', async () => {
