@@ -47,6 +47,7 @@ export class Recordings {
         this.onSection();
       },
       mark: (line) => void (isOpen && write(line)),
+      append: write,
       close: (trailer) => {
         if (isOpen) write(`${JSON.stringify(trailer)}\n`);
         isOpen = false;

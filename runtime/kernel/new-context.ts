@@ -71,7 +71,7 @@ export function archetypeOf(
 
 /** Tells a recording that an instance is about to be deleted. Its id could otherwise start again only by a loss. */
 export function recordDeletion(
-  name: string,
+  { name, owner }: { readonly name: string; readonly owner?: string | undefined },
   archetype: string,
   stored: { readonly value: Value },
   scheduler: Scheduler,
@@ -79,7 +79,7 @@ export function recordDeletion(
   const tracing = tracingOf({ scheduler, tracing: undefined });
   if (tracing === undefined) return;
   const self = fieldOf(stored.value, 'self');
-  const stay = { name, after: stampOf(stored.value), shared: [], deleted: true } as const;
+  const stay = { name, owner, after: stampOf(stored.value), shared: [], deleted: true } as const;
   const recorder = new Recorder({ archetype, self, constants: new Map(), stay }, tracing, scheduler);
   recorder.start();
   recorder.end(undefined);

@@ -18,6 +18,7 @@ import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
 import { Resource } from './resource.ts';
 import type { Outlet } from './resource.ts';
+import type { QueueLog } from '../tracing/recorder.ts';
 
 /** The resources that any recording context has been given. */
 const bound = new WeakSet<Resource>();
@@ -93,6 +94,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         },
         stay: home?.instance && {
           name: home.instance.name,
+          owner: home.instance.owner,
           after: stampOf(home.variable.value),
           shared: parametersWith((resource) => partsOf(resource).some((part) => bound.has(part))),
         },
@@ -220,6 +222,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
       if (this.dependsOnStores !== undefined) this.recorder.released(count, this.hasConsumer);
       effect();
     }, lost);
+  }
+
+  queueLogOf(resource: Resource): QueueLog {
+    return this.recorder.queueLogOf(resource);
   }
 
   override follow(outlet: Outlet): void {

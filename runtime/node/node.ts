@@ -23,7 +23,7 @@ import * as resources from '../resources/index.ts';
 import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
-import { toValue } from '../tla/index.ts';
+import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import { Binder, Binding, startOf } from './binding/binder.ts';
 import type { Given } from './binding/binder.ts';
@@ -319,7 +319,8 @@ export class SystemNode<Self = Plain> {
     const home = { store, scheduler, clock, binder, keep: (resource: Resource) => this.owned.add(resource) };
     this.allInstances.set(key, undefined);
     const open = async (): Promise<Instances> => {
-      const opened = await Instances.open(key, factory, { ...options } as never, home);
+      const id = toTlaString(toValue(this.self as Plain));
+      const opened = await Instances.open(key, factory, { ...options } as never, home, id);
       this.allInstances.set(key, opened);
       if (this.graceful !== undefined) opened.hold();
       if (this.closing !== undefined) await opened.close();

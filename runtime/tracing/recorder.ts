@@ -21,7 +21,11 @@ const mostStoredCharacters = 1 << 24;
 /** The commit scope of a recording context. A resource attaches this clock to the messages that the section sends. */
 export interface Witness {
   readonly clock?: Clock | undefined;
+  queueLogOf?(resource: Touched): QueueLog;
 }
+
+/** Logs that a section's write to one resource, counted from 0, waits for the host or has reached it after all. */
+export type QueueLog = (stage: 'queued' | 'taken', write: number) => void;
 
 /** The attempt of a recording context. A resource passes it the clock of each message that it delivers. */
 export interface Listener {
@@ -93,6 +97,8 @@ export interface RecordedProcess {
     | {
         /** The name that the host gave to `node.instances`. */
         readonly name: string;
+        /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+        readonly owner?: string | undefined;
         /** The `stamp` in the state from which it resumes. */
         readonly after: string | undefined;
         /** The parameters whose resources an earlier context has had. */
@@ -129,6 +135,8 @@ export class Recorder {
   private used: Use[] = [];
   /** Each read, with the commits that its resource had had by then. */
   private reads: (readonly [name: string, use: Use, commits: number])[] = [];
+  /** Each write, with its position in `accesses`. */
+  private writes: (readonly [use: Use | undefined, position: number])[] = [];
   private lastUse: Use | undefined = undefined;
   /** The attempt has used a resource that confirms its accesses only in a commit. */
   isDoubtful = false;
@@ -245,6 +253,7 @@ export class Recorder {
     this.seen = undefined;
     this.used = [];
     this.reads = [];
+    this.writes = [];
     this.isDoubtful = false;
     this.replicated = undefined;
   }
@@ -292,6 +301,7 @@ export class Recorder {
   write(variable: VariableText, indices: readonly Value[], value: Value): void {
     if (this.lastUse !== undefined) this.lastUse.isWritten = true;
     if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
+    this.writes.push([this.lastUse, this.accesses.length]);
     this.accesses.push({ kind: 'write', variable, indices, value, seen: this.seen });
     this.seen = undefined;
   }
@@ -328,6 +338,16 @@ export class Recorder {
    */
   released(count: number, isUrgent = false): void {
     this.files.mark(`{"released":${count}}\n`, isUrgent);
+  }
+
+  /** For the section that has just been logged. */
+  queueLogOf(resource: Touched): QueueLog {
+    const { count, writes } = this;
+    let own: typeof writes | undefined;
+    return (stage, write) => {
+      const position = (own ??= writes.filter(([use]) => use === uses.get(resource)))[write]?.[1];
+      if (position !== undefined) this.files.append(`{"${stage}":[${count},${position}]}\n`);
+    };
   }
 
   end(failure: string | undefined): void {

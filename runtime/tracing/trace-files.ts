@@ -1,4 +1,4 @@
-import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
+import { closeSync, constants, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TracingOptions } from './options.ts';
 import type { RecordingTarget } from './target.ts';
@@ -35,6 +35,8 @@ export class TraceFiles {
   private pendingMark = '';
   private readonly hasDefaultLimit: boolean;
   private descriptor: number | undefined = undefined;
+  /** Of the last file. Undefined once recording has stopped early. */
+  private path: string | undefined = undefined;
   private fileBytes = 0;
   private totalBytes = 0;
   private fileCount = 0;
@@ -59,7 +61,8 @@ export class TraceFiles {
     try {
       this.closeFile();
       mkdirSync(this.directory, { recursive: true });
-      this.descriptor = openSync(join(this.directory, `${this.name}${part}.log`), 'ax');
+      this.path = join(this.directory, `${this.name}${part}.log`);
+      this.descriptor = openSync(this.path, 'ax');
       abandoned.register(this, this.descriptor, this);
     } catch (error) {
       this.fail(error);
@@ -74,6 +77,7 @@ export class TraceFiles {
     if (this.descriptor === undefined) return false;
     if (this.totalBytes + this.pending.length >= this.maxBytes) {
       this.close({ stopped: 'limit', ...(this.hasDefaultLimit && { default: true }) });
+      this.path = undefined;
       this.warn(`at the limit of ${this.maxBytes} bytes. Raise MPCAL_TRACE_MAX_BYTES to record more.`);
       return false;
     }
@@ -95,6 +99,20 @@ export class TraceFiles {
     if (this.pending.length + this.pendingMark.length === 0) this.scheduleFlush();
     this.pendingMark = line;
     if (isUrgent) this.flush();
+  }
+
+  /** Writes a line at once, also after `close`. */
+  append(line: string): void {
+    if (this.path === undefined) return;
+    const wasClosed = this.descriptor === undefined;
+    try {
+      this.descriptor ??= openSync(this.path, constants.O_WRONLY | constants.O_APPEND);
+    } catch (error) {
+      return this.fail(error);
+    }
+    this.pending += line;
+    this.flush();
+    if (wasClosed) this.closeFile();
   }
 
   /** Writes the pending lines and a last line that says why the log ends. */
@@ -136,6 +154,7 @@ export class TraceFiles {
   }
 
   private fail(error: unknown): void {
+    this.path = undefined;
     this.closeFile();
     this.warn(
       `because ${this.directory} cannot be written: ${error instanceof Error ? error.message : String(error)}`,

@@ -10,15 +10,22 @@ export interface Separated {
   readonly doubt?: string;
 }
 
-/** Two names of `node.instances` may have the same archetype and id. Each later name of these becomes a run of its own. */
+/** Two names of `node.instances`, or two nodes, may have the same archetype and id. Each later one becomes a run of its own. */
 export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separated {
   const headers = logs
     .flatMap(({ starts, deletions = [] }) => [...starts, ...deletions])
     .sort((a, b) => a.time - b.time);
   const processes = new Map<string, Set<string>>();
-  for (const { context, stay } of headers)
-    if (stay?.name !== undefined)
-      processes.set(stay.name, (processes.get(stay.name) ?? new Set<string>()).add(context.name));
+  const names = new Map<LoggedContext, string>();
+  /** By directory, its first owner. A node may take one over under a new id. */
+  const owners = new Map<string | undefined, string>();
+  for (const { context, stay, node } of headers) {
+    if (stay?.name === undefined) continue;
+    if (stay.owner !== undefined && !owners.has(node)) owners.set(node, stay.owner);
+    const name = stay.owner === undefined ? stay.name : `${stay.name} on node ${owners.get(node)}`;
+    names.set(context, name);
+    processes.set(name, (processes.get(name) ?? new Set<string>()).add(context.name));
+  }
   const taken = new Set<string>();
   const apart: (string | undefined)[] = [];
   for (const [name, own] of processes)
@@ -26,7 +33,7 @@ export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separ
     else for (const process of own) taken.add(process);
   if (apart.length === 0) return { runs: [logs], notes: [] };
 
-  const numbers = new Map(headers.map(({ context, stay }) => [context, apart.indexOf(stay?.name) + 1]));
+  const numbers = new Map(headers.map(({ context }) => [context, apart.indexOf(names.get(context)) + 1]));
   const runs = Array.from({ length: apart.length + 1 }, (_, number) => {
     const isOwn = ({ context }: { readonly context: LoggedContext }): boolean =>
       (numbers.get(context) ?? number) === number;
@@ -46,7 +53,7 @@ export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separ
   return {
     runs,
     notes: [
-      `${subject} were judged apart from the rest, because another name has the same archetype and id.`,
+      `${subject} were judged apart from the rest, because another name or node has the same archetype and id.`,
     ],
     ...(new Sharing(spec, logs, (context) => `${numbers.get(context)}`).hasCommonData && {
       doubt: `${subject} may share a variable with the rest, but the spec has only one process for each id. Give the instances different ids.`,

@@ -142,6 +142,9 @@ export interface LoggedStart {
   readonly entry?: Entry | undefined;
   /** The number of the last event whose messages or outputs have left, according to this file. */
   released?: number;
+  /** The released writes that had to wait for the host, and those that it then took. */
+  queued?: (readonly [event: number, access: number])[];
+  taken?: LoggedStart['queued'];
   /** The state from which a durable archetype resumed. Older programs do not log it. */
   resumed?: { readonly state: StoredState<Value>; readonly isMigrated: boolean };
   /** The values with which durable resources were opened, as reads. */
@@ -153,6 +156,8 @@ export interface LoggedStart {
 export interface LoggedStay {
   /** The name that the host gave to `node.instances`. Older programs do not log it. */
   readonly name?: string | undefined;
+  /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+  readonly owner?: string | undefined;
   /** The event that stored the state from which it resumed. Undefined if that program did not record. */
   readonly after: { readonly life: string; readonly count: number } | undefined;
   /** The parameters whose resources are older than the stay. */

@@ -153,6 +153,8 @@ export class LineParser {
       else if ('found' in fields) recorded.find(fields, place);
       else if ('resources' in fields) recorded.bind(fields, place);
       else if ('unchanged' in fields) recorded.keep(fields, place);
+      else if ('queued' in fields) recorded.queue('queued', fields, place);
+      else if ('taken' in fields) recorded.queue('taken', fields, place);
       else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));
     } else if ('csElements' in fields || 'archetypeName' in fields) {

@@ -79,7 +79,7 @@ export function scopeNotes(groups: readonly BoundLogs[], rules: RestartRules | u
   return notes;
 }
 
-/** Counts the steps with outputs that were still waiting for the disk when their logs ended. */
+/** Counts the steps with outputs that were still waiting for the disk or the host when their logs ended. */
 export function outputNotes(explanations: readonly Explanation[]): readonly string[] {
   const stepsThat = (areLost: boolean): number =>
     explanations

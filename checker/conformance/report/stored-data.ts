@@ -31,7 +31,7 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
     finished.length > 0 &&
       `${listOf(finished)} had finished in an earlier run, and so took no step. To run again, use an empty data directory.`,
     widened.length > 0 &&
-      `Assumed: the elements of ${listOf(widened)} that the model lacks start like those that it has.`,
+      `Assumed: the elements of ${listOf(widened)} that the model lacks start like those that it has, or else idle.`,
     assumed.length > 0 &&
       `Assumed: ${counted(assumed.length, 'state')} stored before these logs begin: ${listOf(assumed)}. Nothing shows that the spec can reach such a state.`,
     migrated.length > 0 &&

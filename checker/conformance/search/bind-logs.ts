@@ -10,7 +10,7 @@ import type { History } from '../logs/histories.ts';
 import { historiesOf } from '../logs/histories.ts';
 import type { Log, LogPlace, LoggedAccess, LoggedEvent } from '../logs/log.ts';
 import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
-import { unreleasedEvents } from './lost-outputs.ts';
+import { unsentAccesses } from './lost-outputs.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
 import type { StepRunner } from './step-runner.ts';
@@ -79,7 +79,7 @@ class Binder {
   private readonly replicated = new Set<number>();
   /** The last event of each log that does not end in good order. */
   private readonly lastEvents = new Set<LoggedEvent | undefined>();
-  private unreleased: ReadonlySet<LoggedEvent> = new Set();
+  private unsent: ReadonlySet<LoggedAccess> = new Set();
   private isSetBack = false;
 
   constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
@@ -97,7 +97,7 @@ class Binder {
   bind(logs: readonly Log[]): BoundLogs {
     this.isSetBack = logs.some(({ isSetBack }) => isSetBack === true);
     const histories = historiesOf(logs);
-    this.unreleased = unreleasedEvents(histories, logs);
+    this.unsent = unsentAccesses(histories, logs);
     const present = new Set(histories.map((history) => this.processOf(history)));
     const { judged, unjudged } = withoutUnjudged(histories);
     for (const { events, stop } of judged) if (stop?.reason !== 'end') this.lastEvents.add(events.at(-1));
@@ -272,7 +272,7 @@ class Binder {
           facts: this.isSetBack && macro?.name === 'Clock' ? { isSetBack: true } : replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
-          isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unreleased.has(logged),
+          isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unsent.has(access),
         };
       },
     );

@@ -1,23 +1,40 @@
 import type { History } from '../logs/histories.ts';
 import { ownCount } from '../logs/histories.ts';
-import type { Log, LoggedEvent } from '../logs/log.ts';
+import type { Log, LoggedAccess, LoggedEvent } from '../logs/log.ts';
+
+/** The accesses whose outputs, if they have any, never reached the host. `histories` has the oldest first. */
+export function unsentAccesses(
+  histories: readonly History[],
+  logs: readonly Log[],
+): ReadonlySet<LoggedAccess> {
+  const cut = new Set(
+    logs.flatMap(({ unread, starts }) => (unread === undefined ? [] : starts.map(({ context }) => context))),
+  );
+  const lastBoots = new Map(histories.map(({ node, context }) => [node ?? context.name, context.boot]));
+  // Until a restart, the host may still take what is queued.
+  const isOver = ({ node, context }: History): boolean =>
+    lastBoots.get(node ?? context.name) !== context.boot;
+  const whole = histories.filter(({ context }) => !cut.has(context));
+  return new Set([
+    ...whole.flatMap(unreleasedIn).flatMap(({ accesses }) => accesses),
+    ...whole.filter(isOver).flatMap(untakenIn),
+  ]);
+}
 
 /**
  * The steps whose outputs were still waiting for the disk when their process died, or when that disk failed. A log that
  * ends for another reason does not say what became of them.
  */
-export function unreleasedEvents(
-  histories: readonly History[],
-  logs: readonly Log[],
-): ReadonlySet<LoggedEvent> {
-  const cut = new Set(
-    logs.flatMap(({ unread, starts }) => (unread === undefined ? [] : starts.map(({ context }) => context))),
-  );
-  return new Set(
-    histories.flatMap(({ context, events, released, stop }) =>
-      cut.has(context) || (stop !== undefined && !stop.message.startsWith('DurabilityError'))
-        ? []
-        : events.filter((event) => event.isHeld === true && (ownCount(event) ?? 0) > released),
-    ),
-  );
+function unreleasedIn({ events, released, stop }: History): readonly LoggedEvent[] {
+  return stop !== undefined && !stop.message.startsWith('DurabilityError')
+    ? []
+    : events.filter((event) => event.isHeld === true && (ownCount(event) ?? 0) > released);
+}
+
+function untakenIn({ events, starts, stop }: History): readonly LoggedAccess[] {
+  const taken = new Set(starts.flatMap((start) => start.taken ?? []).map(String));
+  const left = starts.flatMap(({ queued = [] }) => queued).filter((write) => !taken.has(String(write)));
+  if (left.length === 0 || stop?.reason === 'limit') return [];
+  const byCount = new Map(events.map((event) => [ownCount(event), event]));
+  return left.flatMap(([count, position]) => byCount.get(count)?.accesses[position] ?? []);
 }

@@ -1,9 +1,11 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
+  emptySet,
   except,
   isFunctionLike,
   isRecord,
+  makeRecordFromObject,
   mergeFunctions,
   sameValue,
   singletonFunction,
@@ -12,8 +14,11 @@ import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { StepRunner } from './step-runner.ts';
 
-/** A host creates these on demand, one for each piece of work. */
-const onDemand = ['Task', 'Timer'];
+/** A host creates these on demand, one for each piece of work. The values serve if the model has no element. */
+const onDemand = new Map<string | undefined, Value>([
+  ['Task', makeRecordFromObject({ results: emptySet, status: 'idle' })],
+  ['Timer', makeRecordFromObject({ expired: false })],
+]);
 
 /**
  * Value parameters, requests and results come from the logs, and so do the indices that follow from them. This gives the
@@ -33,12 +38,12 @@ export function withLoggedIndices(
       if (variable?.kind !== 'shared' || isInput) continue;
       const { slot, macro } = variable;
       const isInstance = lives.get(process)?.[0]?.start?.stay !== undefined;
-      if (!isInstance && !onDemand.includes(macro?.name ?? '')) continue;
+      if (!isInstance && !onDemand.has(macro?.name)) continue;
       const map = withElement(
         state[slot] as Value,
         initial[slot] as Value,
         indices.slice(0, variable.arity),
-        macro?.name === 'Task',
+        macro?.name,
       );
       if (map !== state[slot]) widened.add(name);
       state[slot] = map;
@@ -51,14 +56,16 @@ function withElement(
   map: Value,
   modelled: Value,
   [index, ...deeper]: readonly Value[],
-  hasTasks: boolean,
+  macro: string | undefined,
 ): Value {
   if (index === undefined || !isFunctionLike(map)) return map;
   const present = unlessIncomparable(() => map.get(index));
   if (present !== undefined && deeper.length === 0) return map;
-  const pattern = patternIn(modelled, index, hasTasks);
+  const isEmpty = isFunctionLike(modelled) && modelled.size === 0;
+  const fresh = deeper.length > 0 && onDemand.has(macro) ? modelled : onDemand.get(macro);
+  const pattern = isEmpty ? fresh : patternIn(modelled, index, macro === 'Task');
   if (pattern === undefined) return map;
-  const element = withElement(present ?? pattern, pattern, deeper, hasTasks);
+  const element = withElement(present ?? pattern, pattern, deeper, macro);
   if (element === present) return map;
   const added = singletonFunction(index, element);
   // The model's indices may be stand-ins of another type.

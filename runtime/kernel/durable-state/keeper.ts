@@ -26,6 +26,8 @@ export interface StateHome extends DurableStateOptions {
   readonly instance?: {
     /** The name that the host gave to `node.instances`. */
     readonly name: string;
+    /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+    readonly owner?: string | undefined;
     /** Its section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */

@@ -128,6 +128,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     factory: Factory,
     options: Options,
     home: InstancesHome,
+    nodeId?: string,
   ): Promise<Instances> {
     const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
     const { store, scheduler } = home;
@@ -157,7 +158,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     const table = isShared
       ? await (store.storage as SharedStorage).openInstances(name, host)
       : await EntryTable.open(store, name);
-    const share = new Share({ ...home, name, program, table, retentionMilliseconds, failed });
+    const owner = isShared ? undefined : nodeId;
+    const share = new Share({ ...home, name, owner, program, table, retentionMilliseconds, failed });
     const opened = (instances = new Instances(name, program, table, share, scheduler.environment.clock));
     share.gained();
     if (!isShared)

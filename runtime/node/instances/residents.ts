@@ -21,6 +21,8 @@ import type { InstanceRow, InstanceTable } from './table.ts';
 
 export interface ResidentsOptions {
   readonly name: string;
+  /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+  readonly owner?: string | undefined;
   readonly program: Program;
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
@@ -45,6 +47,7 @@ export const stopped: Standing = { ...running, status: 'stopped', time: undefine
 export class Residents implements RecordHome, StayHome {
   readonly stays = new Map<string, Stay>();
   readonly name: string;
+  readonly owner?: string | undefined;
   readonly program: Program;
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
@@ -59,6 +62,7 @@ export class Residents implements RecordHome, StayHome {
   constructor(options: ResidentsOptions) {
     this.options = options;
     this.name = options.name;
+    this.owner = options.owner;
     ({ program: this.program, table: this.table, scheduler: this.scheduler, keep: this.keep } = options);
     this.alarm = new Alarm(this.scheduler.environment.clock, () => this.evict());
   }

@@ -197,7 +197,7 @@ export class Share {
     const stay = this.residents.stays.get(record.id);
     this.waiters.reject(record.id, () => new Moved());
     if (stay !== undefined) await this.residents.leave(stay, stopped);
-    recordDeletion(this.options.name, this.options.program.archetype.name, record, this.options.scheduler);
+    recordDeletion(this.options, this.options.program.archetype.name, record, this.options.scheduler);
     record.update(undefined);
     await record.synced();
     return true;

@@ -12,6 +12,7 @@ import type { InstanceId } from './rows.ts';
 
 export interface StayHome {
   readonly name: string;
+  readonly owner?: string | undefined;
   readonly program: Program;
   readonly scheduler: Scheduler;
   /** Keeps a resource open until the node closes. */
@@ -49,6 +50,7 @@ export class Stay {
     for (const resource of this.bound.shared) home.keep(resource);
     const instance = {
       name: home.name,
+      owner: home.owner,
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
     };

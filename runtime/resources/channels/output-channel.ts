@@ -3,6 +3,7 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Schema } from '../../schema/index.ts';
 import type { Value } from '../../tla/index.ts';
+import type { QueueLog, Witness } from '../../tracing/recorder.ts';
 import { checkResourceOptions } from '../options.ts';
 import { ConsumerFeed } from './consumer-feed.ts';
 import type { Consumer } from './consumer-feed.ts';
@@ -46,6 +47,12 @@ export class OutputChannel<T = Value> extends Resource {
   private outstanding = 0;
   private readonly arrived = new Deque<T>();
   private readonly receivers = new Deque<Receiver<T>>();
+  private arrivedCount = 0;
+  private takenCount = 0;
+  /** A host that never takes values loses none, and its run is judged on all of them. */
+  private hasTaker = false;
+  /** The queued values of recording contexts, by their `arrivedCount`. */
+  private readonly logged = new Deque<{ readonly count: number; readonly onTaken: () => void }>();
   /** The failure that lost committed values, if any. */
   private lossCause: Error | undefined = undefined;
   private closed = false;
@@ -57,8 +64,13 @@ export class OutputChannel<T = Value> extends Resource {
     this.schema = options.schema;
     this.capacity = options.capacity ?? 1024;
     requireNumber('the capacity of an output channel', this.capacity, 1, true);
-    if (options.consumer === undefined) return;
-    this.feed = new ConsumerFeed(options.consumer, () => this.consumed());
+    const { consumer } = options;
+    if (consumer === undefined) return;
+    this.hasTaker = true;
+    this.feed = new ConsumerFeed(
+      (value) => consumer(this.taken(value)),
+      () => this.consumed(),
+    );
     // Otherwise sections blocked on a full channel would wait forever.
     this.feed.onFailure(() => this.wake());
   }
@@ -77,10 +89,11 @@ export class OutputChannel<T = Value> extends Resource {
       const message = 'an output channel with a consumer cannot be received from';
       return Promise.reject(new ResourceError('RESOURCE_BAD_OPTION', message));
     }
+    this.hasTaker = true;
     const value = this.arrived.shift();
     if (value !== undefined) {
       this.consumed();
-      return Promise.resolve(value);
+      return Promise.resolve(this.taken(value));
     }
     if (this.lossCause !== undefined) return Promise.reject(this.lossCause);
     if ((this.closed || this.isSuspended) && this.outstanding === 0)
@@ -90,14 +103,15 @@ export class OutputChannel<T = Value> extends Resource {
     });
   }
 
-  override commit(scope: CommitScope): void {
+  override commit(scope: CommitScope & Witness): void {
     if (this.written.length === 0) return;
     const values = this.written;
     this.written = [];
     this.outstanding += values.length;
     if (this.feed !== undefined) scope.follow?.(this.feed);
+    const log = scope.queueLogOf?.(this);
     scope.release(
-      () => this.arrive(values),
+      () => this.arrive(values, log),
       (cause) => this.lose(values.length, cause),
     );
   }
@@ -141,16 +155,33 @@ export class OutputChannel<T = Value> extends Resource {
     return true;
   }
 
-  private arrive(values: readonly T[]): void {
+  private arrive(values: readonly T[], log: QueueLog | undefined): void {
+    const before = this.arrivedCount;
     for (const value of values) {
+      this.arrivedCount += 1;
       const receiver = this.receivers.shift();
       if (this.feed !== undefined) this.feed.push(value);
       else if (receiver === undefined) this.arrived.push(value);
       else {
-        receiver.resolve(value);
+        receiver.resolve(this.taken(value));
         this.consumed();
       }
     }
+    if (log !== undefined && this.hasTaker) this.logQueued(before, log);
+  }
+
+  /** @param before The number of values that arrived before those of the section. */
+  private logQueued(before: number, log: QueueLog): void {
+    for (let at = Math.max(before, this.takenCount); at < this.arrivedCount; at += 1) {
+      log('queued', at - before);
+      this.logged.push({ count: at + 1, onTaken: () => log('taken', at - before) });
+    }
+  }
+
+  private taken(value: T): T {
+    this.takenCount += 1;
+    if (this.logged.at(0)?.count === this.takenCount) this.logged.shift()?.onTaken();
+    return value;
   }
 
   private consumed(): void {

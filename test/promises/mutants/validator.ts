@@ -278,4 +278,16 @@ export const validatorMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'queued-output-delivered',
+    promise: 'An output that is queued at a crash counts as lost.',
+    file: 'checker/conformance/search/lost-outputs.ts',
+    edit: ['...whole.filter(isOver).flatMap(untakenIn),', ''],
+    caughtBy: [
+      [
+        'checker/conformance/instances/batches.test.ts',
+        'says that the host has taken %d outputs, even after the end',
+      ],
+    ],
+  },
 ];

@@ -175,6 +175,13 @@ export class RecordedLines {
     this.start.released = released;
   }
 
+  queue(stage: 'queued' | 'taken', fields: Fields, place: LogPlace): void {
+    const [count, position] = listIn(fields[stage], stage, place);
+    if (!isCount(count) || !isCount(position))
+      throw badField(stage, 'the numbers of an event and of an access', place);
+    (this.start[stage] ??= []).push([count, position]);
+  }
+
   stop({ stopped: reason, message = '', default: isDefault }: Fields, place: LogPlace): LoggedStop {
     if (reason !== 'end' && reason !== 'failure' && reason !== 'limit')
       throw badField('stopped', '"end", "failure" or "limit"', place);
@@ -219,13 +226,14 @@ export class RecordedLines {
   }
 }
 
-function stayIn({ name, after, shared = [] }: Fields, place: LogPlace): LoggedStay {
+function stayIn({ name, owner, after, shared = [] }: Fields, place: LogPlace): LoggedStay {
   const [, life, count] =
     after === undefined ? [] : (/^(\w+):(\d+)$/.exec(textIn(after, 'after', place)) ?? []);
   if (after !== undefined && life === undefined)
     throw badField('after', 'an event, such as "4f2a_s1:7"', place);
   return {
     name: name === undefined ? undefined : textIn(name, 'name', place),
+    owner: owner === undefined ? undefined : textIn(owner, 'owner', place),
     after: life === undefined ? undefined : { life, count: Number(count) },
     shared: namesIn(shared, 'shared', place),
   };

@@ -1,5 +1,5 @@
 /** Runs whose maps, names and outputs differ from those of the model. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { validateTrace } from 'mpcal-ts/checker';
@@ -38,6 +38,31 @@ it('two names with one id conform under crashes, with other indices than the mod
   expect(notes.join('\n')).toMatch(/has 2 instances.*judged apart.*elements of ABatch.work/s);
 });
 
+describe('one name and id', () => {
+  it('may be on two nodes that each have a directory', async () => {
+    const host = (self: string) => async (): Promise<void> => {
+      const node = await rt.openNode({ self, directory: 'data' });
+      const params = (): object => ({ work: rt.newIncrementalMap(() => node.task(() => true)) });
+      const batches = await node.instances('batch', newABatch, { params } as never);
+      await batches.start('1', { items: new Set(['x']) } as never);
+      await batches.wait('1');
+    };
+    const options = { spec, seeds: sized(2, 20), faults: ['crash'], directory: temporaryFolder() } as const;
+    const { notes } = await simulate(options, (world) =>
+      Promise.all(['a', 'b'].map((self) => world.start(self, host(self)).result())),
+    );
+    expect(notes.join()).toContain('judged apart');
+  });
+
+  it.each([
+    ['its node has a new directory', { owner: 'a', node: 'b' }],
+    ['its directory has a new node', { owner: 'b', node: 'a' }],
+  ])('must not start again if %s', (_, header) => {
+    const first = stay('1@a_s1', [count(1), end], { name: 'n', owner: 'a' });
+    expect(judged([first, stay('1@b_s1', [count(1), end], { name: 'n', ...header })]).result).toBe('differs');
+  });
+});
+
 describe('a second name with the same id', () => {
   const north = stay('1@a_s1', [count(1), raise('total', 0), end], { name: 'north' });
   const resultWith = (line: string, name = 'south'): string =>
@@ -67,6 +92,68 @@ it('the summary of a simulation has each kind of note once, from whichever seed'
   ]);
 });
 
+function configWith(text: string): string {
+  const config = join(temporaryFolder(), 'own.cfg');
+  writeFileSync(config, `SPECIFICATION Spec ${text}`);
+  return config;
+}
+
+it('a map of tasks that is empty in the model gets the logged indices', async () => {
+  const host = async (): Promise<void> => {
+    const node = await openHost();
+    const params = (): object => ({ work: rt.newIncrementalMap(() => node.task(() => true)) });
+    const batches = await node.instances('batch', newABatch, { params } as never);
+    await batches.start('1', { items: new Set(['tea', 'milk']) } as never);
+    await batches.wait('1');
+  };
+  const options = {
+    spec,
+    config: configWith('CONSTANT Items = {}'),
+    seeds: 1,
+    faults: [],
+    directory: temporaryFolder(),
+  };
+  const { notes } = await simulate(options, (world) => world.start('host', host).result());
+  expect(notes.join()).toContain('elements of ABatch.work');
+});
+
+it.each(['consumer', 'receiver'])(
+  'an invariant fails just if crashes have cost a slow %s an output',
+  async (way) => {
+    const runs: { readonly logs: Readonly<Record<string, string>>; readonly hasGap: boolean }[] = [];
+    let got = 0;
+    const host = async (): Promise<void> => {
+      const node = await openHost();
+      const consumer = (): Promise<void> => node.sleep(100 * (got += 1));
+      const out = rt.newOutputChannel(way === 'consumer' ? { consumer } : {});
+      const receive = (): Promise<void> =>
+        out
+          .receive()
+          .then(consumer)
+          .then(receive, () => undefined);
+      await Promise.all([receive(), node.run(newAFeed, { durable: true, params: { out } })]);
+    };
+    const options = { spec, seeds: sized(6, 80), faults: ['crash'], directory: temporaryFolder() } as const;
+    await simulate(
+      { ...options, onRun: ({ logs }) => void runs.push({ logs, hasGap: got < 4 }) },
+      (world) => {
+        got = 0;
+        return world.start('host', host).result();
+      },
+    );
+    const config = configWith('INVARIANT NoGap');
+    for (const { logs, hasGap } of runs) {
+      const folder = temporaryFolder();
+      for (const [name, text] of Object.entries(logs)) writeFileSync(join(folder, name), text);
+      const { result } = await validateTrace({ spec, config, logs: folder, strict: true });
+      expect(result !== 'conforms', Object.values(logs).join('')).toBe(hasGap);
+    }
+    expect(runs.some(({ logs, hasGap }) => hasGap && Object.values(logs).join().includes('queued'))).toBe(
+      true,
+    );
+  },
+);
+
 describe('the recording of a durable archetype', () => {
   async function record(
     storage: rt.Storage,
@@ -85,6 +172,23 @@ describe('the recording of a durable archetype', () => {
       text ??= readFileSync(join(directory, readdirSync(directory).join()), 'utf8');
     });
     expect(text).toContain('{"released":');
+  });
+
+  it.each([3, 4])('says that the host has taken %d outputs, even after the end', async (taken) => {
+    const [storage, directory, out] = [rt.newMemoryStorage(), temporaryFolder(), rt.newOutputChannel()];
+    const node = await testNode({ self: 'host', storage });
+    await Promise.all([
+      out.receive(),
+      node.run(newAFeed, { durable: true, params: { out } }, rt.withTracing({ directory })),
+    ]);
+    for (let got = 1; got < taken; got += 1) await out.receive();
+    const conforms = async (...logs: string[]): Promise<boolean> =>
+      (await validateTrace({ spec, config: configWith('INVARIANT NoGap'), logs, strict: true })).result ===
+      'conforms';
+    expect([await conforms(directory), await conforms(directory, await record(storage.crash()))]).toEqual([
+      true,
+      taken === 4,
+    ]);
   });
 
   it('says that it had finished before', async () => {

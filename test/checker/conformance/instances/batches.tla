@@ -12,4 +12,5 @@ Items == {"x", "y"}
   process (Batch \in Ids) == instance ABatch([i \in Items |-> NewTask({Ok(i)})], Items) mapping @1[_] via Task;
   process (Feed = "host") == instance AFeed(ref seen) mapping seen via OutputChannel;
 } *)
+NoGap == pc["host"] = "Done" => Len(seen) = 4
 ====
