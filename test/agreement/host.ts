@@ -180,8 +180,12 @@ export class Host {
         };
       case 'OutputChannel':
       case 'SingleOutputChannel':
-        return (value: rt.Plain) =>
-          void outputs.set(`${self} ${name}`, [...(outputs.get(`${self} ${name}`) ?? []), value]);
+        return (value: rt.Plain) => {
+          outputs.set(`${self} ${name}`, [...(outputs.get(`${self} ${name}`) ?? []), value]);
+          // Later outputs queue up behind a slow first one, where a crash loses them.
+          const isSlow = variable.variant % 2 === 1 && outputs.get(`${self} ${name}`)?.length === 1;
+          return isSlow ? node.sleep(5 * milliseconds) : undefined;
+        };
       case 'FailureDetector':
         return { monitors: () => monitorAddress };
       case 'FileSystem':
@@ -224,7 +228,12 @@ export class Host {
       for (const [changed, watched] of watchers) if (watched === path) void node.sleep(1).then(changed);
     };
     return rt.newFileSystem(name, {
-      read: (path) => node.sleep(1).then(() => files.get(keyOf(path)) ?? '0'),
+      // A write can overtake a read.
+      async read(path) {
+        const content = files.get(keyOf(path)) ?? '0';
+        await node.sleep(10);
+        return content;
+      },
       stage: (path, content) =>
         node
           .sleep(1)
