@@ -99,7 +99,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.archetype = archetype;
     const { constants, constantOperators } = bindConstants(archetype, settings);
     this.constants = constants;
-    this.constantOperators = constantOperators;
+    this.constantOperators =
+      settings.durableState?.instance?.watching(constantOperators) ?? constantOperators;
     this.memo = new Array<Value | undefined>(archetype.module.memoSize).fill(undefined);
     this.scheduler = settings.scheduler ?? defaultScheduler();
     this.store = settings.durableStore;

@@ -32,6 +32,8 @@ export interface StateHome extends DurableStateOptions {
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */
     onSetting(): void;
+    /** The same operators, whose calls it notices. */
+    watching(operators: ArchetypeInterface['constantOperators']): ArchetypeInterface['constantOperators'];
   };
 }
 

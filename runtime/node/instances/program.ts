@@ -63,7 +63,7 @@ const digestEdition = 2;
 export class Program {
   readonly archetype: MPCalArchetype;
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
-  /** Changes with whatever can change the condition of a wait, apart from `params`. */
+  /** Changes with whatever can change the condition of a wait, apart from `params` and constant operators. */
   readonly digest: string;
   readonly options: ProgramOptions;
   /** The line of each label. */
@@ -108,9 +108,8 @@ export class Program {
     });
     // A strict node refuses wrong constants now, instead of parking every stored instance.
     new Audit(archetype, { ...scope, ...bindConstants(archetype, given) }, given, node.scheduler);
-    const operators = [...given.constantOperators.values()].map(String);
     const code = module.digest ?? jumpTable.map(({ body }) => String(body));
-    const whole = JSON.stringify([digestEdition, code, version, texts, operators]);
+    const whole = JSON.stringify([digestEdition, code, version, texts]);
     this.digest = createHash('sha256').update(whole).digest('hex').slice(0, 12);
     this.places = new Map(jumpTable.map((section) => [this.labelOf(section.name), section.place]));
   }

@@ -38,6 +38,8 @@ export class Stay {
   private readonly bound: Bound;
   /** Of the current section. */
   private hasReadSetting = false;
+  /** A constant operator may close over a setting, and a definition keeps its result for the whole stay. */
+  private hasCalledOperator = false;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
   constructor(self: InstanceId, input: Record<string, Value>, record: InstanceRecord, home: StayHome) {
@@ -53,6 +55,11 @@ export class Stay {
       owner: home.owner,
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
+      watching: (operators: MPCalContext['constantOperators']) =>
+        operators.map((operator) => (...args: Value[]): Value => {
+          this.hasCalledOperator = true;
+          return operator(...args);
+        }),
     };
     try {
       this.context = program.newContext(
@@ -124,7 +131,8 @@ export class Stay {
       return;
     }
     const time = deadline > Number.MAX_SAFE_INTEGER ? undefined : Math.max(0, Math.ceil(deadline));
-    const hasSettings = this.hasReadSetting || resources.some(({ isStateless }) => isStateless);
+    const hasSettings =
+      this.hasReadSetting || this.hasCalledOperator || resources.some(({ isStateless }) => isStateless);
     const program = hasSettings ? withSettings : this.home.program.digest;
     this.record.update({ status: 'waiting', time, error: undefined, program });
     this.home.rested(this);

@@ -55,7 +55,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-ignores-constants',
     promise: 'If a constant has changed, the node resumes every waiting instance once.',
     file: `${folder}/program.ts`,
-    edit: ['code, version, texts, operators]', 'code, version, operators]'],
+    edit: ['code, version, texts]', 'code, version]'],
     caughtBy: [[resuming, 'gets the deadline of a changed constant']],
   },
   {
@@ -98,8 +98,8 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'instance-ignores-operators',
     promise: 'If the spec or a constant has changed, the node resumes every waiting instance once.',
-    file: `${folder}/program.ts`,
-    edit: ['texts, operators]', 'texts]'],
+    file: `${folder}/stay.ts`,
+    edit: ['this.hasCalledOperator = true;', ''],
     caughtBy: [[`${folder}/sweeps.test.ts`, 'get the deadline of a changed %s']],
   },
   {

@@ -162,6 +162,7 @@ describe('instances that wait in a procedure', () => {
 
   it.each([
     ['constant operator', newANap, () => 300, 300],
+    ['closure', newANap, Object.assign(() => 300, { toString: () => String(usual) }), 300],
     ['definition', newALongerNap, usual, 5007],
   ])('get the deadline of a changed %s', async (_, factory, delay, deadline) => {
     const storage = lasting();
