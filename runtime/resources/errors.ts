@@ -38,6 +38,8 @@ export type ResourceErrorCode =
   | 'TIMER_NOT_DURABLE'
   /** A warning: a section waits for a clock, but cannot sleep until a deadline. */
   | 'WAIT_POLLS'
+  /** A warning: a resource keeps idle instances in memory. */
+  | 'INSTANCE_STAYS'
   /** No instance has the id. */
   | 'INSTANCE_UNKNOWN'
   /** The instance has finished, has failed or was stopped. */

@@ -70,6 +70,8 @@ export class Program {
   readonly places: ReadonlyMap<string, string | undefined>;
   /** That of `node.instances`. An instance outlives the request that happens to bring it into memory. */
   readonly inHostContext = currentAsyncContext();
+  /** The parameters that were reported for keeping instances in memory. */
+  readonly warnedOf = new Set<string>();
   private readonly factory: Factory;
   private readonly isShared: boolean;
   private readonly binder: Binder;

@@ -2,7 +2,8 @@ import { Interruptible, withDurability, withScheduler } from '../../kernel/index
 import type { MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
 import { FrameVariable } from '../../kernel/variable-resource.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
-import { ClockResource, Endpoint } from '../../resources/index.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { discard } from './program.ts';
 import type { Bound, Program } from './program.ts';
@@ -36,6 +37,8 @@ export class Stay {
   leaving: Promise<void> | undefined = undefined;
   private readonly home: StayHome;
   private readonly bound: Bound;
+  /** Its own, as of its last wait. */
+  private readonly outputs: OutputChannel[] = [];
   /** Of the current section. */
   private hasReadSetting = false;
   /** A constant operator may close over a setting, and a definition keeps its result for the whole stay. */
@@ -82,7 +85,12 @@ export class Stay {
 
   /** True if it would lose nothing by leaving. */
   get isIdle(): boolean {
-    return this.leaving === undefined && this.record.standing?.status === 'waiting' && !this.hasCalls;
+    return (
+      this.leaving === undefined &&
+      this.record.standing?.status === 'waiting' &&
+      !this.hasCalls &&
+      this.outputs.every(({ isDrained }) => isDrained)
+    );
   }
 
   call(name: string, request: Value, signal: AbortSignal | undefined): Promise<unknown> {
@@ -144,6 +152,7 @@ export class Stay {
     const isRenewable = (part: Resource): boolean => {
       if (part instanceof Interruptible) return !part.isUnderWay;
       if (part instanceof Endpoint) return endpoints.includes(part);
+      if (part instanceof OutputChannel) return this.follows(part);
       return part instanceof ClockResource || part.isStateless === true;
     };
     let deadline = Infinity;
@@ -156,6 +165,28 @@ export class Stay {
       if (bound === undefined) return undefined;
       deadline = Math.min(deadline, bound);
     }
-    return this.everyOwnPart(isRenewable) ? deadline : undefined;
+    this.outputs.length = 0;
+    if (this.everyOwnPart(isRenewable)) return deadline;
+    for (const [name, resource] of Object.entries(this.bound.params))
+      if (!this.everyOwnPart((part) => part instanceof Interruptible || isRenewable(part), [resource]))
+        this.warnOf(name);
+    return undefined;
+  }
+
+  /** False if the host holds the channel to receive from it. A consumer may call its instance, so it finishes first. */
+  private follows(output: OutputChannel): boolean {
+    output.onDrained ??= () => this.home.rested(this);
+    this.outputs.push(output);
+    return output.hasConsumer;
+  }
+
+  private warnOf(parameter: string): void {
+    const {
+      program: { warnedOf, archetype },
+      scheduler,
+    } = this.home;
+    if (warnedOf.size === warnedOf.add(parameter).size) return;
+    const message = `idle instances of ${archetype.name} stay in memory as "running", because their own resource ${parameter} would lose its state. Create it outside params, keep the state in a variable of the archetype, or give an output channel a consumer.`;
+    scheduler.environment.warn?.(new ResourceError('INSTANCE_STAYS', message));
   }
 }

@@ -57,6 +57,8 @@ export class OutputChannel<T = Value> extends Resource {
   private lossCause: Error | undefined = undefined;
   private closed = false;
   private isSuspended = false;
+  /** Node only: called whenever the last committed value has been consumed. */
+  onDrained: (() => void) | undefined = undefined;
 
   constructor(options: OutputChannelOptions<T> = {}) {
     super();
@@ -130,6 +132,16 @@ export class OutputChannel<T = Value> extends Resource {
     return Promise.resolve();
   }
 
+  /** Node only. */
+  get hasConsumer(): boolean {
+    return this.feed !== undefined;
+  }
+
+  /** Node only. */
+  get isDrained(): boolean {
+    return this.outstanding === 0;
+  }
+
   /** Node only: until `resume`, `receive` behaves as after `close`, because no archetype would write. */
   suspend(): void {
     this.isSuspended = true;
@@ -188,6 +200,7 @@ export class OutputChannel<T = Value> extends Resource {
     this.outstanding -= 1;
     if (this.closed || this.isSuspended) this.refuseReceivers();
     this.wake();
+    if (this.isDrained) this.onDrained?.();
   }
 
   /** Rejects the waiting receivers, which would otherwise silently miss values. */

@@ -34,7 +34,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-leaves-with-calls',
     promise: 'The spec may keep the id of a call, and answer later.',
     file: `${folder}/stay.ts`,
-    edit: [' && !this.hasCalls', ''],
+    edit: ['!this.hasCalls &&', ''],
     caughtBy: [[requests, 'keeps the instance in memory until it has been answered or given up']],
   },
   {
