@@ -36,7 +36,8 @@ export class HostEnds {
       },
       finish: (isLast) => {
         for (const end of unserved())
-          if (isLast && !this.madeByNode.has(end)) end.suspend(new Error('its archetype has finished'));
+          if (isLast && !this.madeByNode.has(end))
+            end.suspend(new Error('its archetype has finished or was stopped'));
       },
     };
   }

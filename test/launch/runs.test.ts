@@ -264,7 +264,7 @@ itInBulk('more calls than any buffer holds are answered in order', async () => {
 itInBulk('an unanswered call gets an error', async () => {
   const deaf = { 's.tla': echo['s.tla'].replace('id |-> c.id', 'id |-> 0') };
   const { lines } = await start(deaf, '', 's.tla').ends(1, '{"id":"x","call":{"#tla":"{1}"}}');
-  expect(lines).toEqual([{ id: 'x', error: expect.stringContaining('stdin:1') }]);
+  expect(lines).toEqual([{ id: 'x', error: expect.stringContaining('stdin:1: the run ended before') }]);
 });
 
 itInBulk('a slow reader blocks the writer, and a closed output ends the run', async () => {

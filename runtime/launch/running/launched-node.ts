@@ -97,7 +97,10 @@ export class LaunchedNode implements NodeCalls {
     const { mapping, stream } = references.find(({ name }) => name === param) as Reference;
     const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface));
     if (stream === 'input') return (resources[param] as InputChannel).send(value);
-    await this.print({ from: self, param, id, reply: await (resources[param] as Endpoint).call(value) });
+    const reply = await (resources[param] as Endpoint).call(value).catch((cause: unknown) => {
+      throw this.held === undefined ? new Error(`the run ended before ${title} answered the call`) : cause;
+    });
+    await this.print({ from: self, param, id, reply });
   }
 
   async activity(): Promise<Activity> {
