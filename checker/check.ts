@@ -74,12 +74,6 @@ export interface Checked {
   readonly graph: StateGraph | undefined;
 }
 
-const uncovered: Pick<Finding, 'result' | 'message'> = {
-  result: 'incomplete',
-  message:
-    'Coverage is required, but some code or case was never reached\n  Widen the model or shorten its waits. Begin code that must not run with assert FALSE.',
-};
-
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   checkRunOptions('checkModel', prepared, options);
@@ -165,9 +159,13 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     shown.result === 'ok'
       ? reachedBy(model, outcome.statistics, { now: () => performance.now(), endsWithin })
       : undefined;
-  const lacksCoverage = options.requireCoverage === true && (reached?.notes.length ?? 0) > 0;
+  const shortfall = options.requireCoverage === true ? reached?.shortfall : undefined;
+  const told: Finding =
+    shortfall === undefined
+      ? shortest
+      : { ...shown, result: 'incomplete', message: `Coverage is required, but ${shortfall}` };
   const report = {
-    ...reportOf(model, lacksCoverage ? { ...shown, ...uncovered } : shortest, outcome, expressions),
+    ...reportOf(model, told, outcome, expressions),
     unreached: reached?.unreached,
     checked: hasPassed(shown) ? checkedFormulas(model, reach, finding.result === 'ok') : undefined,
     notes: [

@@ -40,6 +40,7 @@ export function drawTrace(
       details: [],
       source: step.fault === undefined ? step.place : undefined,
       args: argumentsOf(step),
+      isWait: step.isWait,
     };
   };
   const { arrows, unread } = inferredMessages({ states, end }, index);
@@ -82,8 +83,7 @@ function closingStep(end: TraceEnd | undefined): TraceStep | undefined {
 }
 
 /** The choices of a step, or the effects of a crash. */
-export function argumentsOf({ choices, fault, unsent, isWait }: TraceStep): readonly Detail[] {
-  if (isWait) return [['', 'waits']];
+export function argumentsOf({ choices, fault, unsent }: TraceStep): readonly Detail[] {
   if (fault !== undefined) return faultDetails(fault);
   const chosen = choices.map(({ kind, name, value, opening }): Detail =>
     kind === 'with'
@@ -147,7 +147,7 @@ function endText(end: TraceEnd | undefined, verdict: string): string {
     case 'lasso':
       return `\nThis step leads back to state ${end.backTo + 1}, and the loop repeats for ever.`;
     case 'stuttering':
-      return '\nNo further step is taken.';
+      return end.isStuck ? '\nNo step can change this state.' : '\nNo further step is taken.';
     case 'failure':
       return verdict.includes(end.message) ? '' : `\n${end.message}`;
   }

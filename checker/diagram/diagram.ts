@@ -45,6 +45,8 @@ export interface Box {
   readonly time?: number | undefined;
   /** True at the last event of a process that was killed: its log has no end, and it started again later. */
   readonly diesAfter?: true | undefined;
+  /** True if the label did not run. A resource has changed while the process waits there. */
+  readonly isWait?: true | undefined;
   /** The label or action in the spec. */
   readonly source?: SourcePosition | undefined;
   /** The arguments and choices of the step. A branch, and an argument given by position, have an empty name. */

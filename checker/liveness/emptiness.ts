@@ -31,7 +31,7 @@ export class Emptiness {
   readonly table: TermTable;
   readonly propositions: Propositions;
   readonly paths: ShortestPaths;
-  private readonly model: CheckedModel;
+  readonly model: CheckedModel;
   private readonly isIncomplete: boolean;
   private fairness: FairnessTable | undefined;
   private readonly choices: FairChoices | undefined;

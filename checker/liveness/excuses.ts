@@ -1,5 +1,6 @@
 /** Finds properties such as `<>(Done \/ TimeIsUp(clock))` in which only the excuse ever comes true. */
-import type { Formula } from '../model/index.ts';
+import type { DoubtfulExcuse, Formula } from '../model/formula.ts';
+import { isWait } from '../model/wait-steps.ts';
 import type { Emptiness } from './emptiness.ts';
 import { LeafFailure } from './propositions.ts';
 import { termOf } from './term-of.ts';
@@ -7,11 +8,8 @@ import type { Term } from './terms.ts';
 import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
 
-/**
- * How a property depends on its excuse. With `only`, no step reaches its goal. With `borrowed`, a process is excused
- * because another might unblock it later, which no state shows.
- */
-export type Excuse = 'only' | 'borrowed';
+/** How a property depends on its excuse. With `only`, no step reaches its goal. */
+export type Excuse = 'only' | DoubtfulExcuse;
 
 /** Most properties need their excuse in some behaviour, since a wait may begin at the end of time. That gives undefined. */
 export function* excuseOf(emptiness: Emptiness, formula: Formula, assumed: Term): Work<Excuse | undefined> {
@@ -25,11 +23,14 @@ export function* excuseOf(emptiness: Emptiness, formula: Formula, assumed: Term)
   const violationOf = (stricter: Formula): Work<unknown> =>
     emptiness.behaviourOf(table.and([table.not(termOf(table, stricter)), assumed]));
   const strict = withLeaves(formula, ({ unexcused }) => unexcused);
-  const own = withLeaves(formula, ({ withOwnExcuses }) => withOwnExcuses?.());
   try {
     const lacksGoal = strict !== formula && !(yield* comesTrue(emptiness, termOf(table, goalOf(strict))));
     if (lacksGoal && (yield* violationOf(strict)) !== undefined) return 'only';
-    return own !== formula && (yield* violationOf(own)) !== undefined ? 'borrowed' : undefined;
+    for (const kind of ['futile', 'borrowed'] as const) {
+      const sure = withLeaves(formula, ({ withoutExcuses }) => withoutExcuses?.(kind));
+      if (sure !== formula && (yield* violationOf(sure)) !== undefined) return kind;
+    }
+    return undefined;
   } catch (error) {
     // The excuse guarded the rest of its predicate, so nothing has been shown.
     if (error instanceof LeafFailure) return undefined;
@@ -80,5 +81,25 @@ function* comesTrue(emptiness: Emptiness, goal: Term): Work<boolean> {
       if (holds) return true;
     }
   }
-  return false;
+  return goal.isStateLevel && (yield* isLostOnlyByWaits(emptiness, goal));
+}
+
+/** A step that takes a call and answers it reaches the goal, although no state shows the open call unless it must wait. */
+function* isLostOnlyByWaits(emptiness: Emptiness, goal: Term): Work<boolean> {
+  const { graph, propositions, model } = emptiness;
+  let isKept = false;
+  for (let state = 0; state < graph.stateCount; state += 1) {
+    if (state % YIELD_INTERVAL === 0) yield;
+    if (!propositions.holdsInState(goal, state)) continue;
+    for (const edge of emptiness.stepsFrom(state)) {
+      const target = graph.edgeTargets[edge] ?? state;
+      const holds = propositions.holdsInState(goal, target);
+      if (target === state || (holds && isKept)) continue;
+      if (isWait(model, graph.edgeSteps[edge] as number, graph.stateAt(state), graph.stateAt(target)))
+        continue;
+      if (!holds) return false;
+      isKept = true;
+    }
+  }
+  return isKept;
 }

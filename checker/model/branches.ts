@@ -32,12 +32,13 @@ const known = new WeakMap<LoweredArchetype, Callers>();
  */
 export function callersOf(body: LoweredArchetype, layout: ModelLayout): Callers {
   const isGivenResources = body.kind === 'procedure' && body.params.some(({ ref }) => ref);
-  const callers = known.get(body) ?? (isGivenResources ? callsOf(body, layout) : new Map<string, Span>());
+  const calls = known.get(body) ?? (isGivenResources ? callsOf(body, layout) : undefined);
+  const callers = calls !== undefined && calls.size > 1 ? calls : new Map<string, Span>();
   known.set(body, callers);
   return callers;
 }
 
-function callsOf({ name }: LoweredArchetype, layout: ModelLayout): Callers {
+export function callsOf({ name }: LoweredArchetype, layout: ModelLayout): Callers {
   const calls = new Map<string, Span>();
   const callees = new Set([name]);
   for (const callee of callees)
@@ -47,5 +48,5 @@ function callsOf({ name }: LoweredArchetype, layout: ModelLayout): Callers {
         if (step.returnTo === undefined) callees.add(body.name);
         else calls.set(step.returnTo.kind === 'section' ? step.returnTo.label : 'Done', step.span);
       }
-  return calls.size > 1 ? calls : new Map();
+  return calls;
 }

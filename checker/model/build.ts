@@ -31,6 +31,7 @@ export interface BuiltModel extends Model {
   readonly isContinuation?: boolean;
   /** See `WaitSettings`. */
   readonly watchesTime: boolean;
+  readonly watchesCalls: boolean;
   newValueModel(): ValueModel;
 }
 

@@ -10,12 +10,14 @@ import { slotOf, variableUses } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { Engine } from './engine.ts';
-import type { Formula } from './formula.ts';
+import type { DoubtfulExcuse, Formula } from './formula.ts';
 import { BoundedRunner } from './machine/bounded-runner.ts';
 import { clocksOf, withTimeLeft } from './machine/clocks.ts';
 import type { RunnerProcess } from './machine/section-runner.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { SlotValues, State } from './model.ts';
+import type { Excused } from './overtime.ts';
+import { Overtime } from './overtime.ts';
 import { asRow } from './rows/index.ts';
 
 type Test = (values: SlotValues) => boolean;
@@ -28,6 +30,13 @@ interface Position {
   readonly goal: 'none' | 'once' | 'lasting';
   /** The conjunct of the property that contains it. */
   readonly conjunct: Formula;
+}
+
+/** A predicate has its wanted value only through the end of a clock. */
+interface Excuse {
+  /** True if the clock only holds up a process that might unblock one that matters. */
+  readonly isBorrowed: boolean;
+  readonly excused: Excused;
 }
 
 export class Excuses {
@@ -96,27 +105,10 @@ export class Excuses {
   private within(formula: Formula, at: Position): Formula {
     const opposite = { ...at, wanted: !at.wanted };
     switch (formula.kind) {
-      case 'state': {
-        const test = formula.holdsOnValues;
-        if (test === undefined || at.goal === 'none') return formula;
-        let hasBorrowed = false;
-        const holdsIf =
-          (mayBorrow: boolean) =>
-          (state: State): boolean => {
-            const grounds = formula.holds(state) === at.wanted ? this.groundsOf(test, state, at) : 'none';
-            hasBorrowed ||= grounds === 'borrowed';
-            return (grounds === 'own' || (mayBorrow && grounds === 'borrowed')) === at.wanted;
-          };
-        const holds = holdsIf(true);
-        return {
-          ...formula,
-          holds,
-          withOwnExcuses: () =>
-            hasBorrowed ? { ...formula, holds: holdsIf(false), isUntouched: undefined } : undefined,
-          isOverruled: (state) => holds(state) !== formula.holds(state),
-          isUntouched: undefined,
-        };
-      }
+      case 'state':
+        return formula.holdsOnValues === undefined || at.goal === 'none'
+          ? formula
+          : this.leaf(formula, formula.holdsOnValues, at);
       case 'not':
         return { ...formula, operand: this.within(formula.operand, opposite) };
       case 'and':
@@ -135,34 +127,82 @@ export class Excuses {
     }
   }
 
+  private leaf(formula: Extract<Formula, { kind: 'state' }>, test: Test, at: Position): Formula {
+    const overtime = new Overtime(this.parts, this.runner, this.clocks);
+    const needed = { borrowed: false, futile: false };
+    const holdsWithout =
+      (denied?: DoubtfulExcuse) =>
+      (state: State): boolean => {
+        const grounds = formula.holds(state) === at.wanted && this.groundsOf(test, state, at);
+        if (typeof grounds === 'boolean') return grounds === at.wanted;
+        const { isBorrowed, excused } = grounds;
+        const isFutile = (): boolean => !isBorrowed && this.quietly(() => overtime.isFutile(excused));
+        needed.borrowed ||= isBorrowed;
+        needed.futile ||= isFutile();
+        return (denied === 'futile' ? isFutile() : denied === 'borrowed' && isBorrowed) !== at.wanted;
+      };
+    const holds = holdsWithout();
+    return {
+      ...formula,
+      holds,
+      withoutExcuses: (kind) => {
+        if (!needed[kind]) return undefined;
+        if (kind === 'futile') overtime.extend();
+        return { ...formula, holds: holdsWithout(kind), isUntouched: undefined };
+      },
+      isOverruled: (state) => holds(state) !== formula.holds(state),
+      isUntouched: undefined,
+    };
+  }
+
+  private quietly<Result>(work: () => Result): Result {
+    return this.parts.spec.context.with({ output: () => undefined }, work);
+  }
+
+  private early(values: SlotValues): SlotValues {
+    return values.map((value, slot) => (this.clocks.has(slot) ? withTimeLeft(value) : value));
+  }
+
   /**
-   * Why the predicate has its wanted value. `none` if that takes a clock which holds up nobody who matters to it, and
-   * `borrowed` if the clock only holds up a process that might unblock such a one.
+   * Why the predicate has its wanted value. True if it needs no excuse, and false if it needs a clock which holds up
+   * nobody who matters to it.
    */
-  private groundsOf(
-    test: Test,
-    state: State,
-    { wanted, goal, conjunct }: Position,
-  ): 'own' | 'borrowed' | 'none' {
+  private groundsOf(test: Test, state: State, { wanted, goal, conjunct }: Position): Excuse | boolean {
     const { rows } = this.engine;
     const hasTimeLeft = (clock: Value): boolean => withTimeLeft(clock) === clock;
-    if ([...this.clocks].every((slot) => hasTimeLeft(rows.valueIn(asRow(state), slot)))) return 'own';
+    if ([...this.clocks].every((slot) => hasTimeLeft(rows.valueIn(asRow(state), slot)))) return true;
     const values = rows.valuesOf(asRow(state));
-    const early = values.map((value, slot) => (this.clocks.has(slot) ? withTimeLeft(value) : value));
+    const early = this.early(values);
     const read = new Set<number>();
-    if (this.observed(test, early, read) === wanted) return 'own';
+    if (this.observed(test, early, read) === wanted) return true;
     // In `<>Done \/ <>TimeIsUp(clock)`, the excuse stands alone.
-    if (read.size === 0)
-      for (const { holdsOnValues = test } of predicatesIn(conjunct))
-        this.observed(holdsOnValues, early, read);
-    if (read.size === 0) return 'own';
+    const goals =
+      read.size > 0 ? [test] : predicatesIn(conjunct).map(({ holdsOnValues = test }) => holdsOnValues);
+    const before = goals.map((each) => this.observed(each, early, read));
+    if (read.size === 0) return true;
     const isExcused = (mayBorrow: boolean): boolean => {
-      const excused = this.parts.spec.context.with({ output: () => undefined }, () =>
+      const excused = this.quietly(() =>
         this.withAwaitedEnds(early, values, read, goal === 'lasting', mayBorrow),
       );
       return this.observed(test, excused, new Set()) === wanted;
     };
-    return isExcused(false) ? 'own' : isExcused(true) ? 'borrowed' : 'none';
+    const isBorrowed = !isExcused(false);
+    if (isBorrowed && !isExcused(true)) return false;
+    const isGoal = (later: SlotValues): boolean =>
+      goals.some((each, at) => this.observed(each, this.early(later), new Set()) !== before[at]);
+    return { isBorrowed, excused: { values, isGoal, ...this.influencesOn(read) } };
+  }
+
+  /** The processes that can affect some slots, even through others, and all the slots that they use. */
+  private influencesOn(read: ReadonlySet<number>): Pick<Excused, 'processes' | 'slots'> {
+    const [slots, processes] = [new Set(read), new Set<RunnerProcess>()];
+    for (const slot of slots)
+      for (const process of this.writers.get(slot) ?? []) {
+        if (processes.size === processes.add(process).size) continue;
+        for (const each of this.used.get(process) ?? this.writers.keys()) slots.add(each);
+        for (const [each, writers] of this.writers) if (writers.has(process)) slots.add(each);
+      }
+    return { slots, processes: [...processes] };
   }
 
   /** `early` with the clocks of `values` that hold up a change to one of the `slots`. */

@@ -349,6 +349,10 @@ export class ExecutableModel implements Model {
     return this.parts.waiting.watchesTime;
   }
 
+  get watchesCalls(): boolean {
+    return this.parts.waiting.watchesCalls === true;
+  }
+
   get hasFairChoices(): boolean {
     return this.parts.layout.fairMark !== undefined;
   }

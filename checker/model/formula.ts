@@ -12,6 +12,12 @@ export type Formula = FormulaNode & {
   readonly bound?: readonly NamedValue[];
 };
 
+/**
+ * With `borrowed`, a process is excused because another might unblock it later, which no state shows. With `futile`,
+ * steps go on after the end of the clock, but were not seen to reach the goal.
+ */
+export type DoubtfulExcuse = 'borrowed' | 'futile';
+
 type FormulaNode =
   /** `falseGuard` is the left side of an implication that the constants made FALSE, if the formula is TRUE for that reason. */
   | { readonly kind: 'constant'; readonly value: boolean; readonly falseGuard?: string | undefined }
@@ -21,8 +27,8 @@ type FormulaNode =
       holds(state: State): boolean;
       /** The same with FALSE for `TimeIsUp`, if it uses that. */
       readonly unexcused?: Formula | undefined;
-      /** The same without the excuses that a blocked process takes from others. Undefined if it has needed none so far. */
-      readonly withOwnExcuses?: () => Formula | undefined;
+      /** The same without the excuses of one kind. Undefined if it has needed none so far. */
+      readonly withoutExcuses?: (kind: DoubtfulExcuse) => Formula | undefined;
       /** True if it has another value than its text, because TimeIsUp does not count. See excuses.ts. */
       readonly isOverruled?: (state: State) => boolean;
       /** The same, with the generated code. */

@@ -5,6 +5,7 @@ import type { BuiltModel, Model, ModelStep, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import { Reasons } from '../model/reasons/reasons.ts';
 import { falsePartOn } from '../trace/lasso.ts';
+import { movesBy } from '../trace/moves.ts';
 import type { CheckReport } from './report.ts';
 import type { SourcePosition } from '../trace/index.ts';
 import { statisticsOnPath, placeOf } from '../trace/index.ts';
@@ -37,7 +38,7 @@ export interface ExplainedProcess {
 
 /** Explains the violation in the last state of a trace. */
 export interface Explanation {
-  /** The blocked processes of a deadlock. */
+  /** The blocked processes of a deadlock, or the archetypes that stay blocked at the end of an infinite behaviour. */
   readonly waiting: readonly ExplainedProcess[];
   /** Set for an invariant, an assumption, or a property. A temporal property needs a conjunction or a quantifier. */
   readonly falsePart: ExplainedPart | undefined;
@@ -81,7 +82,9 @@ export function explained({ model }: Explainable, report: Explained): Explanatio
   if (result === 'property' && path !== undefined && end !== undefined && end.kind !== 'failure') {
     const lasso = { states: path.states, backTo: end.kind === 'lasso' ? end.backTo : path.states.length - 1 };
     const property = model.properties.find(({ name }) => name === violated);
-    return partOf(property && falsePartOn(property.formula, lasso));
+    const part = partOf(property && falsePartOn(property.formula, lasso));
+    const waiting = blockedThroughout(model, lasso.states.slice(lasso.backTo));
+    return waiting.length === 0 ? part : { waiting, falsePart: part?.falsePart };
   }
   const isAboutState = result === 'invariant' || (result === 'property' && end === undefined);
   if (!isAboutState || violated === undefined) return undefined;
@@ -101,6 +104,16 @@ export function explained({ model }: Explainable, report: Explained): Explanatio
     };
   }
   return partOf(reasons?.whyFalse(before === undefined ? 'initial' : 'later', values) ?? inStep());
+}
+
+function blockedThroughout(model: BuiltModel, loop: readonly State[]): readonly ExplainedProcess[] {
+  if (!model.steps.some(({ isOfArchetype }) => isOfArchetype)) return [];
+  const isBlocked = ({ step, waits }: WaitingProcess): boolean =>
+    model.steps[step]?.isOfArchetype === true &&
+    waits.length > 0 &&
+    loop.every((state) => movesBy(model, state, step).length === 0);
+  const waiting = Reasons.of(model.spec)?.waitingIn(model.valuesOf(loop.at(-1) as State)) ?? [];
+  return waiting.filter(isBlocked).map((process) => explainedProcess(model, process));
 }
 
 /** An invariant may have no value in a state that violates an earlier one. */

@@ -11,15 +11,15 @@ const mostValues = 6;
 
 /** Formats the explanation of a trace's last state, which is printed below the verdict. */
 export function explanationLines(explanation: Explanation, painter: Painter): readonly string[] {
-  const { alsoViolated = [] } = explanation;
+  const { alsoViolated = [], falsePart, waiting } = explanation;
   const others =
     alsoViolated.length === 0 ? [] : wrapped('  also violated in this state: ', alsoViolated.join(', '));
-  return [...reasonLines(explanation, painter), ...others];
+  const reason =
+    falsePart && partLines(`  because `, falsePart, ` is ${falsePart.value ? 'TRUE' : 'FALSE'}`, painter);
+  return [...(reason ?? []), ...waitingLines(waiting, painter), ...others];
 }
 
-function reasonLines({ waiting, falsePart }: Explanation, painter: Painter): readonly string[] {
-  if (falsePart !== undefined)
-    return partLines(`  because `, falsePart, ` is ${falsePart.value ? 'TRUE' : 'FALSE'}`, painter);
+function waitingLines(waiting: Explanation['waiting'], painter: Painter): readonly string[] {
   const groups = [...alike(waiting).values()];
   const lines = groups.slice(0, mostGroups).flatMap((processes) => groupLines(processes, painter));
   const others = groups.slice(mostGroups).flat().length;
@@ -125,7 +125,7 @@ function partLines(
   const where = placeText(place);
   const room = columns - before.length - after.length;
   const part = text.length <= room ? text : `${text.slice(0, Math.max(20, room - 1))}…`;
-  const margin = ' '.repeat(before.search(/\S/) + 2);
+  const margin = ' '.repeat(before.search(/\S|$/) + 2);
   const isShort = before.length + part.length + after.length + 2 + where.length <= columns;
   const told = values
     .slice(0, mostValues)

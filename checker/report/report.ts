@@ -112,7 +112,7 @@ export interface JsonReport {
   readonly coverage: readonly LabelCoverage[];
   /** Present if a complete search found no violation. */
   readonly unreached?: readonly UnreachedCode[];
-  /** Deadlocks only: every unfinished process and the conditions that block it. */
+  /** Every unfinished process of a deadlock, or the archetypes that a liveness violation blocks for ever. */
   readonly waiting?: readonly ExplainedProcess[];
   /** The subformula that makes a violated invariant or property FALSE. */
   readonly falsePart?: ExplainedPart;
@@ -150,7 +150,9 @@ export function reportToJson(report: CheckReport): JsonReport {
     collisionProbability: report.statistics?.collisionProbability.calculated ?? null,
     coverage: report.coverage,
     ...(report.unreached && { unreached: report.unreached }),
-    ...(report.result === 'deadlock' && explanation !== undefined ? { waiting: explanation.waiting } : {}),
+    ...(explanation !== undefined && (report.result === 'deadlock' || explanation.waiting.length > 0)
+      ? { waiting: explanation.waiting }
+      : {}),
     ...(falsePart === undefined ? {} : { falsePart }),
     ...(explanation?.alsoViolated && { alsoViolated: explanation.alsoViolated }),
     ...(report.restarts === undefined ? {} : { restarts: report.restarts }),
@@ -335,6 +337,8 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
   );
   const excuses = {
     only: 'holds only through TimeIsUp: no step reaches its goal before the clock ends',
+    futile:
+      'may hide a hang behind TimeIsUp: after the clock ends, a short search finds periodic steps but not the goal. Check it without TimeIsUp to see where it waits',
     borrowed:
       'assumes, through TimeIsUp, that a process which waits for a later time will then unblock another',
   };

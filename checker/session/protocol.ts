@@ -95,6 +95,8 @@ export interface OfferedMove {
   readonly index: number;
   /** The id of the state that it leads to. */
   readonly id: string;
+  /** See `Box`. */
+  readonly isWait?: true | undefined;
   readonly args: readonly Detail[];
   readonly changes: readonly BoxChange[];
   /** The constraint that keeps a search from going this way. */

@@ -99,10 +99,14 @@ export class StepLister {
     for (const position of positions) groupOf(position.step).moves.push(position);
     for (const [step, failure] of failures) groupOf(step).failure ??= failure;
     const values = variablesIn(model, before);
+    const about = (move: Position): Pick<OfferedMove, 'args' | 'isWait'> => {
+      const step = stepOf(model, move.step, { before, after: move.state });
+      return { args: argumentsOf(step), isWait: step.isWait };
+    };
     const offer = (move: Position): OfferedMove => ({
       index: move.index,
       id: walker.idOf(move),
-      args: argumentsOf(stepOf(model, move.step, { before, after: move.state })),
+      ...about(move),
       changes: differences(values, variablesIn(model, move.state)).flatMap(
         (change) =>
           mailboxChanges(change, model.steps[move.step]?.fault !== undefined, this.index) ??

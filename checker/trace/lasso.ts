@@ -1,7 +1,7 @@
 import { NOBODY, unlessStepFails } from '../model/index.ts';
 import type { DecisivePart, NamedValue } from '../model/machine/explanation.ts';
 import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
-import { areAllFaults, movesBy, possibleMoves } from './moves.ts';
+import { canMove, movesBy } from './moves.ts';
 import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
@@ -118,10 +118,7 @@ function changingSuccessors(model: Model, fairness: StepFairness, state: State):
 
 /** True if a path ends by stuttering in a state that a step of the spec could change. */
 export function stopsEarly(model: Model, { states, end }: Path): boolean {
-  if (end?.kind !== 'stuttering') return false;
-  const last = states.at(-1) as State;
-  const changing = possibleMoves(model, last).filter(({ state }) => !sameState(last, state));
-  return !areAllFaults(model, changing);
+  return end?.kind === 'stuttering' && canMove(model, states.at(-1) as State);
 }
 
 /** The steps of processes without any fairness that stand still at the end of a path, though they could always move. */
@@ -133,8 +130,8 @@ export function neglectedBy(model: Model, { states, steps, end }: Path): readonl
   const excused = new Set([NOBODY, ...[...taken, ...fair].map((step) => model.steps[step]?.process)]);
   return model.steps.flatMap(({ process, fault }, step) => {
     const alone = { strong: false, steps: new Set([step]) };
-    const canMove = (state: State): boolean => changingSuccessors(model, alone, state).length > 0;
-    return !excused.has(process) && fault === undefined && loop.every(canMove) ? [step] : [];
+    const isEnabled = (state: State): boolean => changingSuccessors(model, alone, state).length > 0;
+    return !excused.has(process) && fault === undefined && loop.every(isEnabled) ? [step] : [];
   });
 }
 

@@ -1,5 +1,6 @@
 import { StepFailure, unlessStepFails } from '../model/index.ts';
 import type { Model, State } from '../model/index.ts';
+import { sameState } from './states.ts';
 import type { PathEnd } from './trace.ts';
 
 /** A successor with the step that leads there. */
@@ -52,4 +53,12 @@ export function failureBy(model: Model, state: State, step: number): PathEnd | u
     if (!(error instanceof StepFailure)) throw error;
     return { kind: 'failure', step, message: error.message };
   }
+}
+
+/** True if a step of the spec could change the state. */
+export function canMove(model: Model, from: State): boolean {
+  return !areAllFaults(
+    model,
+    possibleMoves(model, from).filter(({ state }) => !sameState(from, state)),
+  );
 }

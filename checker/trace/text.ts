@@ -178,7 +178,7 @@ function endBlock(end: TraceEnd, length: number, painter: Painter): string {
         `  ${painter.faint(`states ${end.backTo + 1} to ${length} repeat for ever`)}`,
       ].join('\n');
     case 'stuttering':
-      return `${painter.heading(`Stuttering:`)} the behaviour stays in this state, and no fairness condition forces a step`;
+      return `${painter.heading(`Stuttering:`)} the behaviour stays in this state, ${end.isStuck ? 'because no step can change it' : 'and no fairness condition forces a step'}`;
     case 'failure':
       return [
         end.step === undefined

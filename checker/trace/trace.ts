@@ -2,12 +2,13 @@ import type { Span } from '../../compiler/internals.ts';
 import { spanText } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, makeRecordFromObject, makeTupleFrom } from '../../runtime/tla/index.ts';
-import { DID_NOT_RUN } from '../model/branches.ts';
 import type { Fault, Model, ModelStep, State } from '../model/index.ts';
-import { recordOfState, recordOfStep, retracing, unlessStepFails, withHooks } from '../model/index.ts';
+import { recordOfState, recordOfStep, retracing, withHooks } from '../model/index.ts';
 import type { ChoiceTaken } from '../model/model.ts';
+import { isWait } from '../model/wait-steps.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
+import { canMove } from './moves.ts';
 
 /** A position in the spec. Lines and columns count from 1. */
 export interface SourcePosition {
@@ -91,8 +92,8 @@ export type AliasOutcome =
 export type TraceEnd =
   /** The states from the zero-based index `backTo` repeat for ever. `step` closes the loop. */
   | { readonly kind: 'lasso'; readonly backTo: number; readonly step: TraceStep }
-  /** The behaviour stays in the last state for ever. */
-  | { readonly kind: 'stuttering' }
+  /** The behaviour stays in the last state for ever. With `isStuck`, no fairness would help. */
+  | { readonly kind: 'stuttering'; readonly isStuck?: true }
   /** The step failed. Without a step, a formula failed to evaluate in the last state. */
   | { readonly kind: 'failure'; readonly step: TraceStep | undefined; readonly message: string };
 
@@ -257,7 +258,11 @@ function aliasOf(outcome: ExpressionOutcome, before: AliasOutcome | undefined): 
 
 function endOf(model: Model, path: Path): TraceEnd | undefined {
   const { end } = path;
-  if (end === undefined || end.kind === 'stuttering') return end;
+  if (end === undefined) return end;
+  if (end.kind === 'stuttering')
+    return withHooks(model, { output: () => undefined }, () => canMove(model, path.states.at(-1) as State))
+      ? end
+      : { ...end, isStuck: true };
   if (end.kind === 'failure') {
     return {
       kind: 'failure',
@@ -289,7 +294,9 @@ export function stepOf(model: Model, id: number, pair: StatePair | undefined): T
     place: placeOf(span),
     ...(fault === undefined ? { source: sourceFrom(span) } : { fault: faultOf(model, fault, pair) }),
     ...(unsent.length === 0 ? {} : { unsent }),
-    ...(pair !== undefined && choices.length === 0 && isWait(model, id, pair) && { isWait: true }),
+    ...(pair !== undefined &&
+      choices.length === 0 &&
+      isWait(model, id, pair.before, pair.after) && { isWait: true }),
     choices: choices.map((choice) => ({
       kind: choice.kind,
       name: choice.name,
@@ -298,19 +305,6 @@ export function stepOf(model: Model, id: number, pair: StatePair | undefined): T
       ...openingOf(choice),
     })),
   };
-}
-
-function isWait(model: Model, step: number, { before, after }: StatePair): boolean {
-  if (model.steps[step]?.isOfArchetype !== true) return false;
-  let found: boolean | undefined;
-  unlessStepFails(undefined, () =>
-    withHooks(model, { output: () => undefined }, () =>
-      model.successorsOf(before, step, (next, _, branches) => {
-        if (next.every((part, at) => part === after[at])) found ??= branches === DID_NOT_RUN;
-      }),
-    ),
-  );
-  return found === true;
 }
 
 const longestOpening = 60;

@@ -36,8 +36,13 @@ const timer = tla`read {
     }
     write { yield [expired |-> FALSE, held |-> TRUE]; }`;
 
-/** By id, the process that has each open call, and whether it has read the call or only refused it. */
+/** By id, the process that has each open call, and its stage there: "queued", "refused" or "read". */
 const holders = optional('$variable', 'open');
+
+/** The positions of the inputs that this process has refused. */
+const ownInputs = tla`{i \in DOMAIN $variable.arrived : $variable.arrived[i].at = self}`;
+const hasOwnInput = tla`"arrived" \in DOMAIN $variable /\ ${ownInputs} # {}`;
+const oldestInput = tla`CHOOSE one \in ${ownInputs} : \A other \in 1..(one - 1) : $variable.arrived[other].at # self`;
 
 const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
 
@@ -212,22 +217,35 @@ LOCAL RelaxedMailbox_Validate(mailbox, access) ==
       ELSE UNION {Skipping(queue) : queue \in mailbox.unread}
 
 LOCAL Holders(endpoint) == ${optional('endpoint', 'open')}
-\* Each node has its own callers, also if several map one variable.
-LOCAL Endpoint_Restart(endpoint, crash) ==
+LOCAL WithLost(endpoint, lost) ==
   LET open == Holders(endpoint)
-      lost == {id \in DOMAIN open : \E crashed \in crash.ids : Same(crashed, open[id].by)}
       after == [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
                 calls |-> IF lost = {} THEN endpoint.calls
                           ELSE [id \in lost |-> [endpoint.calls[id] EXCEPT !.status = "lost"]] @@ endpoint.calls]
+  IN  IF lost = DOMAIN open THEN after ELSE [open |-> [id \in DOMAIN open \ lost |-> open[id]]] @@ after
+LOCAL IsAtCrashed(held, crash) == \E id \in crash.ids : Same(id, held.at)
+\* Each node has its own callers, also if several map one variable.
+LOCAL Endpoint_Restart(endpoint, crash) ==
+  LET lost == {id \in DOMAIN Holders(endpoint) : IsAtCrashed(endpoint.open[id], crash)}
   IN  IF lost = {} /\ crash.index # <<>> /\ IsSpared(crash, crash.users) THEN {endpoint}
-      ELSE WithFewer(IF lost = DOMAIN open THEN after
-                     ELSE [open |-> [id \in DOMAIN open \ lost |-> open[id]]] @@ after, crash)
+      ELSE WithFewer(WithLost(endpoint, lost), crash)
+LOCAL WithCall(endpoint, request, at, stage) ==
+  [left |-> endpoint.left - 1, next |-> endpoint.next + 1,
+   calls |-> (endpoint.next :> [request |-> request, status |-> "open"]) @@ endpoint.calls,
+   open |-> (endpoint.next :> [at |-> at, stage |-> stage]) @@ Holders(endpoint)] @@ endpoint
+\* The checker adds two kinds of access: a process that does not get to its read is "busy", and at last "done".
 LOCAL Endpoint_Refused(endpoint, accesses) ==
-  LET after == Last(accesses).after
-      new == DOMAIN after.calls \ DOMAIN endpoint.calls
-  IN  IF new = {} THEN {}
-      ELSE {[calls |-> [id \in new |-> [request |-> after.calls[id].request, status |-> "open"]] @@ endpoint.calls,
-             open |-> [id \in new |-> [by |-> Last(accesses).self, isRead |-> FALSE]] @@ Holders(endpoint)] @@ after}
+  LET last == Last(accesses)
+      open == Holders(endpoint)
+      Own(stages) == {id \in DOMAIN open : open[id].stage \in stages /\ open[id].at = last.self}
+      RECURSIVE Refusing(_)
+      Refusing(state) ==
+        IF state.next = last.after.next THEN state
+        ELSE Refusing(WithCall(state, last.after.calls[state.next].request, last.self, "refused"))
+  IN  CASE last.kind = "done" -> IF Own({"queued"}) = {} THEN {} ELSE {WithLost(endpoint, Own({"queued"}))}
+        [] last.kind = "busy" -> IF endpoint.left <= 0 \/ Own({"queued", "refused"}) # {} THEN {}
+                                 ELSE {WithCall(endpoint, request, last.self, "queued") : request \in endpoint.requests}
+        [] OTHER -> {Refusing(endpoint)}
 LOCAL Endpoint_Unsent(endpoint, answer) == endpoint
 \* Real ids begin anywhere after each start, and skip calls that were given up. "counting" has each reader's last one.
 LOCAL Endpoint_Validate(endpoint, access) ==
@@ -276,8 +294,16 @@ LOCAL IntervalChannel_Fair(channel, access) ==
   IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
 LOCAL IntervalChannel_Refused(channel, accesses) ==
   IF Last(accesses).after = Last(accesses).before THEN {} ELSE WithArrived(channel, channel.values)
-LOCAL InputChannel_Refused(channel, accesses) == WithArrived(channel, ValuesRead(accesses))
-LOCAL InputChannel_Restart(channel, crash) == WithFewer(NoneArrived(channel), crash)
+\* Each process has its own queue, also if several map one variable.
+LOCAL InputChannel_Refused(channel, accesses) ==
+  LET at == Last(accesses).self
+      known == Len(SelectSeq(Arrived(channel), LAMBDA one : one.at = at))
+      all == [i \in DOMAIN accesses |-> [at |-> at, input |-> accesses[i].value]]
+  IN  WithArrived(channel, Arrived(channel) \o SubSeq(all, known + 1, Len(all)))
+LOCAL InputChannel_Restart(channel, crash) ==
+  LET kept == SelectSeq(Arrived(channel), LAMBDA one : ~IsAtCrashed(one, crash))
+      after == IF kept = <<>> THEN NoneArrived(channel) ELSE [channel EXCEPT !.arrived = kept]
+  IN  {one \in WithFewer(after, crash) : one.left >= Len(kept)}
 LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
 LOCAL OutputChannel_Restart(outputs, crash) == {outputs}
 LOCAL OutputChannel_Unsent(outputs, output) == outputs
@@ -337,11 +363,11 @@ ${crdtModel.operators}
     read {
       with (id = IF "open" \notin DOMAIN $variable THEN $variable.next ELSE
                  LET refused == {one \in DOMAIN $variable.open :
-                                   ~$variable.open[one].isRead /\ $variable.open[one].by = self}
+                                   $variable.open[one].stage # "read" /\ $variable.open[one].at = self}
                  IN  IF refused = {} THEN $variable.next ELSE CHOOSE one \in refused : \A other \in refused : one <= other) {
         await id = $variable.next => $variable.left > 0;
         with (request \in IF id = $variable.next THEN $variable.requests ELSE {$variable.calls[id].request}) {
-          $variable := [open |-> (id :> [by |-> self, isRead |-> TRUE]) @@ ${holders}] @@
+          $variable := [open |-> (id :> [at |-> self, stage |-> "read"]) @@ ${holders}] @@
             (IF id # $variable.next THEN $variable
              ELSE [$variable EXCEPT !.left = @ - 1, !.next = id + 1,
                                     !.calls = @ @@ (id :> [request |-> request, status |-> "open"])]);
@@ -436,9 +462,14 @@ ${crdtModel.operators}
   }
   mapping macro InputChannel {
     read {
-      await $variable.left > 0;
-      with (input \in ${offered('$variable.inputs')}) {
-        $variable := [${taken} EXCEPT !.left = @ - 1, !.taken = Append(@, input)];
+      await IF "arrived" \in DOMAIN $variable THEN ${ownInputs} # {} \/ $variable.left > Len($variable.arrived)
+            ELSE $variable.left > 0;
+      with (input \in IF ${hasOwnInput} THEN {$variable.arrived[${oldestInput}].input} ELSE $variable.inputs) {
+        $variable := [(IF ~(${hasOwnInput}) THEN $variable
+                       ELSE IF Len($variable.arrived) = 1 THEN ${without('$variable', 'arrived')}
+                       ELSE LET oldest == ${oldestInput}
+                            IN  [$variable EXCEPT !.arrived = SubSeq(@, 1, oldest - 1) \o SubSeq(@, oldest + 1, Len(@))])
+                        EXCEPT !.left = @ - 1, !.taken = Append(@, input)];
         yield input;
       }
     }

@@ -39,6 +39,7 @@ export function Inspector(props: InspectorProps): JSX.Element {
       <p class="faint">
         {source && <SourceLink position={source} open={openSource} />} {(!source || !state) && place}
       </p>
+      {box.isWait && <p>The label did not run. A resource changed while the process was waiting there.</p>}
       {problem !== undefined && <pre class="problem">{problem}</pre>}
       {arrows.map(({ from, to, isMessage, name = 'Message', args }) => {
         const other = to === selected ? from : to;

@@ -65,8 +65,8 @@ export function Lanes(props: LanesProps): JSX.Element {
     );
   };
   const dots = rows.rows.slice(first, end).flatMap(({ box, run = [], isFolded }) => {
-    const { kind, problem } = boxes[box] as Box;
-    const style = isFolded ? 'folded' : `${kind} ${problem === undefined ? '' : 'failed'}`;
+    const { kind, problem, isWait } = boxes[box] as Box;
+    const style = isFolded ? 'folded' : `${isWait ? 'wait' : kind} ${problem === undefined ? '' : 'failed'}`;
     return [...new Set((isFolded ? run : [box]).map(columnOf))].map((column) => (
       <circle
         class={`dot ${style} hue${column % 6}`}

@@ -128,7 +128,13 @@ function Enabled({
             title={changesText(move.changes)}
             onClick={() => exploration.goTo([...path, move.index])}
           >
-            {name}
+            {move.isWait ? (
+              <>
+                {process} <i>waits at {label}</i>
+              </>
+            ) : (
+              name
+            )}
             {startsWith(exploration.state.path, [...path, move.index]) && <span class="badge">taken</span>}
             {move.excludedBy !== undefined && <span class="badge">outside {move.excludedBy}</span>}{' '}
             {described(move)}

@@ -57,7 +57,7 @@ export function variableOf(path: string): string {
 /** `Client(1) request`. An action is its own lane, and is named once. */
 export function nameOf({ lanes, boxes }: Diagram, number: number): string {
   const box = boxes[number] as Box;
-  return [processOf(lanes, box), box.label].join(' ').trim();
+  return [processOf(lanes, box), box.isWait ? `waits at ${box.label}` : box.label].join(' ').trim();
 }
 
 export function processOf(lanes: readonly string[], { lane, label, place }: Box): string {

@@ -79,7 +79,7 @@ const rules = `.trace-view {
   .spoken { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
   .life { stroke: currentColor; opacity: 0.3; }
   .dot { fill: currentColor; stroke: currentColor; stroke-width: 1.5; }
-  .dot.aborted, .dot.folded { fill: var(--paper); } .dot.marker { fill: var(--paper); stroke: var(--ink); stroke-width: 2.5; }
+  .dot.aborted, .dot.wait, .dot.folded { fill: var(--paper); } .dot.marker { fill: var(--paper); stroke: var(--ink); stroke-width: 2.5; }
   .dot.failed { fill: var(--bad); stroke: var(--bad); stroke-width: 4; }
   .message, .dependency { fill: var(--faint); line { stroke: var(--faint); } }
   .dependency line { stroke-dasharray: 2 4; }

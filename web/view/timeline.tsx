@@ -238,7 +238,11 @@ function StepText({
     <span class={`text ${kind}`} title={process}>
       {box.time !== undefined && <span class="time faint">{timeText(box.time)} </span>}
       {(!hasWideLanes || isInSharedLane) && <span class={hue}>{process} </span>}
-      <b class={problem !== undefined ? 'failed' : hasWideLanes && kind === 'step' ? hue : ''}>{label}</b>
+      {box.isWait ? (
+        <i>waits at {label}</i>
+      ) : (
+        <b class={problem !== undefined ? 'failed' : hasWideLanes && kind === 'step' ? hue : ''}>{label}</b>
+      )}
       {kind !== 'marker' && argumentsText(chosen)}
       {kind === 'aborted' && ' (aborted)'}
       {box.diesAfter && <span class="badge failed">dies after this step</span>}

@@ -81,6 +81,11 @@ export function likelyTimes(
   return [...times];
 }
 
+/** A span of time that outlasts any delay or deadline among the values. */
+export function longestIn(values: readonly Value[]): number {
+  return values.reduce<number>((most, value) => Math.max(most, ...numbersIn([value])), 1) + 1;
+}
+
 /** The least deeply nested come first. */
 function numbersIn(values: readonly Value[]): readonly number[] {
   const found = new Set<number>();

@@ -99,7 +99,7 @@ export class SectionRunner implements Stepping {
           number: steps.length,
           body: program.sections[number] as SectionBody,
           writes:
-            waiting?.watchesTime === true
+            waiting?.watchesTime === true || waiting?.watchesCalls === true
               ? everything
               : (writtenSlots(candidate, place, layout) ?? everything),
           firstBranches:
@@ -300,6 +300,7 @@ export class SectionRunner implements Stepping {
     if (commits.size > 0) for (const commit of commits.values()) commit();
     if (result !== MOVED)
       machine.next[process.pcSlot] = result === DONE ? 'Done' : (this.labels[result] as string);
+    this.waits?.callers?.finish(process);
     return true;
   }
 

@@ -11,6 +11,7 @@
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
+import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
 import type { Machine } from './machine.ts';
@@ -22,6 +23,8 @@ export interface WaitSettings {
   readonly checksProgress: boolean;
   /** True if an invariant reads the time. It then also passes where no step would notice. */
   readonly watchesTime: boolean;
+  /** True if a liveness property can see an open call. Calls then also arrive where no step reads them. */
+  readonly watchesCalls?: boolean;
 }
 
 /** A read or write through a macro with `M_Refused`. */
@@ -52,11 +55,13 @@ export type Wait = () => void;
 
 export class Waits {
   readonly detectors: Detectors;
+  readonly callers: Callers | undefined;
   private readonly machine: Machine;
   private readonly settings: WaitSettings;
   /** Runs come in depth-first order. The current one has passed `passed` of these. */
   private forks: Fork[] = [];
   private passed = 0;
+  private hasCompleted = false;
   private isBlockedInMacro = false;
   private refused: (readonly Access[])[] = [];
 
@@ -64,11 +69,14 @@ export class Waits {
     this.machine = machine;
     this.settings = settings;
     this.detectors = new Detectors(machine, processes);
+    this.callers = settings.watchesCalls === true ? new Callers(machine, processes) : undefined;
   }
 
   /** Call this before the first run of a step. */
   begin(): void {
     this.machine.waits = this;
+    this.callers?.begin();
+    this.hasCompleted = false;
     this.forks = [];
     this.refused = [];
     this.passed = 0;
@@ -90,6 +98,7 @@ export class Waits {
     const { machine } = this;
     const { depth } = machine.choices;
     const before = part.get(machine);
+    this.callers?.noteRead(reference, indices);
     return (value) => {
       const fork = (this.forks[this.passed++] ??= {
         depth,
@@ -123,6 +132,7 @@ export class Waits {
     }
     this.passed = 0;
     this.isBlockedInMacro = false;
+    this.hasCompleted ||= isComplete;
     const hasMore = choices.advance();
     const { changed } = choices;
     for (let fork = forks.at(-1); fork !== undefined; fork = forks.at(-1)) {
@@ -142,7 +152,9 @@ export class Waits {
     if (this.settings.watchesTime)
       for (const { slot } of clocksOf(process))
         for (const later of laterClocks(this.touched(slot))) waits.push(() => (machine.next[slot] = later));
-    return waits;
+    return this.callers === undefined
+      ? waits
+      : [...waits, ...this.callers.arrivals(process, !this.hasCompleted)];
   }
 
   /** These reads leave no trace. Fairness ignores a run that changes nothing, so it would choose as a guard does. */

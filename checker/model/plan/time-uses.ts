@@ -1,4 +1,4 @@
-/** What the formulas and steps of a spec say about time. */
+/** What the formulas and steps of a spec say about time and calls, which come without a step's doing. */
 import type {
   Core,
   CoreArgument,
@@ -37,6 +37,35 @@ export function watchesTime(spec: Spec, plan: Plan, expressions: readonly ModelE
   return nodesBehind(spec, cores).some(
     (node) => node.kind === 'field' && node.name === 'now' && node.span.source.name !== 'Resources.tla',
   );
+}
+
+/** True if a liveness property can see a call that has no answer. */
+export function watchesCalls(spec: Spec, plan: Plan, expressions: readonly ModelExpression[]): boolean {
+  if (spec.layout.declarations.every(({ instance }) => !instance?.mappings.includes('Endpoint')))
+    return false;
+  const indices = plan.properties.flatMap(({ formula }) => livenessIn(formula));
+  const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
+  return nodesBehind(spec, cores).some((node) =>
+    node.kind === 'field'
+      ? node.name === 'calls' && node.span.source.name !== 'Resources.tla'
+      : ['OpenCalls', 'CallsSoFar'].includes(definitionUsedBy(node)?.name ?? ''),
+  );
+}
+
+function livenessIn(plan: FormulaPlan): readonly number[] {
+  if (plan.kind === 'and') return plan.operands.flatMap(livenessIn);
+  if (plan.kind === 'forAll') return livenessIn(plan.body);
+  if (plan.kind === 'always') return livenessIn(plan.operand);
+  return 'index' in plan ? [] : leavesIn(plan);
+}
+
+function leavesIn(plan: FormulaPlan): readonly number[] {
+  if ('operands' in plan) return plan.operands.flatMap(leavesIn);
+  if ('left' in plan) return [plan.left, plan.right].flatMap(leavesIn);
+  if ('operand' in plan) return leavesIn(plan.operand);
+  if ('body' in plan) return leavesIn(plan.body);
+  if ('formula' in plan) return leavesIn(plan.formula);
+  return 'index' in plan ? [plan.index] : [];
 }
 
 /** True if a property mentions TimeIsUp. */

@@ -25,7 +25,26 @@ export interface ModelBound {
   readonly name: string | null;
 }
 
+const boundNames: Readonly<Record<ModelBound['kind'], string>> = {
+  macro: 'the bound of',
+  clock: 'the end of the clock',
+  calls: 'the number of calls of',
+  inputs: 'the number of inputs of',
+  capacity: 'the capacity of',
+  constraint: 'the constraint',
+  restarts: 'the number of restarts',
+};
+
+export function boundsText(bounds: readonly ModelBound[]): string {
+  return bounds
+    .map(({ kind, name }) => boundNames[kind] + (name === null ? '' : ` \`${name}\``))
+    .sort()
+    .join(' and ');
+}
+
 export interface Bound extends ModelBound {
+  /** Those of its variable. */
+  readonly slots?: ReadonlySet<number>;
   /** A state that a model with a wider bound has. `initial` is the start of the behaviour. May return `values`. */
   readonly widened?: (values: SlotValues, initial: SlotValues, random: Random) => SlotValues;
   /** True if the model ends a behaviour with this step. `before` is undefined for an initial state. */
@@ -125,6 +144,7 @@ function ofResources({ parts, engine: { machine } }: ExecutableModel, leap: Leap
   return [...found].map(([{ name }, { kind, arity, slots, overrun }]) => ({
     kind,
     name,
+    slots,
     widened: (values, _, random) => {
       const widen = (state: Value): Value => {
         if (kind === 'clock') return later(state, [...values, ...spec.constants], random, leap);

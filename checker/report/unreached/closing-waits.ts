@@ -1,103 +1,72 @@
 /**
  * Finds waits that the end of a clock keeps open. `await clock < 10` always passes if the clock ends at 5, but a real
- * process can come too late. A short random search tries its steps at much later times.
+ * process can come too late. So this lookout tries steps at much later times.
  */
-import type { Value } from '../../../runtime/tla/index.ts';
 import { DID_NOT_RUN } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import { Random } from '../../model/index.ts';
-import { clocksOf, pastEnd } from '../../model/machine/clocks.ts';
-import type { RunnerProcess, SectionRunner } from '../../model/machine/section-runner.ts';
-import type { ModelStep, SlotValues } from '../../model/model.ts';
-import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
-import { placeOf, placeText } from '../../trace/index.ts';
-import type { Effort } from './scout.ts';
+import type { State } from '../../model/index.ts';
+import { Random, unlessStepFails } from '../../model/index.ts';
+import { pastEnd } from '../../model/machine/clocks.ts';
+import type { Bound } from './bounds.ts';
+import { boundsOf } from './bounds.ts';
+import type { Lookout, Move, Position } from './scout.ts';
+import { stepText, stepsOfArchetypes } from './scout.ts';
 
-const MOST_STATES = 300;
 const MOST_TRIES_OF_STEP = 12;
-const MOST_MILLISECONDS = 1000;
 /** A span that comes again, such as an hour of each day, is open at one of these. */
 const LATE_TIMES = 256;
 
-export function closingWaitNotes(
-  model: ExecutableModel,
-  { depth, endsWithin }: Pick<Effort, 'depth' | 'endsWithin'>,
-): readonly string[] {
-  const { spec, program, population, layout } = model.parts;
-  const hasClock = layout.declarations.some(({ instance }) => instance?.mappings.includes('Clock'));
-  if (!hasClock || !(model.checksDeadlock || model.properties.length > 0)) return [];
-  const runner = spec.newRunner({ program, population }, spec.newMachine(model.parts));
-  const found = new Set<string>();
-  endsWithin(MOST_MILLISECONDS, () => {
-    for (const { label, span } of closingSteps(runner, 2 * depth))
-      found.add(`${label} (${placeText(placeOf(span))})`);
-  });
-  if (found.size === 0) return [];
-  return [
-    `Not checked: a process that comes too late blocks at ${[...found].join(', ')}, but the clock ends before that. Raise its end`,
-  ];
-}
+export class ClosingWaits implements Lookout {
+  readonly bounds: readonly Bound[];
+  private readonly model: ExecutableModel;
+  private readonly clocks: readonly Bound[];
+  private readonly tries: number[];
+  private readonly random = new Random(0);
+  private readonly closing = new Set<string>();
 
-function* closingSteps(runner: SectionRunner, length: number): Generator<ModelStep> {
-  const random = new Random(0);
-  const starts: SlotValues[] = [];
-  runner.initialStates((state) => void (starts.length < MOST_STATES && starts.push(state.slice())));
-  const tries = runner.steps.map(() => 0);
-  let state: SlotValues | undefined;
-  for (let count = 0; count < MOST_STATES && starts.length > 0; count += 1) {
-    if (state === undefined || count % length === 0)
-      state = starts[random.below(starts.length)] as SlotValues;
-    const successors: SlotValues[] = [];
-    for (const process of runner.processes) {
-      const step = process.steps.get(state[process.pcSlot] as Value)?.number;
-      const own = step === undefined ? [] : (successorsOf(runner, state, step) ?? []);
-      if (step === undefined || own.length === 0) continue;
-      successors.push(own[random.below(own.length)] as SlotValues);
-      if ((tries[step] as number)++ >= MOST_TRIES_OF_STEP || !closes(runner, process, state, step, random))
-        continue;
-      tries[step] = MOST_TRIES_OF_STEP;
-      yield runner.steps[step] as ModelStep;
-    }
-    state = successors[random.below(successors.length)];
+  constructor(model: ExecutableModel) {
+    this.model = model;
+    this.bounds = boundsOf(model).filter(({ kind }) => kind === 'constraint');
+    this.clocks = boundsOf(model).filter(({ kind }) => kind === 'clock');
+    this.tries = model.steps.map(() => 0);
   }
-}
 
-function closes(
-  runner: SectionRunner,
-  process: RunnerProcess,
-  state: SlotValues,
-  step: number,
-  random: Random,
-): boolean {
-  const clocks = clocksOf(process).map(({ slot }) => slot);
-  const blocksAfter = (delay: number): boolean =>
-    successorsOf(
-      runner,
-      state.map((value, slot) => (clocks.includes(slot) ? pastEnd(value, delay) : value)),
-      step,
-    )?.length === 0;
-  if (clocks.length === 0) return false;
-  for (let count = 0; count < LATE_TIMES; count += 1)
-    if (!blocksAfter(2 ** 29 + random.below(2 ** 29))) return false;
-  return !blocksAfter(0);
-}
+  get notes(): readonly string[] {
+    const closing = `Not checked: a process that comes too late blocks at ${[...this.closing].join(', ')}, but the clock ends before that. Raise its end`;
+    return this.closing.size === 0 ? [] : [closing];
+  }
 
-/** Undefined if the step fails, which says nothing about the spec outside its model. */
-function successorsOf(
-  runner: SectionRunner,
-  state: SlotValues,
-  step: number,
-): readonly SlotValues[] | undefined {
-  const found: SlotValues[] = [];
-  try {
-    runner.successorsOf(
-      state,
-      step,
-      (next, _, branches) => void (branches !== DID_NOT_RUN && found.push(next.slice())),
-    );
-    return found;
-  } catch (error) {
-    if (isFailureOfSpec(error) || error instanceof RangeError) return undefined;
-    throw error;
+  trips(): readonly (readonly Bound[])[] {
+    return [[]];
+  }
+
+  see({ state }: Position, moves: readonly Move[]): void {
+    for (const step of stepsOfArchetypes(this.model, moves)) {
+      if ((this.tries[step] as number)++ >= MOST_TRIES_OF_STEP || !this.closes(state, step)) continue;
+      this.tries[step] = MOST_TRIES_OF_STEP;
+      this.closing.add(stepText(this.model, step));
+    }
+  }
+
+  private closes(state: State, step: number): boolean {
+    const { model, clocks, random } = this;
+    const values = model.valuesOf(state).slice();
+    const blocksAfter = (delay: number): boolean => {
+      const late = values.map((value, slot) =>
+        clocks.some(({ slots }) => slots?.has(slot)) ? pastEnd(value, delay) : value,
+      );
+      return unlessStepFails(false, () => {
+        let isBlocked = true;
+        model.successorsOf(
+          model.stateOf(late),
+          step,
+          (_next, _step, branches) => (isBlocked &&= branches === DID_NOT_RUN),
+        );
+        return isBlocked;
+      });
+    };
+    for (let count = 0; count < LATE_TIMES; count += 1)
+      if (!blocksAfter(2 ** 29 + random.below(2 ** 29))) return false;
+    return !blocksAfter(0);
   }
 }

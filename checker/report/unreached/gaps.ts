@@ -8,9 +8,10 @@ import type {
   Transition,
 } from '../../../compiler/internals.ts';
 import { branchesOf, levelOf, spanText } from '../../../compiler/internals.ts';
-import { callersOf, hasBranch } from '../../model/branches.ts';
+import { callersOf, callsOf, hasBranch } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { NOBODY } from '../../model/index.ts';
+import { isOfResources } from '../../model/machine/references.ts';
 import type { TransitionTree } from '../../model/plan/transitions.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 
@@ -58,7 +59,10 @@ function ofAlgorithm(model: ExecutableModel, ran: readonly bigint[]): readonly O
       const calls = [...callersOf(body, layout).values()].map(
         (span) => `in the call at ${placeText(placeOf(span))}`,
       );
+      // The user cannot open a built-in procedure, so its calls stand for it.
+      const sites = isOfResources(body.span) ? [...callsOf(body, layout).values()] : [];
       return (calls.length === 0 ? [`in process ${name}`] : calls).flatMap((context, caller) => {
+        const site = sites[caller];
         let isCalled: boolean | undefined;
         return body.sections.flatMap((section) => {
           const steps = processes.flatMap(
@@ -71,6 +75,7 @@ function ofAlgorithm(model: ExecutableModel, ran: readonly bigint[]): readonly O
           return pieces.map(({ parent, ...piece }, branch): Occurrence => ({
             ...piece,
             context,
+            ...(site && { span: site, text: `${piece.text} in the call`, context: `of process ${name}` }),
             marks: [{ steps, bit: first + branch }],
             hasRun: hasBranch(taken, first + branch),
             isEntered: parent === undefined ? isBodyEntered : hasBranch(taken, first + parent),

@@ -1,4 +1,4 @@
-/** Says what a complete search did not reach. gaps.ts finds that code, and scout.ts the bounds that cut it off. */
+/** Says what a complete search did not reach. gaps.ts finds that code, and the lookouts of scout.ts the rest. */
 import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
 import { newModel } from '../../model/assemble.ts';
 import { ExecutableModel } from '../../model/executable-model.ts';
@@ -7,12 +7,14 @@ import type { SearchStatistics } from '../../search/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 import type { ModelBound } from './bounds.ts';
-import { boundsOf, withRestart } from './bounds.ts';
-import { closingWaitNotes } from './closing-waits.ts';
+import { boundsOf, boundsText, withRestart } from './bounds.ts';
+import { Causes } from './causes.ts';
+import { ClosingWaits } from './closing-waits.ts';
+import { Favours } from './favours.ts';
 import type { Gap } from './gaps.ts';
 import { gapsOf, groupedBy } from './gaps.ts';
 import { LateFailures } from './late-failures.ts';
-import type { Effort } from './scout.ts';
+import type { Effort, Lookout } from './scout.ts';
 import { Scout } from './scout.ts';
 
 /** A label, a branch or an action that never ran to its end. */
@@ -29,8 +31,9 @@ export interface UnreachedCode {
 
 export interface Reached {
   readonly unreached: readonly UnreachedCode[];
-  /** Empty if everything ran. */
   readonly notes: readonly string[];
+  /** The problem and its remedy, if the coverage is not full. */
+  readonly shortfall: string | undefined;
 }
 
 /** The scout may generate this many states, and one more for each thousand of the search. */
@@ -49,21 +52,46 @@ export function reachedBy(
   // Without a record, a step that was taken stands for all its branches.
   const gaps = gapsOf(model, branches?.map(BigInt) ?? coverage.map(({ taken }) => (taken > 0 ? -1n : 0n)));
   const effort = { ...time, states: FEWEST_STATES + generated / 1000, depth };
-  const causes = beyond(model, () => causesOf(model, gaps, effort));
+  const causes = causesOf(model, gaps, effort);
   const unreached = gaps.flatMap((gap): UnreachedCode[] => {
     const { kind, label, text, span, needsBound } = gap;
-    const bounds = (causes?.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
+    const bounds = (causes.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
     return needsBound && bounds.length === 0 ? [] : [{ kind, label, text, place: placeOf(span), bounds }];
   });
   const doubt = 'Some branches may never have run: the version that saved this search did not record them';
-  const hasClock = (bounds: readonly ModelBound[]): boolean => bounds.some(({ kind }) => kind === 'clock');
-  const isClockUnnamed = hasClock(boundsOf(model)) && !unreached.some(({ bounds }) => hasClock(bounds));
-  const late = isClockUnnamed ? beyond(model, () => lateFailureIn(model, effort)) : undefined;
-  const closing = beyond(model, () => closingWaitNotes(model, effort)) ?? [];
-  return {
-    unreached,
-    notes: notesOf(unreached).concat(late ?? [], closing, branches === undefined ? doubt : []),
-  };
+  const notesBy = (
+    Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours,
+    share = 1,
+  ): readonly string[] =>
+    beyond(model, () => {
+      const copy = copyOf(model);
+      return scouted(copy, new Kind(copy), { ...effort, states: effort.states * share }).notes;
+    }) ?? [];
+  const isClock = ({ kind }: ModelBound): boolean => kind === 'clock';
+  const hasClock = boundsOf(model).some(isClock);
+  const late = [
+    ...(hasClock && !unreached.some(({ bounds }) => bounds.some(isClock))
+      ? notesBy(LateFailures, 1 / 3)
+      : []),
+    ...(hasClock && model.parts.waiting.checksProgress ? notesBy(ClosingWaits) : []),
+  ];
+  const assumed = new Favours(model).isSatisfied ? [] : notesBy(Favours);
+  const missed = [...notesOf(unreached), ...(branches === undefined ? [doubt] : [])];
+  const problem = missed.length > 0 ? 'some code never ran' : 'a clock ends too early';
+  const remedy = unreached.some(({ bounds }) => bounds.length === 0)
+    ? 'Widen the model or shorten its waits. Begin code that must not run with assert FALSE.'
+    : 'Widen the model or shorten its waits.';
+  const shortfall = missed.length + late.length === 0 ? undefined : `${problem}\n  ${remedy}`;
+  return { unreached, notes: [...missed, ...late, ...assumed], shortfall };
+}
+
+function copyOf({ parts }: ExecutableModel): ExecutableModel {
+  return newModel({ ...parts, profiler: undefined });
+}
+
+function scouted<Kind extends Lookout>(model: ExecutableModel, lookout: Kind, effort: Effort): Kind {
+  new Scout(model, lookout, effort).search();
+  return lookout;
 }
 
 function causesOf(
@@ -72,48 +100,27 @@ function causesOf(
   effort: Effort,
 ): ReadonlyMap<Gap, readonly ModelBound[]> {
   if (gaps.length === 0) return new Map();
-  const copy = boundsOf(searched).length === 0 ? undefined : copyOf(searched);
-  const causes = new Map(copy && new Scout(copy, gaps, effort).search());
-  const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
-  const crashing = others.length === 0 ? undefined : withRestart(searched);
-  return crashing === undefined
-    ? causes
-    : new Map([...causes, ...new Scout(crashing, others, effort, 'restarts').search()]);
+  const search = (): ReadonlyMap<Gap, readonly ModelBound[]> => {
+    const copy = boundsOf(searched).length === 0 ? undefined : copyOf(searched);
+    const causes = new Map(copy && scouted(copy, new Causes(copy, gaps), effort).found);
+    const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
+    const crashing = others.length === 0 ? undefined : withRestart(searched);
+    return crashing === undefined
+      ? causes
+      : new Map([...causes, ...scouted(crashing, new Causes(crashing, others, 'restarts'), effort).found]);
+  };
+  return beyond(searched, search) ?? new Map();
 }
 
-function lateFailureIn(searched: ExecutableModel, effort: Effort): string | undefined {
-  const scout = new LateFailures(copyOf(searched), [], { ...effort, states: effort.states / 3 });
-  scout.search();
-  return scout.finding;
-}
-
-function copyOf({ parts }: ExecutableModel): ExecutableModel {
-  return newModel({ ...parts, profiler: undefined });
-}
-
-/** Steps outside the model must not print, or write files or registers. Undefined if they might. */
+/** Takes steps outside the model, in silence. Undefined if they could write files or registers. */
 function beyond<Result>({ impurities, context }: ExecutableModel, search: () => Result): Result | undefined {
   const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
   if (uses.some(({ operator }) => !harmless.has(operator))) return undefined;
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 
-const boundNames: Readonly<Record<ModelBound['kind'], string>> = {
-  macro: 'the bound of',
-  clock: 'the end of the clock',
-  calls: 'the number of calls of',
-  inputs: 'the number of inputs of',
-  capacity: 'the capacity of',
-  constraint: 'the constraint',
-  restarts: 'the number of restarts',
-};
-
 function notesOf(unreached: readonly UnreachedCode[]): readonly string[] {
-  const causeOf = ({ bounds }: UnreachedCode): string =>
-    bounds
-      .map(({ kind, name }) => (name === null ? boundNames[kind] : `${boundNames[kind]} ${name}`))
-      .sort()
-      .join(' and ');
+  const causeOf = ({ bounds }: UnreachedCode): string => boundsText(bounds);
   const causes = [...new Set(unreached.map(causeOf))]
     .filter((cause) => cause !== '')
     .slice(0, MOST_NOTES - 1);

@@ -1,39 +1,53 @@
 /**
  * The end of a clock can also hide a case inside an expression, such as the expiry in `await isFree \/ clock >= until`.
- * All code has then run. So this scout looks past that end for a failure.
+ * All code has then run. So this lookout looks past that end for a failure.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { TlaAssertionError, except, isFunctionLike, makeSet } from '../../../runtime/tla/index.ts';
+import {
+  TlaAssertionError,
+  TlaEvaluationError,
+  except,
+  isFunctionLike,
+  makeSet,
+} from '../../../runtime/tla/index.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
-import type { ModelStep, State, StepFailure } from '../../model/index.ts';
+import type { ExecutableModel } from '../../model/executable-model.ts';
+import type { State, StepFailure } from '../../model/index.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
-import { placeOf, placeText } from '../../trace/index.ts';
 import type { Bound } from './bounds.ts';
-import { boundsOf } from './bounds.ts';
-import type { Position } from './scout.ts';
-import { Scout } from './scout.ts';
+import { boundsOf, boundsText } from './bounds.ts';
+import type { Lookout, Move, Position } from './scout.ts';
+import { stepText } from './scout.ts';
 
-export class LateFailures extends Scout {
-  /** The result of `search`. */
-  finding: string | undefined = undefined;
-  private readonly checks = safetyChecksOf(this.model).always;
+export class LateFailures implements Lookout {
+  readonly bounds: readonly Bound[];
+  readonly notes: string[] = [];
+  private readonly model: ExecutableModel;
+  private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
   /** The earliest end of a clock, and the largest number in the code and in an initial state. */
   private end = Infinity;
-  private largest = 0;
+  private largest = 1;
 
-  protected override get isDone(): boolean {
-    return this.finding !== undefined || this.largest <= this.end;
-  }
-
-  protected override boundsToTry(): readonly Bound[] {
-    return boundsOf(this.model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3)).filter(
+  constructor(model: ExecutableModel) {
+    this.model = model;
+    this.checks = safetyChecksOf(model).always;
+    this.bounds = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3)).filter(
       ({ kind }) => kind === 'clock' || kind === 'constraint',
     );
   }
 
-  protected override begin(start: State): void {
+  get isSatisfied(): boolean {
+    return this.notes.length > 0;
+  }
+
+  trips(round: number): readonly (readonly Bound[])[] {
+    const clocks = this.bounds.filter(({ kind }) => kind === 'clock');
+    return [[clocks[round % clocks.length] as Bound], clocks];
+  }
+
+  begin(start: State): void {
     const { model } = this;
     const labels = [...new Set(model.steps.map(({ label }) => label))];
     const measure = (value: Value): Value => {
@@ -47,17 +61,20 @@ export class LateFailures extends Scout {
     for (const value of labels.flatMap((label) => constantsOfSteps(model.spec, label))) measure(value);
   }
 
-  protected override inspect({ state, passed }: Position, failure: StepFailure | undefined): void {
-    if (passed.length === 0 || passed.some(({ kind }) => kind !== 'clock')) return;
-    const claim = this.brokenIn(state) ?? (failure && this.assertionIn(failure));
-    const clocks = passed.map(({ name }) => name).join(' and ');
+  see({ state, passed }: Position, _: readonly Move[], failure: StepFailure | undefined): void {
+    if (passed.length === 0) return;
+    const claim = (failure && this.failedIn(failure)) ?? this.brokenIn(state);
     if (claim !== undefined)
-      this.finding = `Never reached, cut off by the end of the clock ${clocks}: a state in which ${claim} fails. Shorten the delays to see it`;
+      this.notes.push(
+        `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Shorten the delays or raise that end to see it`,
+      );
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
   private brokenIn(state: State): string | undefined {
     const { model, end, largest } = this;
+    // With short delays, an invariant may well count on the number of ticks.
+    if (this.largest <= this.end) return undefined;
     const early = (value: Value): Value =>
       typeof value !== 'number' ? withParts(value, early) : Math.abs(value) > largest + end ? end : value;
     const check = this.checks.find(
@@ -66,10 +83,13 @@ export class LateFailures extends Scout {
     return check && `the ${check.kind} ${check.name}`;
   }
 
-  private assertionIn({ cause, step }: StepFailure): string | undefined {
-    const { label, span } = this.model.steps[step] as ModelStep;
-    return cause instanceof TlaAssertionError
-      ? `an assertion in ${label} (${placeText(placeOf(span))})`
+  private failedIn({ cause, step }: StepFailure): string | undefined {
+    const { model } = this;
+    if (cause instanceof TlaAssertionError) return `an assertion in ${stepText(model, step)}`;
+    // Other processes need to work only inside the model. Late times may also exceed a limit of the checker.
+    const isLimit = cause instanceof TlaEvaluationError && ['overflow', 'too-large'].includes(cause.code);
+    return model.steps[step]?.isOfArchetype === true && !isLimit
+      ? `the evaluation of ${stepText(model, step)}`
       : undefined;
   }
 }

@@ -1,18 +1,16 @@
 /**
- * Finds the bounds that cut code off, by short random depth-first searches that may pass some of them. A bound is named
- * only if such a behaviour has run the code. The seed is fixed, and nothing depends on how the real search went about it.
+ * Makes short random depth-first searches that may pass the bounds of a model, and shows their steps to a lookout. The
+ * seed is fixed, and nothing depends on how the real search went about it.
  */
 import type { Branches } from '../../model/branches.ts';
-import { RAN, hasBranch } from '../../model/branches.ts';
+import { DID_NOT_RUN, RAN } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import type { State } from '../../model/index.ts';
+import type { ModelStep, State } from '../../model/index.ts';
 import { Random, StepFailure } from '../../model/index.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
+import { placeOf, placeText } from '../../trace/index.ts';
 import type { Bound, ModelBound } from './bounds.ts';
-import { boundsOf } from './bounds.ts';
-import type { Gap } from './gaps.ts';
-import { groupedBy } from './gaps.ts';
 
 export interface Effort {
   /** The number of states that may be generated. Each kind of bound other than a constraint adds twice as many. */
@@ -31,6 +29,25 @@ export interface Position {
   readonly passed: readonly ModelBound[];
 }
 
+export interface Move {
+  readonly next: State;
+  readonly step: number;
+  readonly branches: Branches;
+}
+
+export interface Lookout {
+  /** The bounds that apply, and those of them that the model itself has passed. */
+  readonly bounds: readonly Bound[];
+  readonly passed?: readonly ModelBound[];
+  readonly isSatisfied?: boolean;
+  /** Gets one initial state before the first trip. */
+  begin?(start: State): void;
+  /** For each trip of a round, the bounds that it may pass. */
+  trips(round: number, random: Random): readonly (readonly Bound[])[];
+  /** Gets the steps from a position, up to the first that fails. It may use the model. */
+  see(position: Position, moves: readonly Move[], failure: StepFailure | undefined): void;
+}
+
 const MOST_SUCCESSORS = 256;
 /** A step that takes this long ends its trip, and a few of them end all trips. */
 const SLOW_MILLISECONDS = 100;
@@ -39,57 +56,29 @@ const MOST_MILLISECONDS = 3000;
 const ENOUGH = new Error('model: enough states');
 
 export class Scout {
-  private readonly causes = new Map<Gap, readonly ModelBound[]>();
-  protected readonly model: ExecutableModel;
-  private readonly gaps: readonly Gap[];
-  private readonly bounds: readonly Bound[];
-  /** The bounds of the kind `raised`, which the model itself has passed. */
-  private readonly passed: readonly ModelBound[];
+  private readonly model: ExecutableModel;
+  private readonly lookout: Lookout;
   private readonly effort: Effort;
-  private readonly marks: ReadonlyMap<number, readonly { readonly gap: Gap; readonly bit: number }[]>;
   private readonly random = new Random(0);
   private statesLeft: number;
   private slowSteps = 0;
 
   /** The model may be left in the middle of a step, so nothing else may use it. */
-  constructor(model: ExecutableModel, gaps: readonly Gap[], effort: Effort, raised?: ModelBound['kind']) {
+  constructor(model: ExecutableModel, lookout: Lookout, effort: Effort) {
     this.model = model;
-    this.gaps = gaps;
-    this.bounds = this.boundsToTry().filter(
-      ({ kind }) => raised === undefined || kind === raised || kind === 'constraint',
-    );
-    this.passed = this.bounds.filter(({ kind }) => kind === raised);
+    this.lookout = lookout;
     this.effort = effort;
-    const widening = this.bounds.filter(({ widened }) => widened !== undefined);
+    const widening = lookout.bounds.filter(({ widened }) => widened !== undefined);
     this.statesLeft = effort.states * (1 + 2 * new Set(widening.map(({ kind }) => kind)).size);
-    const marks = gaps.flatMap((gap) =>
-      gap.marks.flatMap(({ steps, bit }) => steps.map((step) => ({ gap, bit, step }))),
-    );
-    this.marks = groupedBy(marks, ({ step }) => step);
   }
 
-  /** The fewest bounds past which each gap was seen to run. */
-  search(): ReadonlyMap<Gap, readonly ModelBound[]> {
+  search(): void {
     this.effort.endsWithin(MOST_MILLISECONDS, () => this.makeTrips());
-    return this.causes;
   }
-
-  protected get isDone(): boolean {
-    return this.gaps.every((gap) => this.causes.get(gap)?.length === 1);
-  }
-
-  /** The constructor calls this. */
-  protected boundsToTry(): readonly Bound[] {
-    return boundsOf(this.model);
-  }
-
-  /** Gets one initial state before the first trip. */
-  protected begin?(start: State): void;
-  /** Gets each state of a trip, and the failure of a step from it. */
-  protected inspect?(position: Position, failure: StepFailure | undefined): void;
 
   private makeTrips(): void {
-    const { model, bounds, passed, random } = this;
+    const { model, lookout, random } = this;
+    const { passed = [] } = lookout;
     const starts: State[] = [];
     this.attempt(() =>
       model.initialStates((state) => {
@@ -97,17 +86,9 @@ export class Scout {
       }),
     );
     if (starts.length === 0) return;
-    this.attempt(() => this.begin?.(starts[0] as State));
+    this.attempt(() => lookout.begin?.(starts[0] as State));
     for (let round = 0; !this.isOver; round += 1) {
-      const some = bounds.filter(() => round % 2 === 0 || random.below(2) === 0);
-      // Where several bounds were passed, one of them may be needless.
-      const fewer = [...this.causes.values()]
-        .filter(({ length }) => length > 1)
-        .slice(0, 1)
-        .flatMap((all) =>
-          all.map((spared) => bounds.filter((bound) => bound !== spared && all.includes(bound))),
-        );
-      for (const lifted of [...fewer, ...bounds.map((bound) => [bound]), some]) {
+      for (const lifted of lookout.trips(round, random)) {
         const state = starts[random.below(starts.length)] as State;
         this.trip({ state, passed }, lifted, this.effort.depth + (16 << (round % 5)));
       }
@@ -115,7 +96,8 @@ export class Scout {
   }
 
   private get isOver(): boolean {
-    return this.statesLeft <= 0 || this.slowSteps >= MOST_SLOW_STEPS || this.isDone;
+    if (this.statesLeft <= 0 || this.slowSteps >= MOST_SLOW_STEPS) return true;
+    return this.lookout.isSatisfied === true;
   }
 
   private trip(start: Position, lifted: readonly Bound[], length: number): void {
@@ -145,7 +127,7 @@ export class Scout {
     initial: SlotValues,
   ): Position | undefined {
     const { model } = this;
-    const met = this.bounds.filter(({ excludes }) => excludes?.(before, state) === true);
+    const met = this.lookout.bounds.filter(({ excludes }) => excludes?.(before, state) === true);
     if (met.some((bound) => !lifted.includes(bound))) return undefined;
     let wider = state;
     for (const bound of lifted) {
@@ -160,31 +142,24 @@ export class Scout {
   }
 
   /** In random order. The last is tried first, and is seldom a crash. */
-  private successorsOf({ state, passed }: Position): readonly State[] {
+  private successorsOf(position: Position): readonly State[] {
     const { model, random } = this;
-    const found: { readonly next: State; readonly rank: number }[] = [];
+    const found: (Move & { readonly rank: number })[] = [];
     const handicap = random.below(4) === 0 ? 0 : 1;
     const failure = this.attempt(() =>
-      model.successors(state, (next, step, branches = RAN) => {
-        this.note(step, branches, passed);
+      model.successors(position.state, (next, step, branches = RAN) => {
         const rank = random.fraction() - (model.steps[step]?.fault === undefined ? 0 : handicap);
-        if (found.push({ next: next.slice(), rank }) === MOST_SUCCESSORS) throw ENOUGH;
+        if (found.push({ next: next.slice(), step, branches, rank }) === MOST_SUCCESSORS) throw ENOUGH;
       }),
     );
-    if (failure instanceof StepFailure) this.note(failure.step, failure.branches, passed);
+    this.attempt(() =>
+      this.lookout.see(position, found, failure instanceof StepFailure ? failure : undefined),
+    );
     this.statesLeft -= found.length;
-    this.inspect?.({ state, passed }, failure instanceof StepFailure ? failure : undefined);
     return found.sort((a, b) => a.rank - b.rank).map(({ next }) => next);
   }
 
-  private note(step: number, branches: Branches, passed: readonly ModelBound[]): void {
-    for (const { gap, bit } of this.marks.get(step) ?? []) {
-      const isFewer = passed.length > 0 && passed.length < (this.causes.get(gap)?.length ?? Infinity);
-      if (isFewer && hasBranch(BigInt(branches), bit)) this.causes.set(gap, passed);
-    }
-  }
-
-  /** Returns the failure. Outside the model, one says nothing about the spec. A RangeError is a value that grew too large. */
+  /** Returns the failure. A RangeError is a value that grew too large. */
   private attempt(work: () => void): unknown {
     try {
       return void work();
@@ -193,4 +168,18 @@ export class Scout {
       return error;
     }
   }
+}
+
+/** The steps among the moves in which the code of an archetype ran. */
+export function stepsOfArchetypes({ steps }: ExecutableModel, moves: readonly Move[]): ReadonlySet<number> {
+  return new Set(
+    moves.flatMap(({ step, branches }) =>
+      branches !== DID_NOT_RUN && steps[step]?.isOfArchetype ? step : [],
+    ),
+  );
+}
+
+export function stepText({ steps }: ExecutableModel, step: number): string {
+  const { owner, label, span } = steps[step] as ModelStep;
+  return `${owner}.${label} (${placeText(placeOf(span))})`;
 }

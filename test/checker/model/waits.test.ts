@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckReport } from '../../../checker/index.ts';
+import { diagramOfTrace } from '../../../checker/diagram/index.ts';
+import type { Trace } from '../../../checker/trace/index.ts';
+import { renderTrace } from '../../../checker/trace/index.ts';
 import { spec } from '../../compiler/emit/harness.ts';
 import { checked } from '../checked.ts';
 
@@ -219,5 +222,108 @@ describe('time', () => {
       fair process (P = 1) == instance A(ref flag);
       fair process (Q = 2) == instance B(ref flag, ref v) mapping v via Clock;`;
     expect(await resultOf(block, ends)).toBe('ok');
+  });
+});
+
+describe('every call is answered', () => {
+  const answered = '[]<>(OpenCalls(v) = {})';
+  const answer = 'with (c = r) { x := c.request; r := [id |-> c.id, reply |-> 0] }';
+  const server = (body: string): string => system('Endpoint', 'NewEndpoint({0, 1}, 2)', body);
+  const locked = `while (TRUE) { await x = 0; ${answer} }`;
+
+  it.each([
+    [locked, 'property'],
+    [`while (TRUE) { await x = 0; b: ${answer} }`, 'property'],
+    [`while (TRUE) { b: while (x > 0) { x := 3 - x }; d: ${answer} }`, 'property'],
+    [`while (TRUE) { b: while (x > 0) { x := x - 1 }; d: ${answer} }`, 'ok'],
+    [`${answer}; b: while (x > 0) { x := x - 1 }`, 'ok'],
+  ])('also counts the calls that no read reaches: %s', async (body, result) => {
+    for (const optimize of [true, false])
+      expect(await resultOf(server(body), answered, { optimize })).toBe(result);
+  });
+
+  it('also at an element of a map', async () => {
+    const block = system(
+      'Endpoint',
+      '<<NewEndpoint({1}, 2), NewEndpoint({1}, 2)>>',
+      locked.replace(/\br\b/g, 'r[self]'),
+    );
+    expect(await resultOf(block, 'OpenCalls(v[1]) # {} ~> OpenCalls(v[1]) = {}')).toBe('property');
+    expect(await resultOf(block, '[]<>(OpenCalls(v[2]) = {})')).toBe('ok');
+  });
+
+  it('adds no states to a server that always gets to its read', async () => {
+    const block = server('while (TRUE) { x := r.id; b: r := [id |-> x, reply |-> 0] }');
+    expect((await check(block, { properties: [answered] })).distinct).toBe((await check(block)).distinct);
+  });
+
+  it('fails with the false guard, and draws the wait as one', async () => {
+    const { trace, explanation } = await check(server(locked), { properties: [answered] });
+    expect(explanation?.waiting).toMatchObject([{ label: 'a', waitsFor: [{ text: 'x = 0' }] }]);
+    expect(renderTrace(trace as Trace)).not.toContain('fairness');
+    expect(diagramOfTrace(trace as Trace, '').boxes.filter(({ isWait }) => isWait)).toMatchObject([
+      { args: [] },
+    ]);
+  });
+
+  const tick = 'await clock >= due; due := clock + 1';
+
+  it.each([
+    [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang']],
+    [`either { ${answer}; await x = 0 } or { ${tick}; b: skip }`, ['may hide a hang']],
+    [`either { await x = 0; ${answer} } or { ${tick}; x := 0 }`, []],
+    [`either { await x = 0 \\/ clock > 9000; ${answer} } or { ${tick} }`, []],
+    [`either { ${answer}; ${tick} } or { ${tick}; ${answer} }`, []],
+  ])('or excused, with a note only if more time does not help: %s', async (body, expected) => {
+    const block = tla`archetype A(ref r, ref clock) variables x = 0, due = 0; { a: while (TRUE) {
+      \* @fair
+      ${body} } }
+      variables v = NewEndpoint({0, 1}, 2), time = NewClock(1);
+      fair process (P = 1) == instance A(ref v, ref time) mapping v via Endpoint mapping time via Clock;`;
+    const properties = [tla`[]<>(OpenCalls(v) = {} \/ TimeIsUp(time))`];
+    expect(await check(block, { properties })).toMatchObject({
+      result: 'ok',
+      notes: expected.map((text) => expect.stringContaining(text)),
+    });
+  });
+});
+
+describe('another process', () => {
+  it('does not take a refused input away', async () => {
+    const block = system(
+      'InputChannel',
+      'NewInputChannel({0, 1}, 2)',
+      'while (TRUE) { await r = 1 }',
+      'while (TRUE) { y := r }',
+    );
+    expect(await resultOf(block, '<>(Len(v.taken) = 2)')).toBe('property');
+    expect(await resultOf(block, '<>(v.left <= 1)', { restarts: 1 })).toBe('ok');
+  });
+
+  it.each([
+    ['1', true],
+    ['y', false],
+  ])('answers a call only with a note: id %s', async (id, isNamed) => {
+    const block = system(
+      'Endpoint',
+      'NewEndpoint({1}, 2)',
+      'x := r.id',
+      `y := r.id; p: r := [id |-> ${id}, reply |-> 0]`,
+    );
+    expect((await check(block)).notes.join().includes('Assumed: B.p')).toBe(isNamed);
+  });
+
+  it.each([
+    ['await FALSE', true],
+    ['while (TRUE) { y := 1 - y }', true],
+    ['skip', false],
+  ])('that stays alive is suspected only with a note: %s', async (peer, isNamed) => {
+    const block = system('FailureDetector', detector, 'await r[2]', peer).replace(
+      'fair process (Q',
+      'process (Q',
+    );
+    expect((await check(block, { properties: [`<>(${done})`] })).notes.join().includes('Assumed: A.a')).toBe(
+      isNamed,
+    );
   });
 });

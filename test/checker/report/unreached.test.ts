@@ -208,7 +208,7 @@ describe('the bound that cut code off', () => {
       process (P = 1) == instance A(ref task, ref time) mapping task via Task mapping time via Clock;`;
     const { notes } = await reportOf({ body, invariants: ['TRUE'] });
     expect(notes.join('\n')).toMatch(
-      /^Never ran, cut off by the end of the clock time: Retry.retryPause in the call at S.tla:3:\d+ \(\S+\)$/,
+      /^Never ran, cut off by the end of the clock `time`: Retry.retryPause in the call of process P \(S.tla:3:\d+\)$/,
     );
   });
 });
@@ -218,7 +218,7 @@ describe('a case inside an expression that lies past the end of a clock', () => 
 
   it.each([
     [lease, tla`\E id \in Ids : pc[id] # "inside"`, 'the invariant Claim'],
-    ['a: n := c + 60 * 1000; b: assert c < n;', 'TRUE', 'an assertion in b'],
+    ['a: n := c + 60 * 1000; b: assert c < n;', 'TRUE', 'an assertion in A.b'],
     ['a: n := IF c > 500 THEN 1 ELSE 0;', tla`\A id \in Ids : n[id] = 0`, 'the invariant Claim'],
     [lease, tla`held.until \in 0..30002 /\ time.now <= 2`, undefined],
   ])('gets a note if it breaks more than a bound on times (%#)', async (code, claim, broken) => {
@@ -231,9 +231,27 @@ describe('a case inside an expression that lies past the end of a clock', () => 
         ? { result: 'ok', notes: [] }
         : {
             result: 'incomplete',
-            notes: [expect.stringContaining(`clock time: a state in which ${broken}`)],
+            notes: [expect.stringContaining(`clock \`time\`: a state in which ${broken}`)],
           },
     );
+  });
+});
+
+describe('a failure after the end of a clock', () => {
+  it.each([
+    ['a: n := r + 5; b: assert r < n;', true],
+    ['a: while (TRUE) { await r >= 2 * n; n := <<1, 2>>[n + 1]; }', true],
+    ['a: n := r; b: assert r >= n;', false],
+    ['a: n := r; b: n := n * n * n;', false],
+  ])('gets a note: %s', async (code, fails) => {
+    const { notes, result } = await reportOf(using('Clock', 'NewClock(2)', code), { requireCoverage: true });
+    expect(notes.join().includes('the end of the clock `v`: a state in which')).toBe(fails);
+    expect(result).toBe(fails ? 'incomplete' : 'ok');
+  });
+
+  it('is not advised to use assert FALSE', async () => {
+    const given = using('Clock', 'NewClock(2)', 'a: if (r > 5) { assert FALSE; }');
+    expect((await reportOf(given, { requireCoverage: true })).message).toMatch(/shorten its waits.$/);
   });
 });
 

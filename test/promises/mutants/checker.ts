@@ -2,6 +2,22 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const checkerMutants: readonly CodeMutant[] = [
   {
+    name: 'unread-call-hidden',
+    promise: 'A call arrives although no read reaches it.',
+    file: 'checker/model/machine/callers.ts',
+    edit: ['isBlocked || served.loops.has(label)', 'isBlocked'],
+    caughtBy: [['checker/model/waits.test.ts', 'also counts the calls that no read reaches: %s']],
+  },
+  {
+    name: 'futile-excuse-silent',
+    promise: 'A note names an excuse that more time does not redeem.',
+    file: 'checker/model/overtime.ts',
+    edit: ['return lastActive > 2;', 'return false;'],
+    caughtBy: [
+      ['checker/model/waits.test.ts', 'or excused, with a note only if more time does not help: %s'],
+    ],
+  },
+  {
     name: 'refusal-forgotten',
     promise: 'A guard does not choose what a resource gives.',
     file: 'checker/model/machine/waits.ts',

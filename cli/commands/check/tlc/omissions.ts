@@ -13,6 +13,8 @@ export function omissionOfTlc({ model, recipe }: PreparedModel): string | undefi
     const { source, start } = guarded.span;
     return `it lets ${source.name}:${source.positionAt(start).line} choose what ${guarded.macro} gives`;
   }
+  if (model.watchesCalls)
+    return 'its calls arrive only when they are read, and a property waits for their answers';
   if (model.spec.layout.mappingMacros.every(({ name, refused }) => name !== 'Clock' || !refused))
     return undefined;
   if (model.watchesTime) return 'its time stands still between steps, and an invariant reads it';

@@ -1,0 +1,119 @@
+/** Finds steps that count on something which the models of resources grant, but a deployment may not. */
+import type { Value } from '../../../runtime/tla/index.ts';
+import { exceptPath, fieldOf, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from '../../model/branches.ts';
+import type { ExecutableModel } from '../../model/executable-model.ts';
+import type { ModelStep, State } from '../../model/index.ts';
+import { elementsOf, servedBy } from '../../model/machine/callers.ts';
+import { MappedReference } from '../../model/machine/reference.ts';
+import { referencesOf } from '../../model/machine/references.ts';
+import { sameState } from '../../trace/states.ts';
+import type { Bound } from './bounds.ts';
+import { boundsOf } from './bounds.ts';
+import type { Lookout, Move, Position } from './scout.ts';
+import { stepText, stepsOfArchetypes } from './scout.ts';
+
+const MOST_SEARCHES = 24;
+const MOST_STATES_OF_SEARCH = 300;
+
+interface Mapped {
+  readonly process: number;
+  readonly slot: number;
+  readonly arity: number;
+}
+
+export class Favours implements Lookout {
+  readonly bounds: readonly Bound[];
+  private readonly model: ExecutableModel;
+  /** The endpoints that several processes read, and the detectors of fair processes beside unfair ones. */
+  private readonly endpoints: readonly Mapped[];
+  private readonly detectors: readonly Mapped[];
+  private readonly unfair: readonly Value[];
+  private searches = 0;
+  private answer: string | undefined;
+  private suspicion: string | undefined;
+
+  constructor(model: ExecutableModel) {
+    const { layout, population, program, waiting } = model.parts;
+    const [endpoints, detectors, unfair]: [Mapped[], Mapped[], Value[]] = [[], [], []];
+    population.places.forEach((place, process) => {
+      const { fairness, body } = layout.declarations[place.declaration] ?? {};
+      const { references } = referencesOf(place, layout, program);
+      for (const { reference, parameter } of servedBy({ ...place, references }, layout))
+        endpoints.push({ process, slot: reference.slot, arity: parameter.arity });
+      if (fairness === 'unfair') return void unfair.push(place.self ?? false);
+      for (const [at, reference] of references.entries())
+        if (reference instanceof MappedReference && reference.builtIn === 'FailureDetector')
+          detectors.push({ process, slot: reference.slot, arity: body?.params[at]?.arity ?? 0 });
+    });
+    this.model = model;
+    this.bounds = boundsOf(model).filter(({ kind }) => kind === 'constraint');
+    this.endpoints = endpoints.filter((one) =>
+      endpoints.some((other) => other !== one && other.slot === one.slot),
+    );
+    this.detectors = waiting.checksProgress && unfair.length > 0 ? detectors : [];
+    this.unfair = unfair;
+  }
+
+  get isSatisfied(): boolean {
+    return (
+      (this.endpoints.length === 0 || this.answer !== undefined) &&
+      (this.detectors.length === 0 || this.suspicion !== undefined)
+    );
+  }
+
+  get notes(): readonly string[] {
+    return [this.answer, this.suspicion].filter((note) => note !== undefined);
+  }
+
+  trips(): readonly (readonly Bound[])[] {
+    return [[]];
+  }
+
+  see({ state }: Position, moves: readonly Move[]): void {
+    const { model } = this;
+    const changing = moves.filter(({ next }) => !sameState(state, next));
+    for (const step of stepsOfArchetypes(model, changing)) {
+      if (changing.some((move) => move.step === step && this.answersAnother(state, move)))
+        this.answer ??= `Assumed: ${stepText(model, step)} can answer a call that another process has read. Bind one endpoint to both, on one node, or that answer is dropped`;
+      if (this.suspicion === undefined && this.needsSuspicion(state, step))
+        this.suspicion = `Assumed: ${stepText(model, step)} comes to suspect an unfair process. It may wait for ever if that one stays alive. Make the peer fair to check that`;
+    }
+  }
+
+  private answersAnother(state: State, { step, next }: Move): boolean {
+    const { model } = this;
+    const { process } = model.steps[step] as ModelStep;
+    const self = model.processes[process]?.self as Value;
+    const countIn = (at: State, { slot, arity }: Mapped): number =>
+      elementsOf(model.valuesOf(at)[slot] as Value, arity)
+        .flatMap(([, endpoint]) => elementsOf(isFunctionLike(endpoint) && (endpoint.get('open') ?? false), 1))
+        .filter(([, holder]) => !sameValue(fieldOf(holder, 'at'), self)).length;
+    return this.endpoints.some((one) => one.process === process && countIn(next, one) < countIn(state, one));
+  }
+
+  /** True if the step was not seen to run once its detectors are right about the unfair processes. */
+  private needsSuspicion(state: State, step: number): boolean {
+    const { model } = this;
+    const own = this.detectors.filter(({ process }) => process === model.steps[step]?.process);
+    if (own.length === 0 || this.searches >= MOST_SEARCHES) return false;
+    const values = model.valuesOf(state).slice();
+    for (const { slot, arity } of own)
+      for (const [indices] of elementsOf(values[slot] as Value, arity))
+        if (this.unfair.some((id) => sameValue(id, indices.at(-1) ?? false)))
+          values[slot] = exceptPath(values[slot] as Value, indices, () => 'accurate');
+    const start = model.stateOf(values);
+    const states = new Map([[start.join(), start]]);
+    let hasRun = false as boolean;
+    for (const from of states.values()) {
+      model.successors(from, (next, taken, branches) => {
+        if (model.steps[taken]?.fault !== undefined || sameState(from, next)) return;
+        hasRun ||= taken === step && branches !== DID_NOT_RUN;
+        if (states.size < MOST_STATES_OF_SEARCH) states.set(next.join(), next.slice());
+      });
+      if (hasRun) return false;
+      if (from === start) this.searches += 1;
+    }
+    return true;
+  }
+}
