@@ -3,9 +3,9 @@ import { count, judged, stay } from './instances/guests.ts';
 import { end } from './recordings.ts';
 
 it('without strict, invariants get five seconds, and a longer run is not said to satisfy them', () => {
-  // Each evaluation seems to take two seconds.
+  // Each evaluation seems to take 1.5 seconds.
   let now = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 2_000));
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 1_500));
   onTestFinished(() => clock.mockRestore());
   const remarksOn = (counts: number[]): string => {
     const { warnings, notes } = judged([stay('1@a_s1', [...counts.map(count), end])], { strict: false });
