@@ -293,7 +293,9 @@ LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
 LOCAL IntervalChannel_Fair(channel, access) ==
   IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
 LOCAL IntervalChannel_Refused(channel, accesses) ==
-  IF Last(accesses).after = Last(accesses).before THEN {} ELSE WithArrived(channel, channel.values)
+  IF Last(accesses).after = Last(accesses).before THEN {}
+  ELSE IF "written" \in DOMAIN Last(accesses).before THEN {[prompt |-> TRUE] @@ channel}
+  ELSE WithArrived(channel, channel.values)
 \* Each process has its own queue, also if several map one variable.
 LOCAL InputChannel_Refused(channel, accesses) ==
   LET at == Last(accesses).self
@@ -456,7 +458,7 @@ ${crdtModel.operators}
       either {
         await $variable.values # <<>>;
         with (oldest = Head($variable.values)) { $variable := [${taken} EXCEPT !.values = Tail(@)]; yield oldest; }
-      } or { await "arrived" \in DOMAIN $variable => $variable.values = <<>>; yield $variable.default; }
+      } or { await {"arrived", "prompt"} \cap DOMAIN $variable # {} => $variable.values = <<>>; yield $variable.default; }
     }
     ${unwritable}
   }

@@ -31,3 +31,8 @@ it('a message to the own mailbox does not overtake one that waits for the disk',
   const system = systemWith('TcpMailbox', 'r0[1] := 0;', 'r0[1] := 1; a1 := r0[self];');
   expect(await compare(system, 1)).toEqual({ verdict: 'ok', ends: 3, difference: undefined });
 });
+
+it('a guard does not pass over the signal that its own step writes', async () => {
+  const system = systemWith('IntervalChannel', 'r0x := 1; await r0 = 0;');
+  expect(await compare(system, 1)).toEqual({ verdict: 'deadlock', ends: 3, difference: undefined });
+});

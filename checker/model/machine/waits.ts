@@ -35,6 +35,8 @@ interface Access {
   /** The number of choices by its end. */
   readonly depth: number;
   /** Some run after it has completed. */
+  isComplete: boolean;
+  /** One of those has done more than poll. */
   isAccepted: boolean;
   /** Some run after it has blocked in the spec's own code. */
   isGuarded: boolean;
@@ -52,6 +54,8 @@ interface Fork {
 
 /** Changes `machine.next` from the state of the step to a successor. */
 export type Wait = () => void;
+
+const hasCompleted = (accesses: readonly Access[]): boolean => accesses.at(-1)?.isComplete === true;
 
 export class Waits {
   readonly detectors: Detectors;
@@ -111,6 +115,7 @@ export class Waits {
         indices,
         fields: { kind, value, self: machine.self, before, after: part.get(machine) },
         depth: machine.choices.depth,
+        isComplete: false,
         isAccepted: false,
         isGuarded: false,
       };
@@ -127,6 +132,7 @@ export class Waits {
     const { choices } = this.machine;
     for (let at = 0; at < this.passed; at += 1) {
       const access = forks[at]?.current as Access;
+      access.isComplete ||= isComplete;
       access.isAccepted ||= isComplete && !this.onlyPolls(access, writes);
       access.isGuarded ||= !isComplete && !this.isBlockedInMacro;
     }
@@ -138,7 +144,10 @@ export class Waits {
     for (let fork = forks.at(-1); fork !== undefined; fork = forks.at(-1)) {
       if (fork.current !== undefined && fork.current.depth > changed) this.judge(fork, fork.current);
       if (fork.depth <= changed) break;
-      if (fork.isAccepted) for (const each of fork.refused) this.refused.push(each);
+      // A loop that polls may still block on another outcome, which is a deadlock.
+      const polls = fork.refused.some(hasCompleted);
+      for (const each of fork.refused)
+        if (fork.isAccepted || (polls && !hasCompleted(each))) this.refused.push(each);
       forks.pop();
     }
     return hasMore;

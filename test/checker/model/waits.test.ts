@@ -49,6 +49,8 @@ describe('a guard does not choose', () => {
     ['Crdt', 'NewGrowOnlyCounter', 'r := 1; await r = 1', 'r := 1'],
     ['FailureDetector', detector, 'await ~r[2]'],
     ['FailureDetector', detector, 'await r[9]'],
+    ['FailureDetector', detector, 'while (TRUE) { await ~r[2] }'],
+    ['MailboxLength TcpMailbox', boxes, 'while (TRUE) { await r[1] = 0 }', ...senders],
   ];
 
   it.each(hanging)('what %s gives from %s: %s', async (...parts) => {
