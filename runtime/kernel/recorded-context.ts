@@ -41,6 +41,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   /** Set while `run` restores a stored state, until the log has begun. */
   private isResuming = false;
   private hasConsumer = false;
+  /** Effects may wait for a disk, or for a slow commit such as that of a nested archetype. */
+  private holdsEffects = false;
   /** A resource that the current access has touched, and whose stored value is in no log yet. */
   private opened: readonly [resource: Resource, value: Value] | undefined = undefined;
 
@@ -174,9 +176,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   protected override commitTouched(next: number): void {
+    this.holdsEffects ||= this.dependsOnStores !== undefined || this.touched.some(({ mayVeto }) => mayVeto);
     this.clock = this.recorder.commit(
       next === DONE ? `${this.archetype.name}.Done` : (this.sections[next] as MPCalCriticalSection).name,
-      this.dependsOnStores !== undefined,
+      this.holdsEffects,
     );
     super.commitTouched(next);
   }
@@ -219,7 +222,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     // A section prints before it is logged.
     const count = this.recorder.count + (this.running === undefined ? 0 : 1);
     super.release(() => {
-      if (this.dependsOnStores !== undefined) this.recorder.released(count, this.hasConsumer);
+      if (this.holdsEffects) this.recorder.released(count, this.hasConsumer);
       effect();
     }, lost);
   }

@@ -323,7 +323,7 @@ export class Recorder {
 
   /**
    * Logs the attempt as committed. Returns the clock that its messages carry.
-   * @param isHeld True if the context's messages and outputs wait for a disk.
+   * @param isHeld True if the context's messages and outputs wait for a disk or a slow commit.
    */
   commit(next: string, isHeld = false): Clock {
     this.aborts.commits += 1;

@@ -1,5 +1,6 @@
 /** Systems in which the checker and the program once disagreed. A change of the grammar would lose their seeds. */
 import { expect, it } from 'vitest';
+import { sized } from '../bulk.ts';
 import { compare } from './compare.ts';
 import type { KindName } from './kinds.ts';
 import { statement } from './system.ts';
@@ -35,4 +36,16 @@ it('a message to the own mailbox does not overtake one that waits for the disk',
 it('a guard does not pass over the signal that its own step writes', async () => {
   const system = systemWith('IntervalChannel', 'r0x := 1; await r0 = 0;');
   expect(await compare(system, 1)).toEqual({ verdict: 'deadlock', ends: 3, difference: undefined });
+});
+
+it('validation counts an output as lost if its node dies in the commit of a nested archetype', async () => {
+  const { processes, variables, ...rest } = systemWith('Nested', 'r0 := 1; r1 := 1;');
+  const system: System = {
+    ...rest,
+    processes: processes.map((process) => ({ ...process, life: 'volatile' })),
+    variables: [...variables, { name: 'r1', kind: 'OutputChannel', variant: 0, form: 'global' }],
+    restarts: 2,
+  };
+  for (let seed = 1; seed <= sized(2, 12); seed += 1)
+    expect((await compare(system, seed)).difference).toBeUndefined();
 });
