@@ -23,7 +23,7 @@ import type { FilledRole, NamedRole, Plan } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import { planRestarts } from './plan/restart-plan.ts';
-import { watchesCalls, watchesTime } from './plan/time-uses.ts';
+import { checksLiveness, watchesCalls, watchesTime } from './plan/time-uses.ts';
 import type { Problems } from './problems.ts';
 import { ProfiledModel } from './profiled-model.ts';
 import { Profiler } from './profiler.ts';
@@ -87,6 +87,7 @@ export function assemble(
       restarts,
       waiting: {
         checksProgress: lowered.checksDeadlock || plan.properties.length > 0,
+        checksLiveness: checksLiveness(plan),
         watchesTime: watchesTime(spec, plan, all),
         watchesCalls: watchesCalls(spec, plan, all),
       },

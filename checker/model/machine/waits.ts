@@ -21,6 +21,8 @@ import type { RunnerProcess } from './section-runner.ts';
 export interface WaitSettings {
   /** False if neither deadlocks nor temporal properties are checked. Only those notice an accurate failure detector. */
   readonly checksProgress: boolean;
+  /** Only then does a loop that polls wait. A reduced search could not tell one, because it resets dead variables. */
+  readonly checksLiveness?: boolean;
   /** True if an invariant reads the time. It then also passes where no step would notice. */
   readonly watchesTime: boolean;
   /** True if a liveness property can see an open call. Calls then also arrive where no step reads them. */
@@ -169,6 +171,7 @@ export class Waits {
   /** These reads leave no trace. Fairness ignores a run that changes nothing, so it would choose as a guard does. */
   private onlyPolls({ reference: { builtIn } }: Access, writes: readonly number[]): boolean {
     if (builtIn !== 'FailureDetector' && builtIn !== 'MailboxLength') return false;
+    if (this.settings.checksLiveness !== true) return false;
     const { state, next } = this.machine;
     // The slots of the process come last, and are the most likely to differ.
     return writes.findLast((slot) => !sameValue(state[slot] as Value, next[slot] as Value)) === undefined;

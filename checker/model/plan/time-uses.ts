@@ -52,6 +52,10 @@ export function watchesCalls(spec: Spec, plan: Plan, expressions: readonly Model
   );
 }
 
+export function checksLiveness({ properties }: Plan): boolean {
+  return properties.some(({ formula }) => livenessIn(formula).length > 0);
+}
+
 function livenessIn(plan: FormulaPlan): readonly number[] {
   if (plan.kind === 'and') return plan.operands.flatMap(livenessIn);
   if (plan.kind === 'forAll') return livenessIn(plan.body);

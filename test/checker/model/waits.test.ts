@@ -85,6 +85,12 @@ describe('a guard does not choose', () => {
     expect((await check(block.replace('length[1] = 0', 'length[1] = 1'), {}, '')).result).toBe('ok');
   });
 
+  it('a suspicion in a loop that changes only a dead variable', async () => {
+    const block = system('FailureDetector', detector, 'x := 1; b: while (TRUE) { await r[9]; x := 1 }');
+    expect((await check(block, { reduce: true }, '')).result).toBe('deadlock');
+    expect((await check(block, { properties: ['<>(x = 1)'] }, '')).result).toBe('deadlock');
+  });
+
   it('a result, through the fairness of a branch', async () => {
     const body = 'r := 1; b:\n\\* @fair\neither { await r.ok } or { await ~r.ok; goto a }';
     expect(await resultOf(system('Task', 'NewTask({Ok(1), Failed("no")})', body), `<>(${done})`)).toBe(

@@ -21,7 +21,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'refusal-forgotten',
     promise: 'A guard does not choose what a resource gives.',
     file: 'checker/model/machine/waits.ts',
-    edit: ['if (fork.isAccepted) for', 'if (false) for'],
+    edit: ['fork.isAccepted || (polls && !hasCompleted(each))', 'false'],
     caughtBy: [['checker/model/waits.test.ts', 'what %s gives from %s: %s']],
   },
   {
