@@ -49,3 +49,14 @@ it('validation counts an output as lost if its node dies in the commit of a nest
   for (let seed = 1; seed <= sized(2, 12); seed += 1)
     expect((await compare(system, seed)).difference).toBeUndefined();
 });
+
+it('validation counts an output as lost if its instance has finished before the crash', async () => {
+  const { processes, ...rest } = systemWith('OutputChannel', 'r0 := 0; r0 := 1; r0 := 1;');
+  const system: System = {
+    ...rest,
+    processes: processes.map((process) => ({ ...process, life: 'instance' })),
+    restarts: 2,
+  };
+  for (let seed = 1; seed <= sized(2, 12); seed += 1)
+    expect((await compare(system, seed)).difference).toBeUndefined();
+});

@@ -11,9 +11,9 @@ export function unsentAccesses(
     logs.flatMap(({ unread, starts }) => (unread === undefined ? [] : starts.map(({ context }) => context))),
   );
   const lastBoots = new Map(histories.map(({ node, context }) => [node ?? context.name, context.boot]));
-  // Until a restart, the host may still take what is queued.
-  const isOver = ({ node, context }: History): boolean =>
-    lastBoots.get(node ?? context.name) !== context.boot;
+  // Until a restart, the host may still take what is queued. But no log shows the restart of an idle or finished instance.
+  const isOver = ({ node, context, starts }: History): boolean =>
+    starts.some(({ stay }) => stay !== undefined) || lastBoots.get(node ?? context.name) !== context.boot;
   const whole = histories.filter(({ context }) => !cut.has(context));
   return new Set([
     ...whole.flatMap(unreleasedIn).flatMap(({ accesses }) => accesses),
