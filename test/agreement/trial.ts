@@ -77,16 +77,14 @@ export class Trial {
     const length = { sections, steps: 20 * sections, milliseconds: activeMilliseconds };
     const faults = planOf(this.seed, length, settings);
     return [
-      ...faults
-        .slice(0, restarts)
-        .map((fault) => ({
-          ...fault,
-          kind: 'crash' as const,
-          ...(fault.seed % 2 === 0 && {
-            measure: 'milliseconds' as const,
-            after: fault.seed % activeMilliseconds,
-          }),
-        })),
+      ...faults.slice(0, restarts).map((fault) => ({
+        ...fault,
+        kind: 'crash' as const,
+        ...(fault.seed % 2 === 0 && {
+          measure: 'milliseconds' as const,
+          after: fault.seed % activeMilliseconds,
+        }),
+      })),
       ...faults.slice(restarts).filter(({ kind }) => kind !== 'crash'),
     ];
   }

@@ -9,6 +9,7 @@ import type { Schema } from '../../schema/index.ts';
 import { asInteger, fieldOf, fromValue } from '../../tla/index.ts';
 import type { Plain, TlaRecord, Value } from '../../tla/index.ts';
 import { addressBookOf } from '../peers.ts';
+import { OneOutput } from './one-output.ts';
 import type { Kinds, NodeMailboxesOptions } from './types.ts';
 
 /** The parts of a node that create resources. */
@@ -105,19 +106,21 @@ const timerFrom = (create: typeof resources.newTimerResource): MakerOf<'Timer'> 
     shared(options, () => create(options.milliseconds, options.offsetMilliseconds ?? 0, node.environment)),
 });
 
-const output: MakerOf<'OutputChannel'> = {
+const outputFrom = (
+  create: (options: resources.OutputChannelOptions<Plain>) => Resource,
+): MakerOf<'OutputChannel'> => ({
   options: ['capacity'],
   main: ['consumer', isFunction, 'a function that takes each output'],
   isHostEnd: true,
   make({ writes, indices }, { consumer, ...options }) {
     const place = indices.map((index) => fromValue(index));
-    return resources.newOutputChannel({
+    return create({
       ...options,
       schema: writes,
       ...(consumer && { consumer: (value: Plain) => consumer(value, ...place) }),
     });
   },
-};
+});
 
 const variable: MakerOf<'SharedVariable'> = {
   make: ({ shared, initial }) => shared({}, () => resources.newLocalSharedVariable(initial)),
@@ -212,8 +215,8 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
       return channel;
     },
   },
-  OutputChannel: output,
-  SingleOutputChannel: output,
+  OutputChannel: outputFrom((options) => new resources.OutputChannel(options)),
+  SingleOutputChannel: outputFrom((options) => new OneOutput(options)),
   SharedVariable: variable,
   Immutable: variable,
   Dummy: { make: ({ initial }) => resources.newDummy(initial) },

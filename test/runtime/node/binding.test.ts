@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { typescriptOf } from '../../compiler/emit/harness.ts';
 import { typeErrorsOf } from '../../compiler/emit/type-check.ts';
@@ -70,6 +70,14 @@ it.each<[string, string, string, unknown, unknown]>([
   await node.run(newA, { params: { r, out: (value: unknown) => outputs.push(value) } }, recorded);
   expect([outputs, node.warnings]).toEqual([[expected], []]);
   expect(await validate({ strict: true })).toMatchObject({ result: 'conforms', notes: [] });
+});
+
+it('a single output takes one committed value', async () => {
+  const code = 'either { r := 0; await self = 0 } or { r := 1 }; m: r := 2';
+  const [{ newA }, node] = [single('SingleOutputChannel', '<<>>', code), await strictNode()];
+  const r = vi.fn();
+  await expect(node.run(newA, { params: { r, out: r } })).rejects.toThrow('single output channel');
+  expect(r.mock.calls).toEqual([[1]]);
 });
 
 it('a node binds files, a failure detector, and outputs with indices', async () => {
