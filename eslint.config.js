@@ -204,6 +204,29 @@ const layerZones = modelLayers.flatMap((layer, index) =>
   })),
 );
 
+/** The floors of systems/raftkvs, lowest first. A folder imports only those on lower floors, and the errors. */
+const storeFloors = [
+  ['config', 'module'],
+  ['protocol'],
+  ['backup'],
+  ['client'],
+  ['server'],
+  ['gateway'],
+  ['http', 'etcd'],
+];
+const storeArrows = [
+  ...storeFloors.flatMap((floor, index) =>
+    floor.map((folder) => [folder, storeFloors.slice(0, index).flat()]),
+  ),
+  ['command', ['config', 'protocol', 'backup', 'client', 'explain.ts']],
+];
+const storeZones = storeArrows.map(([folder, allowed]) => ({
+  target: `./systems/raftkvs/${folder}`,
+  from: './systems/raftkvs',
+  except: [folder, ...allowed, 'errors.ts', 'start-failure.ts'],
+  message: `systems/raftkvs/${folder} must not import that: see ARCHITECTURE.md, "Arrows"`,
+}));
+
 /** Shared code imports none of its users, and a system imports no other system. */
 const sharingZones = [
   {
@@ -286,7 +309,7 @@ export default tseslint.config(
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
       'import-x/no-restricted-paths': [
         'error',
-        { zones: [...zones.flat(), ...layerZones, ...sharingZones, internalsZone] },
+        { zones: [...zones.flat(), ...layerZones, ...storeZones, ...sharingZones, internalsZone] },
       ],
     },
   },

@@ -4,7 +4,7 @@ import { styleText } from 'node:util';
 import { exitOnLostOutput } from '../shared/lost-output.ts';
 import { exitCodes, runProgram } from '../shared/program.ts';
 import { promptWhileOpen } from '../shared/prompt.ts';
-import { runSession } from './client/session.ts';
+import { runSession } from './command/session.ts';
 import { RaftkvsError } from './errors.ts';
 import { explain } from './explain.ts';
 import { connect } from './index.ts';

@@ -4,15 +4,15 @@ import { addressFlag, durationFlag, idFlag, requiredFlag, FlagError } from '../s
 import type { Flag, FlagValues } from '../shared/flags.ts';
 import { makeLogger } from '../shared/log.ts';
 import { exitCodes, runProgram, stopSignal } from '../shared/program.ts';
-import { restoreBackup } from './backup/restore.ts';
 import { loadConfig, serversInWords } from './config/config.ts';
 import type { RaftkvsConfig } from './config/config.ts';
 import type { EtcdOptions } from './etcd/serve.ts';
 import { explain } from './explain.ts';
-import type { Api, ApiOptions } from './http/front.ts';
+import type { Api, ApiOptions } from './gateway/front.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
 import { limitGarbage, tuneEngine } from './server/engine-settings.ts';
+import { restoreBackup } from './server/restore.ts';
 import { serveStatus } from './server/status.ts';
 
 const usage = `raftkvs-server runs one server of a replicated key-value store.

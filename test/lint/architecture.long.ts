@@ -24,6 +24,9 @@ describe('the architecture lint', () => {
     ['runtime/kernel/x.ts', '../testing/assertions.ts'],
     ['runtime/node/x.ts', '../../simulation/index.ts'],
     ['systems/locksvc/x.ts', '../raftkvs/errors.ts'],
+    ['systems/raftkvs/config/x.ts', '../protocol/roles.ts'],
+    ['systems/raftkvs/client/x.ts', '../command/words.ts'],
+    ['systems/raftkvs/etcd/x.ts', '../http/input.ts'],
     ['cli/checking/x.ts', '../commands/check/tlc/messages.ts'],
     ['runtime/kernel/x.ts', '../../test/lint/architecture.long.ts'],
   ])('%s must not import %s', async (path, target) => {

@@ -1,9 +1,8 @@
 import type { Environment, TlsTransport } from 'mpcal-ts/runtime';
+import { nameOfPattern, idInName } from '../config/certificate-names.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
-import { nameOfPattern } from '../protocol/certificate-names.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
-import { idInName } from '../protocol/roles.ts';
 import { openTls } from '../start-failure.ts';
 
 export interface ClientCredentials {

@@ -1,6 +1,7 @@
+import { roles } from '../config/roles.ts';
+import type { Role } from '../config/roles.ts';
 import { RaftkvsError } from '../errors.ts';
-import { forbidden, permits, roles } from '../protocol/roles.ts';
-import type { Role } from '../protocol/roles.ts';
+import { forbidden, permits } from '../protocol/roles.ts';
 import type { Contact } from './cluster-choice.ts';
 
 /** A minority's refusal counts if no server has admitted the client for this long. */

@@ -4,11 +4,11 @@ import type { z } from 'zod';
 import { canonicalAddress, parseAddress } from '../../shared/address.ts';
 import { parseDuration, showDuration } from '../../shared/duration.ts';
 import { messageOf, nearestWord } from '../../shared/text.ts';
-import { NodeIds } from '../protocol/node-ids.ts';
-import { idInName } from '../protocol/roles.ts';
-import type { Role } from '../protocol/roles.ts';
+import { idInName } from './certificate-names.ts';
+import { NodeIds } from './node-ids.ts';
 import { ConfigError, readConfigText } from './problems.ts';
 import type { ConfigProblem } from './problems.ts';
+import type { Role } from './roles.ts';
 import {
   configSchema,
   defaultElectionMilliseconds,

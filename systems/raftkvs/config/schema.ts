@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { durationExpectation, parseDuration } from '../../shared/duration.ts';
 import { parseSize, sizeExpectation } from '../../shared/size.ts';
-import { isNamePattern } from '../protocol/certificate-names.ts';
-import { roles } from '../protocol/roles.ts';
+import { isNamePattern } from './certificate-names.ts';
+import { roles } from './roles.ts';
 
 /**
  * The schema of a configuration file, with one leaf per key. A leaf's error message describes the expected value.

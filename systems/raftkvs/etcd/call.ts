@@ -3,7 +3,7 @@ import { constants } from 'node:http2';
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { showSize } from '../../shared/size.ts';
 import { messageOf } from '../../shared/text.ts';
-import type { Capacity } from '../http/capacity.ts';
+import type { Capacity } from '../gateway/capacity.ts';
 import { FrameReader, lengthOf, prefixBytes, withPrefix } from './frames.ts';
 import type { Pacer } from './pacer.ts';
 import { OverBudget } from './protobuf.ts';

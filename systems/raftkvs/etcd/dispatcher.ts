@@ -1,7 +1,7 @@
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
-import type { Capacity } from '../http/capacity.ts';
+import type { Capacity } from '../gateway/capacity.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import type { Socket } from '../server/security.ts';
 import { ServerCall } from './call.ts';

@@ -1,5 +1,5 @@
 /** The interface between the port and the services behind it. */
-import type { Gateway } from '../http/gateway.ts';
+import type { Gateway } from '../gateway/gateway.ts';
 import type { KeyRange, Operation, Result, ResultOf } from '../protocol/operations.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import type { MethodName, RequestOf, ResponseHeader, ResponseOf } from './messages.ts';

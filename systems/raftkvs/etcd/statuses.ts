@@ -1,4 +1,4 @@
-import { problemOf } from '../http/problems.ts';
+import { problemOf } from '../gateway/problems.ts';
 import { faultOf } from '../protocol/operation-checks.ts';
 import type { OperationFault } from '../protocol/operation-checks.ts';
 import type { Operation } from '../protocol/operations.ts';

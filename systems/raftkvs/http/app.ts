@@ -4,11 +4,12 @@ import { Hono } from 'hono';
 import { z } from 'zod';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf, showValue } from '../../shared/text.ts';
-import { commands } from '../commands.ts';
+import type { Capacity } from '../gateway/capacity.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import { Problem, problemOf } from '../gateway/problems.ts';
+import { requestKinds } from '../protocol/request-kinds.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { refuseWebPages } from './browsers.ts';
-import type { Capacity } from './capacity.ts';
-import type { Gateway } from './gateway.ts';
 import {
   checkBodySize,
   checked,
@@ -23,7 +24,6 @@ import {
 import { Keyspace } from './keyspace.ts';
 import { describeApi, descriptionPath } from './openapi.ts';
 import { preconditionsOf, tagOf } from './preconditions.ts';
-import { Problem, problemOf } from './problems.ts';
 import { routes } from './routes.ts';
 import type { Backend, Reply, Route } from './routes.ts';
 
@@ -101,7 +101,7 @@ function execute(
   parts: AppParts & Backend,
 ): Promise<Reply> {
   refuseWebPages(incoming);
-  const { type = route.command, effect } = commands[route.command];
+  const { type = route.command, effect } = requestKinds[route.command];
   parts.server.security.authorize(incoming, type);
   const { takesTags = false } = route;
   refuseGuards(incoming, route.method !== 'GET', takesTags);

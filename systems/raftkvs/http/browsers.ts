@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { showValue } from '../../shared/text.ts';
-import { Problem } from './problems.ts';
+import { Problem } from '../gateway/problems.ts';
 
 const loopbackAddress = /^(?:(?:::ffff:)?127\.|::1$)/u;
 const numericOrLocalHost = /^(?:localhost|[\d.]+|\[[\da-f:.]+\])(?::\d+)?$/iu;

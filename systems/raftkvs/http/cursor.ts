@@ -3,10 +3,10 @@
  * in for it. Any server finds the key again, so none has to remember a listing. A key that is not text goes in hexadecimal.
  */
 import { createHash } from 'node:crypto';
+import { Problem } from '../gateway/problems.ts';
 import { bytesOf, storedForm } from '../protocol/bytes.ts';
 import { pairsPerAnswer } from '../protocol/listing.ts';
 import type { Keyspace } from './keyspace.ts';
-import { Problem } from './problems.ts';
 
 /** The room for `prefix` and `after`, when percent-encoded. The rest of the 16 KB is for headers. */
 const roomBytes = 12_000;

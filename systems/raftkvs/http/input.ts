@@ -4,10 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import type { z } from 'zod';
 import { showSize } from '../../shared/size.ts';
 import { messageOf, showValue } from '../../shared/text.ts';
-import { Problem } from './problems.ts';
-
-/** The largest pair fits even if JSON escapes every character. */
-export const bodyLimitBytes = 10 * 1024 * 1024;
+import { bodyLimitBytes } from '../gateway/capacity.ts';
+import { Problem } from '../gateway/problems.ts';
 
 /** A valid body has little besides its strings. Megabytes of nested arrays would stall the server in `JSON.parse`. */
 const mostSyntaxBytes = 4_096;

@@ -3,16 +3,16 @@ import { showValue } from '../../shared/text.ts';
 import type { RaftkvsClient } from '../client/connect.ts';
 import { prefixRange, requireResult } from '../client/pairs.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import { Problem } from '../gateway/problems.ts';
 import { firstKey } from '../protocol/listing.ts';
 import type { ListOptions } from '../protocol/listing.ts';
 import { plainPut, wholeRange } from '../protocol/operations.ts';
 import type { KeyOperation, Operations } from '../protocol/operations.ts';
 import { checkRequest, isKeyed, onceOf } from '../protocol/requests.ts';
 import type { Write, WriteOptions } from '../protocol/requests.ts';
-import type { Gateway } from './gateway.ts';
 import { absent, passes } from './preconditions.ts';
 import type { Condition } from './preconditions.ts';
-import { Problem } from './problems.ts';
 
 /** The key and the value are in their stored form, so they need not be text. */
 export interface FoundPair {

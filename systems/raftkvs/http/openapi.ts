@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { headOverflow, problems, problemSchema } from '../gateway/problems.ts';
+import type { ProblemCode } from '../gateway/problems.ts';
+import { changesData, requestKinds } from '../protocol/request-kinds.ts';
 import { longestIdempotencyKey } from '../protocol/requests.ts';
-import { changesData, commands } from '../commands.ts';
 import { mostTags } from './preconditions.ts';
-import { headOverflow, problems, problemSchema } from './problems.ts';
-import type { ProblemCode } from './problems.ts';
 import { problemsOf, routes } from './routes.ts';
 import type { Route } from './routes.ts';
 
@@ -79,7 +79,7 @@ function operationOf(route: Route): object {
     summary,
     parameters: [
       ...parametersOf(route),
-      ...(changesData(commands[route.command]) ? [idempotencyHeader] : []),
+      ...(changesData(requestKinds[route.command]) ? [idempotencyHeader] : []),
       ...(takesTags ? preconditionHeaders : []),
     ],
     ...(body !== undefined && { requestBody: { required: true, ...json(schemaOf(body, 'input')) } }),

@@ -1,6 +1,6 @@
 /** `If-Match` and `If-None-Match`, as in RFC 9110, 13.1. The entity tag of a key is the revision of its last write. */
 import type { IncomingMessage } from 'node:http';
-import { Problem } from './problems.ts';
+import { Problem } from '../gateway/problems.ts';
 
 /** The revisions of a key at which a request may go ahead. */
 export interface Condition {

@@ -2,18 +2,18 @@
 import { z } from 'zod';
 import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { showValue } from '../../shared/text.ts';
-import { changesData, commands } from '../commands.ts';
-import type { CommandName } from '../commands.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import { Problem } from '../gateway/problems.ts';
+import type { ProblemCode } from '../gateway/problems.ts';
 import { bytesOf, textOf } from '../protocol/bytes.ts';
+import { changesData, requestKinds } from '../protocol/request-kinds.ts';
+import type { CommandName } from '../protocol/request-kinds.ts';
 import { isStorable, requestLimitBytes } from '../protocol/requests.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
 import { cursorOf, keyOfCursor } from './cursor.ts';
-import type { Gateway } from './gateway.ts';
 import type { FoundPair, Keyspace } from './keyspace.ts';
 import { conditionOf, isUnmodified } from './preconditions.ts';
 import type { Preconditions } from './preconditions.ts';
-import { Problem } from './problems.ts';
-import type { ProblemCode } from './problems.ts';
 
 /** The server's ways to its cluster. */
 export interface Backend {
@@ -64,14 +64,14 @@ function route<Parameters, Body, Result>(entry: Entry<Parameters, Body, Result>)
 }
 
 export function problemsOf({ command, problems = [], takesTags }: Route): readonly ProblemCode[] {
-  const keyed = changesData(commands[command])
+  const keyed = changesData(requestKinds[command])
     ? (['RAFTKVS_KEY_REUSED', 'RAFTKVS_NOT_UPGRADED'] as const)
     : [];
   return [
     ...problems,
     ...keyed,
     ...(takesTags === true ? (['RAFTKVS_PRECONDITION_FAILED'] as const) : []),
-    ...(commands[command].effect === 'stores' ? (['RAFTKVS_FULL'] as const) : []),
+    ...(requestKinds[command].effect === 'stores' ? (['RAFTKVS_FULL'] as const) : []),
   ];
 }
 

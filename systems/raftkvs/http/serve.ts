@@ -6,11 +6,11 @@ import { getRequestListener } from '@hono/node-server';
 import { showSize } from '../../shared/size.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import { capacityOf, listen, mostConnections, openGateway } from '../gateway/front.ts';
+import type { Api, ApiOptions } from '../gateway/front.ts';
+import { headOverflow, Problem } from '../gateway/problems.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { newApp, problemResponse } from './app.ts';
-import { capacityOf, listen, mostConnections, openGateway } from './front.ts';
-import type { Api, ApiOptions } from './front.ts';
-import { headOverflow, Problem } from './problems.ts';
 
 /** These bound what slow or idle clients can hold. Idle connections outlast the usual minute of a load balancer. */
 const limits = {

@@ -2,7 +2,7 @@ import { makeTuple } from 'mpcal-ts/runtime';
 import type { Hub, OutgoingChannel, PeerIdentity, Registration, Value } from 'mpcal-ts/runtime';
 import { z } from 'zod';
 import { parseAddress } from '../../shared/address.ts';
-import { roles } from './roles.ts';
+import { roles } from '../config/roles.ts';
 
 /**
  * The messages by which a process finds out which server listens at an address. The spec knows only ids, so these use

@@ -2,11 +2,11 @@
 import { asFunction, asTuple, fieldOf, fromValue } from 'mpcal-ts/runtime';
 import type { Schema, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { MessageToClient, MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
+import { lowestGuest } from '../config/node-ids.ts';
 import { mostServers } from '../config/schema.ts';
 import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { byteLengthOf, isStoredForm } from './bytes.ts';
-import { lowestGuest } from './node-ids.ts';
 import { faultOf, longestTtlSeconds, partBytes, sizeOfOperation } from './operation-checks.ts';
 import { noLease } from './operations.ts';
 import type { Operation } from './operations.ts';

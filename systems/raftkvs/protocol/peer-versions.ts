@@ -8,7 +8,7 @@ import {
 } from 'mpcal-ts/runtime';
 import type { Clock, Mailboxes, Timer, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
-import { NodeIds } from './node-ids.ts';
+import { NodeIds } from '../config/node-ids.ts';
 
 /** Announced by servers that have snapshots, membership and sessions. Servers of the first version announce nothing. */
 export const versionFeature = 'raftkvs/2';

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { asFunction, asTuple, fieldOf, fromValue, makeTuple, recordMaker, toValue } from 'mpcal-ts/runtime';
 import type { Plain, Value } from 'mpcal-ts/runtime';
-import { commandsByType } from '../commands.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { Comparison, KeyRange, Once, Operation, Result } from './operations.ts';
+import { commandsByType } from './request-kinds.ts';
 import type { Start } from './sessions.ts';
 
 export interface WriteOptions {

@@ -1,10 +1,7 @@
-import { commandsByType } from '../commands.ts';
+import { roles } from '../config/roles.ts';
+import type { Role } from '../config/roles.ts';
 import { RaftkvsError } from '../errors.ts';
-
-/** Each role includes those before it. */
-export const roles = ['read', 'write', 'admin'] as const;
-
-export type Role = (typeof roles)[number];
+import { commandsByType } from './request-kinds.ts';
 
 /** An operation is the `type` of a command, or `open`, which opens the session that every client needs. */
 function roleNeeded(operation: string): Role {
@@ -30,18 +27,4 @@ export function forbidden(caller: string, role: Role | undefined, operation: str
     'RAFTKVS_FORBIDDEN',
     `${what} needs the role ${roleNeeded(operation)}, but ${caller} ${has}. The servers' access section sets it`,
   );
-}
-
-/** Every message needs this several times. An authority has signed each name, so there are few. */
-const parsedNames = new Map<string, { readonly kind: string | undefined; readonly id: number }>();
-
-/** The id in a certificate's name such as `server-2` or `client-1`. Undefined for any other name. */
-export function idInName(kind: 'server' | 'client', name: string): number | undefined {
-  let parsed = parsedNames.get(name);
-  if (parsed === undefined) {
-    const [, word, digits] = /^(server|client)-([1-9]\d{0,8})$/u.exec(name) ?? [];
-    parsed = { kind: word, id: Number(digits) };
-    parsedNames.set(name, parsed);
-  }
-  return parsed.kind === kind ? parsed.id : undefined;
 }

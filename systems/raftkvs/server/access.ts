@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { PeerName } from 'mpcal-ts/runtime';
+import { idInName } from '../config/certificate-names.ts';
 import type { AccessConfig } from '../config/config.ts';
-import { idInName } from '../protocol/roles.ts';
-import type { Role } from '../protocol/roles.ts';
+import type { Role } from '../config/roles.ts';
 
 /** The roles that an `access` section gives. Without one, every certificate of the authority is an admin's. */
 export class Access {

@@ -1,7 +1,7 @@
 import type { Hub, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
+import { NodeIds } from '../config/node-ids.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
-import { NodeIds } from '../protocol/node-ids.ts';
 
 /**
  * The addresses that a server knows, from its configuration file and from the membership.

@@ -1,8 +1,8 @@
 import { fieldOf } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
+import { NodeIds } from '../config/node-ids.ts';
 import { addressesIn } from '../protocol/members.ts';
-import { NodeIds } from '../protocol/node-ids.ts';
 import { lastIndexOf } from '../protocol/server-variables.ts';
 import type { Circumstances } from './founding.ts';
 import type { ServerStorage } from './storage.ts';

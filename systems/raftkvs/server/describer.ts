@@ -1,4 +1,5 @@
 import type { ChannelOptions, DurableStore, Hub, PeerIdentity, Registration } from 'mpcal-ts/runtime';
+import type { Role } from '../config/roles.ts';
 import {
   inquiryMailbox,
   inquirySchema,
@@ -7,7 +8,6 @@ import {
   sendJson,
 } from '../protocol/descriptions.ts';
 import type { Description, Inquiry } from '../protocol/descriptions.ts';
-import type { Role } from '../protocol/roles.ts';
 
 /** An inquirer hears of changes for this long after its last inquiry. */
 const leaseMilliseconds = 10_000;

@@ -18,10 +18,10 @@ import type {
 } from 'mpcal-ts/runtime';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import { NodeIds } from '../config/node-ids.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { interposed } from '../protocol/interpose.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { NodeIds } from '../protocol/node-ids.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { spareMilliseconds } from './bulk-timer.ts';
 import { foundingMilliseconds } from './founding.ts';

@@ -1,8 +1,8 @@
 import { asFunction, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
-import { changesData, commandsByType } from '../commands.ts';
 import { noLease } from '../protocol/operations.ts';
+import { changesData, commandsByType } from '../protocol/request-kinds.ts';
 import { countLeasedKeys, lastIndexOf, leasesOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 

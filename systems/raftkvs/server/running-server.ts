@@ -3,7 +3,6 @@ import type { Environment, Monitor, SystemNode, Timer, Value } from 'mpcal-ts/ru
 import type { Logger } from '../../shared/log.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import { packageVersion } from '../../shared/version.ts';
-import { BackupSource } from '../backup/source.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
@@ -23,6 +22,7 @@ import {
   revisionOf,
 } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';

@@ -410,7 +410,7 @@ export const networkMutants: readonly CodeMutant[] = [
   {
     name: 'first-name-counts',
     promise: 'Exactly one name in a certificate must fit tls.names.',
-    file: 'systems/raftkvs/protocol/certificate-names.ts',
+    file: 'systems/raftkvs/config/certificate-names.ts',
     edit: ['new Set(names).size === 1', 'names.length > 0'],
     caughtBy: [['systems/raftkvs/roles.test.ts', 'exactly one name in a certificate must fit tls.names: %j']],
   },

@@ -46,14 +46,14 @@ export const raftkvsCallMutants: readonly CodeMutant[] = [
   {
     name: 'command-drops-key',
     promise: 'An idempotency key makes it safe to repeat a command.',
-    file: 'systems/raftkvs/client/one-shot.ts',
+    file: 'systems/raftkvs/command/one-shot.ts',
     edit: ["idempotencyKey: values.text('idempotency-key'),", ''],
     caughtBy: [['systems/raftkvs/client-commands.test.ts', 'passes the idempotency key of %s on']],
   },
   {
     name: 'lock-ends-before-group',
     promise: 'The lock is held until the whole group has ended.',
-    file: 'systems/raftkvs/client/lock-command.ts',
+    file: 'systems/raftkvs/command/lock-command.ts',
     edit: ['running.untilEmpty()', 'undefined'],
     caughtBy: [
       [

@@ -58,7 +58,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
   {
     name: 'backup-of-stale-state',
     promise: 'A backup has every write that was acknowledged before it began.',
-    file: 'systems/raftkvs/backup/source.ts',
+    file: 'systems/raftkvs/server/backup-source.ts',
     edit: ["asFunction(fieldOf(machine, 'sessions')).get(node) === undefined", 'false'],
     caughtBy: [
       [

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { parseTlaValue } from '../../../runtime/index.ts';
 import type { PeerName } from '../../../runtime/index.ts';
-import { BackupSource } from '../../../systems/raftkvs/backup/source.ts';
-import type { BackupSourceParts } from '../../../systems/raftkvs/backup/source.ts';
 import { BackupTransfer } from '../../../systems/raftkvs/backup/transfer.ts';
 import { linkOptions } from '../../../systems/raftkvs/protocol/links.ts';
+import { BackupSource } from '../../../systems/raftkvs/server/backup-source.ts';
+import type { BackupSourceParts } from '../../../systems/raftkvs/server/backup-source.ts';
 import { settle } from '../../waiting.ts';
 import { silentLogger } from './cluster.ts';
 import { peerOf, stubConfig, StubNetwork, StubStore } from './server-stubs.ts';

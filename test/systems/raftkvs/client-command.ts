@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
-import { lastingCommandOf, lastingFlags } from '../../../systems/raftkvs/client/lasting-commands.ts';
-import { commandOf, reportFailure, runOneShot } from '../../../systems/raftkvs/client/one-shot.ts';
+import { lastingCommandOf, lastingFlags } from '../../../systems/raftkvs/command/lasting-commands.ts';
+import { commandOf, reportFailure, runOneShot } from '../../../systems/raftkvs/command/one-shot.ts';
 import type { RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import { parseFlags } from '../../../systems/shared/flags.ts';
 import type { Flag } from '../../../systems/shared/flags.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseClientLine } from '../../../systems/raftkvs/client/lines.ts';
-import { quoteWord } from '../../../systems/raftkvs/client/words.ts';
+import { parseClientLine } from '../../../systems/raftkvs/command/lines.ts';
+import { quoteWord } from '../../../systems/raftkvs/command/words.ts';
 
 describe('the command parser of the client', () => {
   it.each([

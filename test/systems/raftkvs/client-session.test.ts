@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { KeyValueStore } from '../../../systems/raftkvs/commands.ts';
-import { runSession } from '../../../systems/raftkvs/client/session.ts';
-import type { SessionOptions, SessionSummary } from '../../../systems/raftkvs/client/session.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/command/commands.ts';
+import { runSession } from '../../../systems/raftkvs/command/session.ts';
+import type { SessionOptions, SessionSummary } from '../../../systems/raftkvs/command/session.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/errors.ts';
 import { MapStore } from './map-store.ts';
 

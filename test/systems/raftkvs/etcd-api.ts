@@ -7,7 +7,7 @@ import type { MethodName, RequestOf, ResponseOf } from '../../../systems/raftkvs
 import type { Draft, Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import { serveEtcd } from '../../../systems/raftkvs/etcd/serve.ts';
 import type { EtcdOptions } from '../../../systems/raftkvs/etcd/serve.ts';
-import type { Api } from '../../../systems/raftkvs/http/front.ts';
+import type { Api } from '../../../systems/raftkvs/gateway/front.ts';
 import type { RunningServer } from '../../../systems/raftkvs/server/bootstrap.ts';
 import { freeAddresses, silentLogger } from './cluster.ts';
 import type { TestCluster } from './cluster.ts';

@@ -12,7 +12,7 @@ import type { MethodName } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Backend } from '../../../systems/raftkvs/etcd/service.ts';
 import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import { watchService } from '../../../systems/raftkvs/etcd/watch.ts';
-import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
+import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { settle, stopTheClock } from '../../waiting.ts';

@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { MethodName, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft, Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
+import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster, until } from './cluster.ts';

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
+import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';

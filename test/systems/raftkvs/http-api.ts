@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import type { Api } from '../../../systems/raftkvs/http/front.ts';
+import type { Api } from '../../../systems/raftkvs/gateway/front.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
 import type { RunningServer } from '../../../systems/raftkvs/server/bootstrap.ts';

@@ -1,9 +1,9 @@
 import { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { describe, expect, it, vi } from 'vitest';
-import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
-import { capacityOf } from '../../../systems/raftkvs/http/front.ts';
-import { problemOf } from '../../../systems/raftkvs/http/problems.ts';
+import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
+import { capacityOf } from '../../../systems/raftkvs/gateway/front.ts';
+import { problemOf } from '../../../systems/raftkvs/gateway/problems.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';

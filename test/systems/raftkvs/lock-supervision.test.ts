@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Supervised } from '../../../systems/raftkvs/client/supervised.ts';
 import { unlessAborted } from '../../../systems/raftkvs/client/waiting.ts';
+import { Supervised } from '../../../systems/raftkvs/command/supervised.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
 import type { Lock, RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import { temporaryFolder } from '../../cli/harness.ts';

@@ -1,4 +1,4 @@
-import type { KeyValueStore } from '../../../systems/raftkvs/commands.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/command/commands.ts';
 
 /** An in-memory reference implementation of the store. Assumes that keys have no characters above U+FFFF. */
 export class MapStore implements KeyValueStore {

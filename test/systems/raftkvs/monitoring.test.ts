@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { packageManifest } from '../../../cli/own-package.ts';
-import { statusTable } from '../../../systems/raftkvs/client/status-table.ts';
+import { statusTable } from '../../../systems/raftkvs/command/status-table.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until, watchedLogger } from './cluster.ts';

@@ -7,7 +7,7 @@ import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { constantsOf } from '../../../systems/raftkvs/protocol/constants.ts';
 import { linkOptions } from '../../../systems/raftkvs/protocol/links.ts';
 import { serverMessageSchema, suitsServer } from '../../../systems/raftkvs/protocol/messages.ts';
-import { lowestGuest } from '../../../systems/raftkvs/protocol/node-ids.ts';
+import { lowestGuest } from '../../../systems/raftkvs/config/node-ids.ts';
 import { snapshotPart } from '../../../systems/raftkvs/protocol/portions.ts';
 import { retainedMegabytes } from '../../retained-memory.ts';
 import { newAuthority } from '../../runtime/net/tls/world.ts';

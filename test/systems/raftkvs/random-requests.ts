@@ -1,6 +1,6 @@
 import { History } from '../../../simulation/linearizability.ts';
 import type { SequentialModel } from '../../../simulation/order-search.ts';
-import type { KeyValueStore } from '../../../systems/raftkvs/commands.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/command/commands.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import type { Random } from '../../seeded-random.ts';
 

@@ -2,11 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/index.ts';
 import type { PeerName, Plain } from '../../../runtime/index.ts';
+import { nameOfPattern } from '../../../systems/raftkvs/config/certificate-names.ts';
 import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
+import { lowestGuest, NodeIds } from '../../../systems/raftkvs/config/node-ids.ts';
+import { roles } from '../../../systems/raftkvs/config/roles.ts';
 import { routes } from '../../../systems/raftkvs/http/routes.ts';
-import { nameOfPattern } from '../../../systems/raftkvs/protocol/certificate-names.ts';
-import { lowestGuest, NodeIds } from '../../../systems/raftkvs/protocol/node-ids.ts';
-import { permits, roles } from '../../../systems/raftkvs/protocol/roles.ts';
+import { permits } from '../../../systems/raftkvs/protocol/roles.ts';
 import { ServerSecurity } from '../../../systems/raftkvs/server/security.ts';
 import { newAuthority } from '../../runtime/net/tls/world.ts';
 import { access, recordingLogger, tlsSection } from './secure-cluster.ts';

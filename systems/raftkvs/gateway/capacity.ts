@@ -2,6 +2,9 @@ import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Problem } from './problems.ts';
 
+/** The largest pair fits even if JSON escapes every character. */
+export const bodyLimitBytes = 10 * 1024 * 1024;
+
 /** One connection can send many requests without waiting, so the limit on connections does not bound these. */
 const mostRequests = 4_096;
 

@@ -1,42 +1,24 @@
-/**
- * The commands of the store. Roles, the quota, the encoding of requests and the language of raftkvs-client all read this
- * table, and each HTTP route names its entry.
- */
-import { asTuple, fieldOf } from 'mpcal-ts/runtime';
-import type { Value } from 'mpcal-ts/runtime';
-import { addressExpectation, parseAddress } from '../shared/address.ts';
-import { showSize } from '../shared/size.ts';
-import { codeOf, showValue } from '../shared/text.ts';
-import type { BackupOptions } from './backup/transfer.ts';
-import type { RaftkvsClient } from './client/connect.ts';
-import { errorData, pairLine, report, shownPair, stored } from './client/outcome.ts';
-import type { Outcome } from './client/outcome.ts';
-import { statusTable } from './client/status-table.ts';
-import type { RaftkvsStore } from './client/store.ts';
-import { shorten } from './client/words.ts';
-import type { WriteOptions } from './protocol/requests.ts';
-import type { Role } from './protocol/roles.ts';
+/** The words, help and output of each command of raftkvs-client. */
+import { addressExpectation, parseAddress } from '../../shared/address.ts';
+import { showSize } from '../../shared/size.ts';
+import { codeOf, showValue } from '../../shared/text.ts';
+import type { BackupOptions } from '../backup/transfer.ts';
+import type { RaftkvsClient } from '../client/connect.ts';
+import type { RaftkvsStore } from '../client/store.ts';
+import type { CommandName } from '../protocol/request-kinds.ts';
+import type { WriteOptions } from '../protocol/requests.ts';
+import { errorData, pairLine, report, shownPair, stored } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
+import { statusTable } from './status-table.ts';
+import { shorten } from './words.ts';
 
 /** The operations that the commands need. */
 export type KeyValueStore = Omit<RaftkvsClient, 'listPage' | 'close'> & Pick<RaftkvsStore, 'read'>;
 
-/** One `type` of the spec's requests. */
-export interface RequestKind {
-  readonly role: Role;
-  /** The fields that the request has besides `key` and `value`. */
-  readonly fields?: readonly ('expected' | 'from' | 'limit' | 'server' | 'ops' | 'end' | 'start')[];
-  /** Undefined for a read. A command that `stores` needs room. It and one that `removes` take an idempotency key. */
-  readonly effect?: 'stores' | 'removes' | 'reconfigures' | 'operates';
-  /** False if a logged request would leave its key, which has the value `before`, as it is. Default: true. */
-  applies?(request: Value, before: Value | undefined): boolean;
-}
-
-export interface Command<Args extends object = object> extends RequestKind {
+export interface Command<Args extends object = object> {
   /** Its arguments in raftkvs-client. Optional ones are in brackets. */
   readonly words: readonly string[];
   readonly help: string;
-  /** The `type` of its request in the spec. Default: its name. */
-  readonly type?: string;
   /** Returns the arguments, or an error message. */
   readonly read: (words: readonly string[]) => Args | string;
   /** Sends it to the cluster. Rejects like the store's methods. */
@@ -47,18 +29,11 @@ export interface Command<Args extends object = object> extends RequestKind {
 const command = <Args extends object>(entry: Command<Args>): Command<Args> => entry;
 
 const notFound = { text: 'key not found', bare: '', miss: 'notFound' } as const;
-const changeOfMembers = {
-  role: 'admin',
-  type: 'server',
-  fields: ['server'],
-  effect: 'reconfigures',
-} as const;
 
 export const commands = {
   get: command({
     words: ['KEY'],
     help: 'prints the value',
-    role: 'read',
     read: ([key = '']) => ({ key }),
     run: async (store, { key }) => {
       const value = await store.get(key).catch(ifNotText(async () => (await store.read(key)).pairs[0]));
@@ -70,16 +45,12 @@ export const commands = {
   put: command({
     words: ['KEY', 'VALUE'],
     help: 'stores a value',
-    role: 'write',
-    effect: 'stores',
     read: ([key = '', value = '']) => ({ key, value }),
     run: (store, { key, value }, options) => store.put(key, value, options).then(() => stored(key, value)),
   }),
   delete: command({
     words: ['KEY'],
     help: 'removes the key',
-    role: 'write',
-    effect: 'removes',
     read: ([key = '']) => ({ key }),
     run: async (store, { key }, options) => {
       const data = { key, deleted: await store.delete(key, options) };
@@ -89,10 +60,6 @@ export const commands = {
   cas: command({
     words: ['KEY', '[OLD]', 'NEW'],
     help: 'stores NEW if the value is OLD (no OLD: absent)',
-    role: 'write',
-    fields: ['expected'],
-    effect: 'stores',
-    applies: (request, before) => asTuple(fieldOf(request, 'expected')).at(0) === before,
     read: ([key = '', first = '', second]) => ({
       key,
       expected: second === undefined ? undefined : first,
@@ -107,8 +74,6 @@ export const commands = {
   list: command({
     words: ['[PREFIX]', '[LIMIT]', '[FROM]'],
     help: 'prints pairs in key order, from the key FROM on',
-    role: 'read',
-    fields: ['from', 'limit'],
     read: ([prefix = '', limit, from]) =>
       limit === undefined || /^\d{1,15}$/u.test(limit)
         ? { prefix, limit: limit === undefined ? undefined : Number(limit), from }
@@ -126,7 +91,6 @@ export const commands = {
   status: command({
     words: [],
     help: 'prints all members with their roles and lag',
-    role: 'read',
     read: () => ({}),
     run: async (store) => {
       const data = await store.status();
@@ -136,7 +100,6 @@ export const commands = {
   backup: command({
     words: ['FILE'],
     help: 'saves all data into a new file',
-    role: 'admin',
     read: ([path = '']) =>
       path === '-' ? 'a backup cannot go to standard output; name a new file' : { path },
     run: async (store, { path }, options) => {
@@ -150,7 +113,6 @@ export const commands = {
   'add-server': command({
     words: ['ID', 'MAILBOX-ADDRESS', 'MONITOR-ADDRESS'],
     help: 'adds a server to the cluster',
-    ...changeOfMembers,
     read: ([id = '', mailboxAddr = '', monitorAddr = '']) => {
       const wrong = [mailboxAddr, monitorAddr].find((address) => parseAddress(address) === undefined);
       if (wrong !== undefined) return `expected ${addressExpectation}, but found ${shorten(wrong)}`;
@@ -162,33 +124,18 @@ export const commands = {
   'remove-server': command({
     words: ['ID'],
     help: 'removes a server from the cluster',
-    ...changeOfMembers,
     read: ([id = '']) => faultOfId(id) ?? { id: Number(id) },
     run: (store, { id }) => store.removeServer(id).then(() => report(`server ${id} removed`, { id })),
   }),
-};
-
-export type CommandName = keyof typeof commands;
+} satisfies Record<CommandName, unknown>;
 
 /** A command with its arguments. */
 export type StoreCommand = {
   [Kind in CommandName]: { readonly kind: Kind } & Parameters<(typeof commands)[Kind]['run']>[1];
 }[CommandName];
 
-/** The commands by the `type` of their requests. */
-export const commandsByType: ReadonlyMap<Value, RequestKind> = new Map<Value, RequestKind>([
-  ...Object.entries(commands).map(([name, entry]) => [entry.type ?? name, entry] as const),
-  ['batch', { role: 'write', fields: ['ops'], effect: 'operates' }],
-  ['query', { role: 'read', fields: ['ops'] }],
-  ['watch', { role: 'read', fields: ['end', 'start'] }],
-]);
-
 export function commandNamed(name: string): Command | undefined {
   return Object.hasOwn(commands, name) ? commands[name as CommandName] : undefined;
-}
-
-export function changesData({ effect }: RequestKind): boolean {
-  return effect === 'stores' || effect === 'removes';
 }
 
 export function runCommand(

@@ -1,4 +1,4 @@
-import type { ClusterStatus, MemberStatus } from './cluster-status.ts';
+import type { ClusterStatus, MemberStatus } from '../client/cluster-status.ts';
 
 const columns = 80;
 const gap = '  ';

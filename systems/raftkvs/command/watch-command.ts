@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { FlagError } from '../../shared/flags.ts';
 import type { FlagValues } from '../../shared/flags.ts';
 import { showValue } from '../../shared/text.ts';
+import type { Keys, Pair } from '../client/pairs.ts';
+import type { RaftkvsStore } from '../client/store.ts';
+import type { WatchedRevision } from '../client/watch.ts';
 import { bytesField } from './outcome.ts';
-import type { Keys, Pair } from './pairs.ts';
-import type { RaftkvsStore } from './store.ts';
-import type { WatchedRevision } from './watch.ts';
 import { quoteBytes } from './words.ts';
 
 export interface WatchCommand {

@@ -1,16 +1,21 @@
 import { asFunction, fieldOf } from 'mpcal-ts/runtime';
 import type { ChannelOptions, Hub, PeerName, Registration, Timer } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
+import type { BackupRow } from '../backup/format.ts';
+import {
+  backupMailbox,
+  backupReplyMailbox,
+  backupRequestSchema,
+  partCharacters,
+} from '../backup/messages.ts';
+import type { BackupReply, BackupRequest } from '../backup/messages.ts';
+import { SavedState } from '../backup/saved-state.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
 import { countLeasedKeys, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
-import { inWords } from '../server/access.ts';
-import type { ServerSecurity } from '../server/security.ts';
-import type { ServerStorage } from '../server/storage.ts';
-import type { BackupRow } from './format.ts';
-import { backupMailbox, backupReplyMailbox, backupRequestSchema, partCharacters } from './messages.ts';
-import type { BackupReply, BackupRequest } from './messages.ts';
-import { SavedState } from './saved-state.ts';
+import { inWords } from './access.ts';
+import type { ServerSecurity } from './security.ts';
+import type { ServerStorage } from './storage.ts';
 
 /** A backup keeps the values alive that are overwritten while it runs. At worst, that is a copy of the data. */
 const mostBackups = 2;

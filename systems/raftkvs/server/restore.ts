@@ -6,6 +6,9 @@ import { nodeEnvironment, openNode } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { showSize } from '../../shared/size.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
+import { BadBackup, decodeBackup } from '../backup/format.ts';
+import { syncFolder } from '../backup/new-file.ts';
+import { RestoredState } from '../backup/saved-state.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
@@ -13,14 +16,11 @@ import { specOf } from '../module/option.ts';
 import type { ModuleOption } from '../module/option.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import { noLease } from '../protocol/operations.ts';
-import { memoryBudget } from '../server/memory.ts';
-import { notePath } from '../server/note-files.ts';
-import { bytesOfLeases, bytesOfPair } from '../server/quota.ts';
-import { dataDirectory, openServerNode } from '../server/storage.ts';
 import { startFailure } from '../start-failure.ts';
-import { BadBackup, decodeBackup } from './format.ts';
-import { syncFolder } from './new-file.ts';
-import { RestoredState } from './saved-state.ts';
+import { memoryBudget } from './memory.ts';
+import { notePath } from './note-files.ts';
+import { bytesOfLeases, bytesOfPair } from './quota.ts';
+import { dataDirectory, openServerNode } from './storage.ts';
 
 export interface Restored {
   /** The name of the new cluster. */

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { codeOf, messageOf } from '../../shared/text.ts';
-import type { Command } from '../commands.ts';
-import type { Pair } from './pairs.ts';
+import type { Pair } from '../client/pairs.ts';
+import type { RequestKind } from '../protocol/request-kinds.ts';
 import { quoteBytes, quoteWord } from './words.ts';
 
 /** The answer to a command, in each form that raftkvs-client prints. */
@@ -20,7 +20,7 @@ export interface Outcome {
 const doubtfulCodes = ['RAFTKVS_NO_ANSWER', 'RAFTKVS_CLOSED', 'RAFTKVS_WRONG_CLUSTER', 'RAFTKVS_FAILED'];
 
 /** The JSON form of a command's failure. */
-export function failureData(error: unknown, command: Command | undefined): ReturnType<typeof errorData> {
+export function failureData(error: unknown, command: RequestKind | undefined): ReturnType<typeof errorData> {
   const code = codeOf(error) ?? 'RAFTKVS_FAILED';
   return errorData(code, messageOf(error), command?.effect !== undefined && doubtfulCodes.includes(code));
 }

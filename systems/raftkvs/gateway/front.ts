@@ -9,9 +9,8 @@ import { memoryBudget } from '../server/memory.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import type { Port } from '../server/security.ts';
 import { startFailure } from '../start-failure.ts';
-import { Capacity } from './capacity.ts';
+import { Capacity, bodyLimitBytes } from './capacity.ts';
 import { Gateway } from './gateway.ts';
-import { bodyLimitBytes } from './input.ts';
 
 export interface ApiOptions {
   /** `host:port` */

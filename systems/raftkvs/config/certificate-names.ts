@@ -17,3 +17,17 @@ export function nameOfPattern(pattern: string | undefined): TlsOptions['nameOf']
     return new Set(names).size === 1 ? names[0] : undefined;
   };
 }
+
+/** Every message needs this several times. An authority has signed each name, so there are few. */
+const parsedNames = new Map<string, { readonly kind: string | undefined; readonly id: number }>();
+
+/** The id in a certificate's name such as `server-2` or `client-1`. Undefined for any other name. */
+export function idInName(kind: 'server' | 'client', name: string): number | undefined {
+  let parsed = parsedNames.get(name);
+  if (parsed === undefined) {
+    const [, word, digits] = /^(server|client)-([1-9]\d{0,8})$/u.exec(name) ?? [];
+    parsed = { kind: word, id: Number(digits) };
+    parsedNames.set(name, parsed);
+  }
+  return parsed.kind === kind ? parsed.id : undefined;
+}

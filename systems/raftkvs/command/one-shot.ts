@@ -2,10 +2,11 @@
 import { FlagError } from '../../shared/flags.ts';
 import type { FlagValues } from '../../shared/flags.ts';
 import { exitCodes, stopSignal } from '../../shared/program.ts';
-import { changesData, commands, runCommand } from '../commands.ts';
-import type { KeyValueStore, StoreCommand } from '../commands.ts';
 import { isDenial, RaftkvsError } from '../errors.ts';
 import { explain } from '../explain.ts';
+import { changesData, requestKinds } from '../protocol/request-kinds.ts';
+import { runCommand } from './commands.ts';
+import type { KeyValueStore, StoreCommand } from './commands.ts';
 import { readCommand } from './lines.ts';
 import { failureData } from './outcome.ts';
 import { progressReporter, readValue } from './terminal.ts';
@@ -13,7 +14,9 @@ import { progressReporter, readValue } from './terminal.ts';
 /** These follow the exit codes that all programs share. */
 const ownCodes = { notFound: 3, unexpected: 4, noAnswer: 5, noLeader: 5, denied: 6 } as const;
 
-const writeNames = Object.entries(commands).flatMap(([name, entry]) => (changesData(entry) ? [name] : []));
+const writeNames = Object.entries(requestKinds).flatMap(([name, entry]) =>
+  changesData(entry) ? [name] : [],
+);
 
 /** Returns the command in the arguments, with its value from standard input if it asks for that. Throws FlagError. */
 export async function commandOf({ words, literalWords, text }: FlagValues): Promise<StoreCommand> {
@@ -25,7 +28,7 @@ export async function commandOf({ words, literalWords, text }: FlagValues): Prom
   const lacksValue = all[0] === 'put' && all.length === 2 && !process.stdin.isTTY;
   const command = readCommand(lacksValue ? [...all, ''] : all);
   if (typeof command === 'string') throw new FlagError(command);
-  if (text('idempotency-key') !== undefined && !changesData(commands[command.kind]))
+  if (text('idempotency-key') !== undefined && !changesData(requestKinds[command.kind]))
     throw new FlagError(
       `--idempotency-key is for ${writeNames.slice(0, -1).join(', ')} and ${writeNames.at(-1)}`,
     );
@@ -66,7 +69,7 @@ export async function runOneShot(
 export function reportFailure(error: unknown, values: FlagValues, command?: StoreCommand): number {
   const message = explain(error, 'raftkvs-client');
   if (message === undefined) throw error;
-  const data = failureData(error, command && commands[command.kind]);
+  const data = failureData(error, command && requestKinds[command.kind]);
   if (values.isSet('json')) process.stdout.write(`${JSON.stringify(data)}\n`);
   process.stderr.write(`${message}\n`);
   if (data.error.mayHaveTakenEffect || data.error.code === 'RAFTKVS_NO_ANSWER') return ownCodes.noAnswer;

@@ -5,12 +5,12 @@ import { FlagError } from '../../shared/flags.ts';
 import type { FlagValues } from '../../shared/flags.ts';
 import { exitCodes } from '../../shared/program.ts';
 import { codeOf, messageOf, showValue } from '../../shared/text.ts';
-import { defaultLockTtlSeconds } from './locks.ts';
-import type { Lock } from './locks.ts';
+import { defaultLockTtlSeconds } from '../client/locks.ts';
+import type { Lock } from '../client/locks.ts';
+import type { RaftkvsStore } from '../client/store.ts';
+import { onAbort } from '../client/waiting.ts';
 import { errorData, pairLine } from './outcome.ts';
-import type { RaftkvsStore } from './store.ts';
 import { complain, exitCodeOf, Supervised } from './supervised.ts';
-import { onAbort } from './waiting.ts';
 
 export interface LockCommand {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The language of raftkvs-client: one command per line. */
-import { commandNamed, commands } from '../commands.ts';
-import type { StoreCommand } from '../commands.ts';
+import { commandNamed, commands } from './commands.ts';
+import type { StoreCommand } from './commands.ts';
 import { lastingCommands } from './lasting-commands.ts';
 import { shorten, splitWords } from './words.ts';
 

@@ -1,8 +1,8 @@
 /** The commands of raftkvs-client that take over the process until it ends. They exist only on its command line. */
 import { FlagError } from '../../shared/flags.ts';
 import type { Flag, FlagValues } from '../../shared/flags.ts';
+import type { RaftkvsStore } from '../client/store.ts';
 import { readLock, runLock } from './lock-command.ts';
-import type { RaftkvsStore } from './store.ts';
 import { readWatch, runWatch } from './watch-command.ts';
 
 /** Resolves to the exit code. */

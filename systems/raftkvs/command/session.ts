@@ -1,7 +1,8 @@
 import { showDuration } from '../../shared/duration.ts';
 import type { BackupOptions } from '../backup/transfer.ts';
-import { commands, runCommand } from '../commands.ts';
-import type { KeyValueStore } from '../commands.ts';
+import { requestKinds } from '../protocol/request-kinds.ts';
+import { runCommand } from './commands.ts';
+import type { KeyValueStore } from './commands.ts';
 import { commandHelp, parseClientLine } from './lines.ts';
 import type { ClientCommand } from './lines.ts';
 import { errorData, failureData } from './outcome.ts';
@@ -71,7 +72,7 @@ export async function runSession(
         answered += 1;
       } catch (error) {
         unanswered += 1;
-        fail(failureData(error, commands[command.kind]));
+        fail(failureData(error, requestKinds[command.kind]));
       }
     }
     options.prompt?.();

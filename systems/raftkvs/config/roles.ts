@@ -1,0 +1,4 @@
+/** Each role includes those before it. */
+export const roles = ['read', 'write', 'admin'] as const;
+
+export type Role = (typeof roles)[number];
