@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '2ebd80d0',
+  digest: 'c3f8c9f0',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -196,7 +196,7 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
   readonly self: Data$;
   readonly constants: Partial<Constants<Data$>> & Pick<
     Constants<Data$>,
-    'NumServers' | 'AddedServers' | 'ExploreFail' | 'Debug' | 'LeaderTimeoutReset'
+    'NumServers' | 'AddedServers' | 'ExploreFail' | 'Debug' | 'LeaderTimeoutReset' | 'LogConcat'
   >;
   readonly params: {
     readonly srvId: Data$;
@@ -207,15 +207,15 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly state: Indexed<never, Readable & Writable>;
     readonly currentTerm: Indexed<never, Readable>;
     readonly log: Indexed<never, Readable & Writable>;
-    readonly plog: Resource;
+    readonly plog: Indexed<never, Writable>;
     readonly commitIndex: Resource;
     readonly nextIndex: Indexed<never, Writable>;
-    readonly matchIndex: Indexed<never, Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
     readonly votesGranted: Indexed<never, Readable>;
     readonly leader: Indexed<never, Writable>;
-    readonly sm: Resource;
+    readonly sm: Indexed<never, Readable>;
     readonly smDomain: Resource;
     readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Indexed<never, Writable>;
@@ -227,6 +227,8 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly heard: Indexed<never, Writable>;
     readonly reachable: Indexed<never, Writable>;
     readonly learnerVotes: Indexed<never, Readable>;
+    readonly versions: Readable;
+    readonly timeOfDay: Readable;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -607,7 +609,7 @@ export interface AServerJoinBindings<Data$ = Value> {
     readonly isLearner: Indexed<never, Readable & Writable>;
     readonly versions: Readable;
     readonly members: Indexed<never, Readable & Writable>;
-    readonly origins: Indexed<never, Readable>;
+    readonly origins: Indexed<never, Readable & Writable>;
     readonly isVouchedFor: Indexed<never, Readable>;
     readonly plog: Indexed<never, Writable>;
     readonly snapshot: Indexed<never, Writable>;
@@ -1823,6 +1825,14 @@ export type LeaderCommand =
       readonly room: number
     }
   | {
+      readonly type: 'skip';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly at: number
+    }
+  | {
       readonly type: 'members';
       readonly session: number;
       readonly idx: number;
@@ -2013,14 +2023,24 @@ export type StorePart = {
     }
   };
   readonly history: {
-    readonly changes: ReadonlyMap<number, HistoryRow>;
-    readonly first: number;
-    readonly next: number;
-    readonly size: number;
-    readonly room: number;
-    readonly oldest: number;
-    readonly compacted: number
-  };
+      readonly changes: ReadonlyMap<number, HistoryRow>;
+      readonly first: number;
+      readonly next: number;
+      readonly size: number;
+      readonly room: number;
+      readonly oldest: number;
+      readonly compacted: number
+    }
+    | {
+      readonly changes: ReadonlyMap<number, HistoryRow>;
+      readonly first: number;
+      readonly next: number;
+      readonly size: number;
+      readonly room: number;
+      readonly oldest: number;
+      readonly compacted: number;
+      readonly gap: { readonly from: number; readonly to: number; readonly stamp: number }
+    };
   readonly leases: {
     readonly stamp: number;
     readonly granted: {
@@ -2379,6 +2399,14 @@ function set$schemas(iface: ArchetypeInterface) {
       room: schema.natural
     }),
     schema.record({
+      type: schema.oneOf('skip'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      at: schema.natural
+    }),
+    schema.record({
       type: schema.oneOf('members'),
       session: schema.integer,
       idx: schema.natural,
@@ -2490,15 +2518,27 @@ function set$schemas(iface: ArchetypeInterface) {
         lease: schema.string
       })
     ),
-    history: schema.record({
-      changes: schema.map(schema.natural, HistoryRow),
-      first: schema.natural,
-      next: schema.natural,
-      size: schema.natural,
-      room: schema.natural,
-      oldest: schema.natural,
-      compacted: schema.integer
-    }),
+    history: schema.union(
+      schema.record({
+        changes: schema.map(schema.natural, HistoryRow),
+        first: schema.natural,
+        next: schema.natural,
+        size: schema.natural,
+        room: schema.natural,
+        oldest: schema.natural,
+        compacted: schema.integer
+      }),
+      schema.record({
+        changes: schema.map(schema.natural, HistoryRow),
+        first: schema.natural,
+        next: schema.natural,
+        size: schema.natural,
+        room: schema.natural,
+        oldest: schema.natural,
+        compacted: schema.integer,
+        gap: schema.record({ from: schema.natural, to: schema.natural, stamp: schema.natural })
+      })
+    ),
     leases: schema.record({
       stamp: schema.natural,
       granted: schema.object(
@@ -2777,6 +2817,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Revisions: [revisions, [], schema.string],
       Expire: [expire, [], schema.string],
       Resize: [resize, [], schema.string],
+      Skip: [skip, [], schema.string],
       IsKeyed: [isKeyed, ['cmd'], schema.boolean],
       IsRead: [isRead, ['cmd'], schema.boolean],
       NeedsRevisions: [needsRevisions, ['cmd'], schema.boolean],
@@ -3125,8 +3166,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsRemoved: [isRemoved, ['members', 'server'], schema.boolean],
       HasQuorum: [hasQuorum, ['members', 's'], schema.boolean],
       Electorate: [electorate, ['members']],
+      Trusted: [trusted, [], schema.string],
+      IsTrusted: [isTrusted, ['server', 'origins'], schema.boolean],
       WinsElection: [winsElection, ['members', 'granted', 'learners'], schema.boolean],
-      InitialLearnerVotes: [initialLearnerVotes, ['members', 'server', 'isLearner']],
+      InitialLearnerVotes: [initialLearnerVotes, ['members', 'server', 'isLearner', 'isTrusted']],
+      MayLackWrites: [mayLackWrites, ['members', 'granted', 'learners'], schema.boolean],
       MayFound: [mayFound, ['new'], schema.boolean],
       WithServer: [withServer, ['members', 'server', 'address']],
       Working: [working, ['members', 'learners', 'live']],
@@ -3337,6 +3381,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       OverdueAfter: [overdueAfter, ['deadlines', 'now', 'found']],
       Overdue: [overdue, ['deadlines', 'now']],
       CurrentStamps: [currentStamps, ['overdue', 'leases']],
+      RevisionsPerMillisecond: [revisionsPerMillisecond, [], schema.integer],
+      BlindJump: [blindJump, [], schema.integer],
+      RevisionAt: [revisionAt, ['time'], schema.integer],
+      GapOf: [gapOf, ['xsm']],
+      WithGap: [withGap, ['xsm', 'time']],
+      IsSkipped: [isSkipped, ['xsm', 'revision'], schema.boolean],
+      Unskipped: [unskipped, ['xsm', 'revision']],
+      ReachOf: [reachOf, ['xsm', 'start']],
+      IsAtGap: [isAtGap, ['xsm', 'start'], schema.boolean],
+      IsRenewable: [isRenewable, ['xsm', 'id'], schema.boolean],
       NoSuchKey: [noSuchKey, [], schema.string],
       NoSuchLease: [noSuchLease, [], schema.string],
       LeaseExists: [leaseExists, [], schema.string],
@@ -3441,6 +3495,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsAsExpected: [isAsExpected, ['cmd', 'data'], schema.boolean],
       NeedsRoom: [needsRoom, ['cmd', 'client', 'xsm'], schema.boolean],
       AfterEntry: [afterEntry, ['xentry', 'xsm']],
+      WillHaveRevisions: [willHaveRevisions, ['xsm', 'xlog'], schema.boolean],
       ApplyLogEntry: [applyLogEntry, ['xentry', 'xsm', 'xsmDomain'], schema.tuple(schema.any, schema.any) as Schema<readonly [
         Plain,
         Plain
@@ -3540,6 +3595,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       KeysLevel: [keysLevel, [], schema.integer],
       HandOverLevel: [handOverLevel, [], schema.integer],
       RevisionsLevel: [revisionsLevel, [], schema.integer],
+      RecoveryLevel: [recoveryLevel, [], schema.integer],
       ClusterClient: [clusterClient, [], schema.integer],
       LevelCommand: [levelCommand, ['level', 'index']],
       LevelOf: [levelOf, ['xsm']],
@@ -3549,11 +3605,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       CommonLevel: [commonLevel, ['versions', 'members', 'assumed']],
       LevelMayChange: [levelMayChange, [], schema.boolean],
       MaxWatchLag: [maxWatchLag, [], schema.integer],
-      WatchResult: [watchResult, ['cmd', 'xsm'], schema.union(
-        schema.record({ kind: schema.oneOf('history'), revision: schema.any, first: schema.any }),
-        schema.record({ kind: schema.oneOf('changes'), revision: schema.any, changes: schema.any })
-      ) as Schema<{ readonly kind: 'history'; readonly revision: Plain; readonly first: Plain }
-        | { readonly kind: 'changes'; readonly revision: Plain; readonly changes: Plain }>],
+      FoundGap: [foundGap, ['xsm']],
+      WatchResult: [watchResult, ['cmd', 'xsm']],
       IsNothingNew: [isNothingNew, ['result', 'xsm'], schema.boolean],
       IsUrgent: [isUrgent, ['cmd', 'xsm'], schema.boolean],
       QuietUpTo: [quietUpTo, ['request', 'revision']],
@@ -3911,6 +3964,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get quota(): number {
         return fromValue(multiply(3, maxHistory(iface), $requests_1)) as number;
       },
+      get timeOfDay(): number {
+        return fromValue(0) as number;
+      },
     },
     schemas,
   };
@@ -3920,25 +3976,26 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 
 const line$ = {
   Lesser: 18, Greater: 19, MinAcc: 22, MaxAcc: 25, Min: 28, Max: 31, Without: 33, Padded: 36,
-  IsKeyed: 28, IsRead: 30, NeedsRevisions: 31, IsVersion1Command: 32, LastIndex: 44, EntryAt: 46, TermAt: 48, EntriesFrom: 53, AppendToLog: 55, TruncateAndAppend: 58, Compact: 61, IsUpToDate: 65, HasEntry: 71, CommonIndices: 74, SameUpTo: 77,
+  IsKeyed: 29, IsRead: 31, NeedsRevisions: 32, IsVersion1Command: 33, LastIndex: 45, EntryAt: 47, TermAt: 49, EntriesFrom: 54, AppendToLog: 56, TruncateAndAppend: 59, Compact: 62, IsUpToDate: 66, HasEntry: 72, CommonIndices: 75, SameUpTo: 78,
   ClientRequests: 31, LeaderRequests: 32, FollowerResponses: 33, WithIdentity: 36, LearnerOf: 40, ClusterOf: 42, IsForeign: 45, InstallSnapshot: 79, InstallSnapshotReply: 85,
   ASSUME: 34, ASSUME_2: 35, ASSUME_3: 36, ASSUME_4: 37, ASSUME_5: 38, ServerSet: 42, ServerRequestVoteSet: 43, ServerAppendEntriesSet: 44, ServerAdvanceCommitIndexSet: 45, ServerBecomeLeaderSet: 46, ServerCrasherSet: 47, ClientSet: 48, GuestSet: 49, ServerReconfigureSet: 50, ServerTakeSnapshotSet: 51, ServerJoinSet: 52, ServerExpireLeasesSet: 53, Contacts: 59, MaxServerId: 62, NodeSet: 65,
   NextBatch: 6, PersistAfter: 12, IsPending: 15, IsLong: 20, Affordable: 30, LastMatchingIndex: 37, LastOfOtherTerm: 46, RejectHint: 53, IsQuorum: 57, Spare: 61, VoterMatchIndex: 67, FindMaxAgreeIndexRec: 73,
-  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, WinsElection: 38, InitialLearnerVotes: 43, MayFound: 48, WithServer: 51, Working: 58, Refusal: 62, IsUpgraded: 70,
+  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, IsTrusted: 40, WinsElection: 46, InitialLearnerVotes: 49, MayLackWrites: 54, MayFound: 59, WithServer: 62, Working: 69, Refusal: 73, IsUpgraded: 81,
   RoomFor: 24, HasRevisions: 26, WithRevisions: 31, PairAt: 45, RowOf: 55, ChangeOf: 60, OffsetAfter: 66, Search: 70, PositionOf: 77, RoomAfterTrimming: 80, Trimmed: 82, WithRoom: 90, WithRows: 93, Reattached: 101, TablesAfter: 106, StoredFrom: 118, StoredAll: 129, DeletedFrom: 138, Deleted: 149,
   HasReceipts: 12, ReceiptsOf: 15, ReceiptFor: 18, IsRepeated: 24, IsReused: 27, RepeatedResult: 32, WithReceipt: 39,
   Precedes: 8, IsInRange: 10, CountIn: 15, KeysIn: 21, PairsAt: 25, ChangesIn: 28, IsLess: 39, Passes: 43, Undone: 53, ViewAt: 61, IsInKeyOrder: 66, Selection: 70, PageEnd: 90, Paged: 94, SelectionCost: 100,
   LeasesOf: 16, HasLease: 18, AttachedToFirst: 21, KeyCount: 25, LeasedKeys: 29, ByRemainingTime: 34, Stamped: 40, Renewed: 47, Revoked: 50, Expired: 57, WithDeadlines: 65, OverdueAfter: 75, CurrentStamps: 83,
-  Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, SumFrom: 43, SumOver: 45, WeightOf: 48, Holds: 59, Decided: 66, CostOf: 74, LacksKey: 84, FaultOf: 89, Performed: 111, PerformedAll: 138, Executed: 144, MayGrow: 158,
+  RevisionAt: 17, GapOf: 19, WithGap: 22, IsSkipped: 27, Unskipped: 30, ReachOf: 33, IsAtGap: 36, IsRenewable: 38,
+  Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, SumFrom: 44, SumOver: 46, WeightOf: 49, Holds: 60, Decided: 67, CostOf: 75, LacksKey: 85, FaultOf: 90, Performed: 114, PerformedAll: 141, Executed: 147, MayGrow: 161,
   KeptResults: 13, IsPlainPut: 16, EndOfPuts: 21, ExecutedFrom: 25, ExecutedAll: 36, WithResults: 38, ResultsFor: 47,
-  IsNewRequest: 13, OpenSessionCommand: 20, WithSession: 23, EndSessionsCommand: 32, WithoutSessions: 38, InSession: 43, AfterRequest: 51, AfterBatch: 56, WithValue: 66, WithoutValue: 70, IsAsExpected: 73, NeedsRoom: 76, AfterEntry: 83, ApplyLogEntry: 102, ApplyLog: 108,
+  IsNewRequest: 13, OpenSessionCommand: 20, WithSession: 23, EndSessionsCommand: 32, WithoutSessions: 38, InSession: 43, AfterRequest: 51, AfterBatch: 56, WithValue: 66, WithoutValue: 70, IsAsExpected: 73, NeedsRoom: 76, AfterEntry: 83, WillHaveRevisions: 102, ApplyLogEntry: 106, ApplyLog: 112,
   RestoredStateMachine: 15, RestoredSnapshot: 20, Acknowledged: 31, AfterSending: 36, PartsSoFar: 45, StoreOf: 50, WithRowsOf: 52, WithPart: 60, IsCoherent: 68,
-  LevelCommand: 19, LevelOf: 21, HasFoundingLevel: 24, LevelsIn: 27, AnnouncedLevel: 29, CommonLevel: 33,
-  WatchResult: 13, IsNothingNew: 22, IsUrgent: 25, QuietUpTo: 28, DueWatchers: 31,
+  LevelCommand: 20, LevelOf: 22, HasFoundingLevel: 25, LevelsIn: 28, AnnouncedLevel: 30, CommonLevel: 34,
+  FoundGap: 13, WatchResult: 16, IsNothingNew: 27, IsUrgent: 30, QuietUpTo: 33, DueWatchers: 36,
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, OpenedResponse: 49, AppliedResponse: 53, WithServers: 76, LeaderHints: 80, Redirection: 82, Answer: 87, IsFailure: 98,
-  ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 134, SessionTable: 138, ReceiptTable: 139, ResultTable: 140, ReceiptsPart: 142, HistoryRow: 144, StorePart: 148, SnapshotContent: 157, ElectionMessage: 167, ReplicationMessage: 181, SnapshotMessage: 195, JoinMessage: 206, RequestOf: 215, RequestMessage: 219, SimpleResult: 224, CommandResult: 226, ResponseOf: 232, MessageToServer: 238, MessageToClient: 243,
+  ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
   PerServer: 17, InitialPersistentLogs: 68, InitialConfigurations: 69, InitialIncarnations: 70, InitialLevels: 71, KeySet: 80, ModelRequest: 84, Keyed: 97, AsGuest: 102, Sent: 107, Received: 109, Persisted: 112, ModelFitting: 121, ModelPart: 124, ModelListing: 132, ModelRank: 139, ModelKeyAt: 142, DivergedLogs: 149, FoundedLogs: 160, LogsAfterLoss: 165, LogsAfterGrowth: 175,
-  isLearner: 80, network: 85, requests: 89, debug: 93, StopIfCrashed: 95, Send: 98, SendToPeer: 104, UpdateTerm: 119, AcceptLeader: 141, StepDown: 150, CheckQuorum: 158, SeekSuccessor: 170, Nominate: 179, OnTimeoutNow: 191, AwaitEligible: 193, serverRequestVoteLoop: 217, requestVoteLoop: 256, OnRequestVoteRequest: 272, RecordLearnerVote: 284, OnRequestVoteResponse: 289, OnPreVoteRequest: 303, OnPreVoteResponse: 312, serverBecomeLeaderLoop: 328, AppendCommand: 353, Replicate: 370, serverAppendEntriesLoop: 411, appendEntriesLoop: 422, OnAppendEntriesRequest: 447, OnAppendEntriesResponse: 482, SetApplied: 516, serverAdvanceCommitIndexLoop: 527, applyLoop: 546, ApplyCommitted: 573, AppendAtLevel: 587, Release: 596, OnWatch: 602, ServeWatchers: 616, OnClientRequest: 631, Redirect: 667, clientLoop: 691, sendRequest: 696, receiveResponse: 716, serverExpireLeasesLoop: 758, serverTakeSnapshotLoop: 795, Restore: 819, OnInstallSnapshotRequest: 828, OnInstallSnapshotResponse: 849, AwaitNoPendingChange: 866, AppendMembers: 872, AppendLevel: 883, ReviewLevel: 890, serverReconfigureLoop: 911, TrackLearner: 975, RecordOrigin: 989, RecordCluster: 997, RecordOldCandidate: 1000, OnJoinResponse: 1006, SendJoin: 1013, ContinueAlone: 1027, restore: 1040, serverJoinLoop: 1053, OnLeaderRequest: 1100, OnFollowerResponse: 1114, OnPeerMessage: 1127, serverLoop: 1165, askLoop: 1190, answerLoop: 1203, serverCrash: 1309, detectCrash: 1310, server: 1315, serverRequestVote: 1329, serverAppendEntries: 1340, serverAdvanceCommitIndex: 1350, serverBecomeLeader: 1357, serverReconfigure: 1366, serverJoin: 1373, serverTakeSnapshot: 1382, serverExpireLeases: 1389, crasher: 1394, operator: 1397, client: 1401, guest: 1407,
+  isLearner: 80, network: 85, requests: 89, debug: 94, StopIfCrashed: 96, Send: 99, SendToPeer: 105, UpdateTerm: 124, AcceptLeader: 146, StepDown: 155, CheckQuorum: 163, SeekSuccessor: 175, Nominate: 184, OnTimeoutNow: 196, AwaitEligible: 198, serverRequestVoteLoop: 222, requestVoteLoop: 262, OnRequestVoteRequest: 278, RecordLearnerVote: 290, OnRequestVoteResponse: 297, OnPreVoteRequest: 311, OnPreVoteResponse: 320, AppendFirstEntry: 329, serverBecomeLeaderLoop: 349, AppendCommand: 374, Replicate: 391, serverAppendEntriesLoop: 432, appendEntriesLoop: 443, OnAppendEntriesRequest: 468, OnAppendEntriesResponse: 505, SetApplied: 539, serverAdvanceCommitIndexLoop: 550, applyLoop: 569, ApplyCommitted: 596, AppendAtLevel: 610, Release: 619, OnWatch: 625, ServeWatchers: 639, OnClientRequest: 654, Redirect: 690, clientLoop: 714, sendRequest: 719, receiveResponse: 739, serverExpireLeasesLoop: 781, serverTakeSnapshotLoop: 818, Restore: 842, OnInstallSnapshotRequest: 851, OnInstallSnapshotResponse: 872, AwaitNoPendingChange: 889, AppendMembers: 895, AppendLevel: 906, ReviewLevel: 913, serverReconfigureLoop: 934, TrackLearner: 998, RecordOrigin: 1012, RecordCluster: 1020, RecordOldCandidate: 1023, OnJoinResponse: 1029, SendJoin: 1036, Trust: 1049, ContinueAlone: 1053, restore: 1066, serverJoinLoop: 1079, OnLeaderRequest: 1127, OnFollowerResponse: 1141, OnPeerMessage: 1154, serverLoop: 1192, askLoop: 1217, answerLoop: 1230, serverCrash: 1336, detectCrash: 1337, server: 1342, serverRequestVote: 1356, serverAppendEntries: 1367, serverAdvanceCommitIndex: 1377, serverBecomeLeader: 1384, serverReconfigure: 1394, serverJoin: 1401, serverTakeSnapshot: 1410, serverExpireLeases: 1417, crasher: 1422, operator: 1425, client: 1429, guest: 1435,
   RevisionsOf: 122, ValueOf: 177,
 };
 
@@ -4208,6 +4265,14 @@ const record$8c94 = (count: Value, pairs: Value, more: Value): Value => makeReco
 );
 const shape$cb92 = recordShape(['at', 'stamp', 'ttl']);
 const record$0869 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$cb92, [at, stamp, ttl]);
+const literal$59f5 = recordMaker(['from', 'to', 'stamp'])([0, 0, 0]);
+const shape$961c = recordShape(['gap']);
+const record$7bf3 = (gap: Value): Value => makeRecord(shape$961c, [gap]);
+const shape$c18a = recordShape(['from', 'stamp', 'to']);
+const record$9303 = (from_: Value, to: Value, stamp: Value): Value => makeRecord(
+  shape$c18a,
+  [from_, stamp, to]
+);
 const shape$0c30 = recordShape(['kind', 'revision']);
 const record$7e05 = (kind: Value, revision: Value): Value => makeRecord(shape$0c30, [kind, revision]);
 const shape$a72d = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
@@ -4227,7 +4292,7 @@ const record$29a4 = (kind: Value, revision: Value, first: Value): Value => makeR
 );
 const shape$4a6d = recordShape(['ok', 'op', 'ops']);
 const record$2f6c = (op: Value, ok: Value, ops: Value): Value => makeRecord(shape$4a6d, [ok, op, ops]);
-const literal$816e = makeSet(['renew', 'revoke', 'lease']);
+const literal$f5be = makeSet(['revoke', 'lease']);
 const shape$d241 = recordShape(['kind', 'ok', 'results', 'revision']);
 const record$4cdf = (kind: Value, revision: Value, ok: Value, results: Value): Value => makeRecord(
   shape$d241,
@@ -4402,6 +4467,8 @@ const record$efef = (session: Value, idx: Value, type_: Value, key: Value, value
   shape$fb18,
   [idx, key, once_2, session, type_, value]
 );
+const shape$1dcc = recordShape(['at']);
+const record$ee4e = (at: Value): Value => makeRecord(shape$1dcc, [at]);
 const rates$216f = { clock: [1, 1] } as const;
 const shape$7110 = recordShape(['stamps']);
 const record$527c = (stamps: Value): Value => makeRecord(shape$7110, [stamps]);
@@ -4759,6 +4826,11 @@ export function resize(_iface: ArchetypeInterface): Value {
   return 'resize';
 }
 
+/** Skip, RaftLog.tla */
+export function skip(_iface: ArchetypeInterface): Value {
+  return 'skip';
+}
+
 /**
  * IsKeyed, RaftLog.tla
  * A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
@@ -4780,7 +4852,7 @@ export function needsRevisions(iface: ArchetypeInterface, cmd: Value): boolean {
   return memberOf(
     fieldOf(cmd, 'type', $NeedsRevisions_1),
     makeSet(
-      [batch(iface), query(iface), watch(iface), revisions(iface), expire(iface), resize(iface)],
+      [batch(iface), query(iface), watch(iface), revisions(iface), expire(iface), resize(iface), skip(iface)],
       $NeedsRevisions_2
     ),
     $NeedsRevisions_3
@@ -5935,37 +6007,74 @@ function electorate_2(iface: ArchetypeInterface, members_2: Value): Value {
 }
 
 /**
+ * Trusted, RaftMembership.tla
+ * The origin that a learner notes for itself once it acts on an operator's trust. Its votes carry this as their name.
+ */
+export function trusted(_iface: ArchetypeInterface): Value {
+  return 'trusted';
+}
+
+/** IsTrusted, RaftMembership.tla */
+export function isTrusted(iface: ArchetypeInterface, server: Value, origins: Value): boolean {
+  return inDomain(server, origins, $IsTrusted_1, $IsTrusted_2) &&
+    equals(applyFunction(origins, server, $IsTrusted_3), trusted(iface), $IsTrusted_4);
+}
+
+/**
  * WinsElection, RaftMembership.tla
  * Section 5.2: a majority wins. Learners count only in a unanimous election, whose winner has the best log left.
  */
 export function winsElection(iface: ArchetypeInterface, members_2: Value, granted_2: Value, learners: Value): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted_2, learners, $WinsElection_1))) ||
-    subsetOf(electorate(iface, members_2), granted_2, $WinsElection_2);
+  return (notMemberOf(nil(iface), learners, $WinsElection_1) &&
+    hasQuorum$lazy(iface, members_2, lazy(() => difference(granted_2, learners, $WinsElection_2)))) ||
+    subsetOf(electorate(iface, members_2), granted_2, $WinsElection_3);
+}
+
+/** InitialLearnerVotes, RaftMembership.tla */
+export function initialLearnerVotes(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  isLearner: Value,
+  isTrusted_2: Value
+): Value {
+  return union(
+    memberOf(
+      server,
+      union(
+        fieldOf(members_2, 'voters', $InitialLearnerVotes_1),
+        setOnDemand(() => fieldOf(members_2, 'leaving', $InitialLearnerVotes_2), $InitialLearnerVotes_2),
+        $InitialLearnerVotes_3,
+        true
+      ),
+      $InitialLearnerVotes_4
+    )
+      ? emptySet
+      : makeSet([nil(iface)], $InitialLearnerVotes_5),
+    asBoolean(isTrusted_2, $InitialLearnerVotes_6)
+      ? makeSet([negate(server, $InitialLearnerVotes_7)], $InitialLearnerVotes_8)
+      : asBoolean(isLearner, $InitialLearnerVotes_9) ? makeSet([server], $InitialLearnerVotes_10) : emptySet,
+    $InitialLearnerVotes_11
+  );
 }
 
 /**
- * InitialLearnerVotes, RaftMembership.tla
- * The votes that a candidate discounts from the start. A member that is not yet a voter may have the best log, so it
- * may stand. It discounts all voters, and therefore needs a unanimous election.
+ * MayLackWrites, RaftMembership.tla
+ * A majority may have committed an entry that none of the winner's voters still has.
  */
-export function initialLearnerVotes(
-  _iface: ArchetypeInterface,
-  members_2: Value,
-  server: Value,
-  isLearner: Value
-): Value {
-  return notMemberOf(
-    server,
-    union(
-      fieldOf(members_2, 'voters', $InitialLearnerVotes_1),
-      setOnDemand(() => fieldOf(members_2, 'leaving', $InitialLearnerVotes_2), $InitialLearnerVotes_2),
-      $InitialLearnerVotes_3,
-      true
-    ),
-    $InitialLearnerVotes_4
-  )
-    ? fieldOf(members_2, 'voters', $InitialLearnerVotes_5)
-    : asBoolean(isLearner, $InitialLearnerVotes_6) ? makeSet([server], $InitialLearnerVotes_7) : emptySet;
+export function mayLackWrites(iface: ArchetypeInterface, members_2: Value, granted_2: Value, learners: Value): boolean {
+  return hasQuorum$lazy(
+    iface,
+    members_2,
+    lazy(
+      () => setFilter(
+        fieldOf(members_2, 'voters', $MayLackWrites_1),
+        (j) => notMemberOf(j, granted_2, $MayLackWrites_2) || memberOf(j, learners, $MayLackWrites_3) ||
+          memberOf(negate(j, $MayLackWrites_4), learners, $MayLackWrites_5),
+        $MayLackWrites_6
+      )
+    )
+  );
 }
 
 /**
@@ -7543,6 +7652,143 @@ export function currentStamps(_iface: ArchetypeInterface, overdue_2: Value, leas
   );
 }
 
+/**
+ * RevisionsPerMillisecond, RaftRecovery.tla
+ * No store writes faster than this on average.
+ */
+export function revisionsPerMillisecond(_iface: ArchetypeInterface): Value {
+  return 500;
+}
+
+/**
+ * BlindJump, RaftRecovery.tla
+ * The jump of a store that is ahead of the clock, which must have been wrong then or now.
+ */
+export function blindJump(_iface: ArchetypeInterface): Value {
+  return 1000000000;
+}
+
+/**
+ * RevisionAt, RaftRecovery.tla
+ * A Unix time beyond the year 2096 is wrong too, and would leave no room to count on.
+ */
+export function revisionAt(iface: ArchetypeInterface, time: Value): Value {
+  return multiply(
+    revisionsPerMillisecond(iface),
+    lessThan(divide(time, 1000000, $RevisionAt_1), 4000000, $RevisionAt_2) ? time : 0,
+    $RevisionAt_3
+  );
+}
+
+/** GapOf, RaftRecovery.tla */
+export function gapOf(_iface: ArchetypeInterface, xsm: Value): Value {
+  return inDomain('gap', fieldOf(xsm, 'history', $GapOf_1), $GapOf_2, $GapOf_3)
+    ? fieldOf(fieldOf(xsm, 'history', $GapOf_4), 'gap', $GapOf_5)
+    : literal$59f5;
+}
+
+/**
+ * WithGap, RaftRecovery.tla
+ * An earlier gap that is still in the history becomes part of the new one.
+ */
+export function withGap(iface: ArchetypeInterface, xsm: Value, time: Value): Value {
+  const to = lazy(
+    () => greaterThan(
+      revisionAt(iface, time),
+      add(fieldOf(xsm, 'revision', $WithGap_11), 1, $WithGap_12),
+      $WithGap_13
+    )
+      ? revisionAt(iface, time)
+      : add(fieldOf(xsm, 'revision', $WithGap_14), blindJump(iface), $WithGap_15)
+  );
+  const from_ = lazy(
+    () => lessOrEqual(
+      fieldOf(fieldOf(xsm, 'history', $WithGap_5), 'oldest', $WithGap_6),
+      fieldOf(gapOf(iface, xsm), 'to', $WithGap_7),
+      $WithGap_8
+    )
+      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9)
+      : fieldOf(xsm, 'revision', $WithGap_10)
+  );
+  return except(
+    except(xsm, 'revision', () => to(), $WithGap_1),
+    'history',
+    (old) => mergeFunctions(
+      record$7bf3(
+        /* gap: */ record$9303(
+          /* from: */ from_(),
+          /* to: */ to(),
+          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_2), 'stamp', $WithGap_3)
+        )
+      ),
+      old,
+      $WithGap_4
+    ),
+    $WithGap_1
+  );
+}
+
+/** IsSkipped, RaftRecovery.tla */
+export function isSkipped(iface: ArchetypeInterface, xsm: Value, revision: Value): boolean {
+  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
+    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision, $IsSkipped_5) &&
+    lessThan(revision, fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
+}
+
+/**
+ * Unskipped, RaftRecovery.tla
+ * This revision, or the next one that exists.
+ */
+export function unskipped(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
+  return isSkipped(iface, xsm, revision) ? fieldOf(gapOf(iface, xsm), 'to', $Unskipped_1) : revision;
+}
+
+/**
+ * ReachOf, RaftRecovery.tla
+ * The last revision that a watch from `start` on can reach.
+ */
+export function reachOf(iface: ArchetypeInterface, xsm: Value, start: Value): Value {
+  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $ReachOf_1), $ReachOf_2)
+    ? fieldOf(gapOf(iface, xsm), 'from', $ReachOf_3)
+    : fieldOf(xsm, 'revision', $ReachOf_4);
+}
+
+/**
+ * IsAtGap, RaftRecovery.tla
+ * A watch from `start` on has nothing left to report before the gap.
+ */
+export function isAtGap(iface: ArchetypeInterface, xsm: Value, start: Value): boolean {
+  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $IsAtGap_1), $IsAtGap_2) &&
+    greaterThan(
+      greater(iface, start, fieldOf(fieldOf(xsm, 'history', $IsAtGap_3), 'oldest', $IsAtGap_4)),
+      fieldOf(gapOf(iface, xsm), 'from', $IsAtGap_5),
+      $IsAtGap_6
+    );
+}
+
+/** IsRenewable, RaftRecovery.tla */
+export function isRenewable(iface: ArchetypeInterface, xsm: Value, id: Value): boolean {
+  return inDomain(
+    id,
+    fieldOf(fieldOf(xsm, 'leases', $IsRenewable_1), 'granted', $IsRenewable_2),
+    $IsRenewable_3,
+    $IsRenewable_4
+  ) &&
+    greaterThan(
+      fieldOf(
+        applyFunction(
+          fieldOf(fieldOf(xsm, 'leases', $IsRenewable_5), 'granted', $IsRenewable_6),
+          id,
+          $IsRenewable_7
+        ),
+        'stamp',
+        $IsRenewable_8
+      ),
+      fieldOf(gapOf(iface, xsm), 'stamp', $IsRenewable_9),
+      $IsRenewable_10
+    );
+}
+
 /** NoSuchKey, RaftOperations.tla */
 export function noSuchKey(_iface: ArchetypeInterface): Value {
   return 'no key';
@@ -7657,10 +7903,16 @@ export function foundHistory(iface: ArchetypeInterface, xsm: Value): Value {
   return record$29a4(
     /* kind: */ 'history',
     /* revision: */ fieldOf(xsm, 'revision', $FoundHistory_1),
-    /* first: */ greater(
+    /* first: */ unskipped$lazy(
       iface,
-      fieldOf(fieldOf(xsm, 'history', $FoundHistory_2), 'oldest', $FoundHistory_3),
-      fieldOf(fieldOf(xsm, 'history', $FoundHistory_4), 'compacted', $FoundHistory_5)
+      xsm,
+      lazy(
+        () => greater(
+          iface,
+          fieldOf(fieldOf(xsm, 'history', $FoundHistory_2), 'oldest', $FoundHistory_3),
+          fieldOf(fieldOf(xsm, 'history', $FoundHistory_4), 'compacted', $FoundHistory_5)
+        )
+      )
     )
   );
 }
@@ -7833,69 +8085,74 @@ export function faultOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value
   if (equals(fieldOf(op, 'op', $FaultOf_6), 'range', $FaultOf_7)) {
     return greaterThan(fieldOf(op, 'revision', $FaultOf_8), fieldOf(xsm, 'revision', $FaultOf_9), $FaultOf_10)
       ? futureRevision(iface)
-      : greaterThan(fieldOf(op, 'revision', $FaultOf_11), 0, $FaultOf_12) &&
-        lessThan(
-          fieldOf(op, 'revision', $FaultOf_13),
-          greater(
-            iface,
-            subtract(fieldOf(fieldOf(xsm, 'history', $FaultOf_14), 'oldest', $FaultOf_15), 1, $FaultOf_16),
-            fieldOf(fieldOf(xsm, 'history', $FaultOf_17), 'compacted', $FaultOf_18)
-          ),
-          $FaultOf_19
-        )
+      : isSkipped$lazy(iface, xsm, lazy(() => fieldOf(op, 'revision', $FaultOf_11)))
         ? pastRevision(iface)
-        : noValue(iface);
+        : greaterThan(fieldOf(op, 'revision', $FaultOf_12), 0, $FaultOf_13) &&
+          lessThan(
+            fieldOf(op, 'revision', $FaultOf_14),
+            greater(
+              iface,
+              subtract(fieldOf(fieldOf(xsm, 'history', $FaultOf_15), 'oldest', $FaultOf_16), 1, $FaultOf_17),
+              fieldOf(fieldOf(xsm, 'history', $FaultOf_18), 'compacted', $FaultOf_19)
+            ),
+            $FaultOf_20
+          )
+          ? pastRevision(iface)
+          : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_20), 'list', $FaultOf_21)) {
+  if (equals(fieldOf(op, 'op', $FaultOf_21), 'list', $FaultOf_22)) {
     const Nth = (n: Value): Value => lacksKey(
       iface,
-      applyFunction(fieldOf(op, 'ops', $FaultOf_34), n, $FaultOf_35),
+      applyFunction(fieldOf(op, 'ops', $FaultOf_35), n, $FaultOf_36),
       xsm
     )
       ? noSuchKey(iface)
-      : faultOf(iface, applyFunction(fieldOf(op, 'ops', $FaultOf_36), n, $FaultOf_37), xsm);
+      : faultOf(iface, applyFunction(fieldOf(op, 'ops', $FaultOf_37), n, $FaultOf_38), xsm);
     const faults = selectSeq(
       makeFunction(
-        interval(1, len(fieldOf(op, 'ops', $FaultOf_28), $FaultOf_29), $FaultOf_30),
+        interval(1, len(fieldOf(op, 'ops', $FaultOf_29), $FaultOf_30), $FaultOf_31),
         (n) => Nth(n),
-        $FaultOf_31
+        $FaultOf_32
       ),
-      (f) => notEquals(f, noValue(iface), $FaultOf_32),
-      $FaultOf_33
+      (f) => notEquals(f, noValue(iface), $FaultOf_33),
+      $FaultOf_34
     );
     return head(
       concat(
         concat(
           selectSeq(
             faults,
-            (f) => equals(f, noSuchKey(iface), $FaultOf_22) || equals(f, noSuchLease(iface), $FaultOf_23),
-            $FaultOf_24
+            (f) => equals(f, noSuchKey(iface), $FaultOf_23) || equals(f, noSuchLease(iface), $FaultOf_24),
+            $FaultOf_25
           ),
           faults,
-          $FaultOf_25
+          $FaultOf_26
         ),
         makeTuple(noValue(iface)),
-        $FaultOf_26
+        $FaultOf_27
       ),
-      $FaultOf_27
+      $FaultOf_28
     );
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_38), 'compact', $FaultOf_39)) {
+  if (equals(fieldOf(op, 'op', $FaultOf_39), 'compact', $FaultOf_40)) {
     return lessOrEqual(
-      fieldOf(op, 'revision', $FaultOf_40),
-      fieldOf(fieldOf(xsm, 'history', $FaultOf_41), 'compacted', $FaultOf_42),
-      $FaultOf_43
+      fieldOf(op, 'revision', $FaultOf_41),
+      fieldOf(fieldOf(xsm, 'history', $FaultOf_42), 'compacted', $FaultOf_43),
+      $FaultOf_44
     )
       ? pastRevision(iface)
-      : greaterThan(fieldOf(op, 'revision', $FaultOf_44), fieldOf(xsm, 'revision', $FaultOf_45), $FaultOf_46)
+      : greaterThan(fieldOf(op, 'revision', $FaultOf_45), fieldOf(xsm, 'revision', $FaultOf_46), $FaultOf_47)
         ? futureRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_47), 'grant', $FaultOf_48)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_49)) ? leaseExists(iface) : noValue(iface);
+  if (equals(fieldOf(op, 'op', $FaultOf_48), 'grant', $FaultOf_49)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_50)) ? leaseExists(iface) : noValue(iface);
   }
-  if (memberOf(fieldOf(op, 'op', $FaultOf_50), literal$816e, $FaultOf_51)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_52)) ? noValue(iface) : noSuchLease(iface);
+  if (equals(fieldOf(op, 'op', $FaultOf_51), 'renew', $FaultOf_52)) {
+    return isRenewable(iface, xsm, fieldOf(op, 'id', $FaultOf_53)) ? noValue(iface) : noSuchLease(iface);
+  }
+  if (memberOf(fieldOf(op, 'op', $FaultOf_54), literal$f5be, $FaultOf_55)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_56)) ? noValue(iface) : noSuchLease(iface);
   }
   return noValue(iface);
 }
@@ -8651,25 +8908,27 @@ export function needsRoom(iface: ArchetypeInterface, cmd: Value, client: Value, 
 
 /** AfterEntry, RaftStateMachine.tla */
 export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $AfterEntry_39);
+  const cmd = fieldOf(xentry, 'cmd', $AfterEntry_42);
   return equals(fieldOf(xentry, 'client', $AfterEntry_1), nil(iface), $AfterEntry_2)
-    ? equals(fieldOf(cmd, 'type', $AfterEntry_9), endSessions(iface), $AfterEntry_10)
-      ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $AfterEntry_11)), xsm)
-      : equals(fieldOf(cmd, 'type', $AfterEntry_6), expire(iface), $AfterEntry_7)
-        ? expired(iface, xsm, fieldOf(cmd, 'stamps', $AfterEntry_8))
-        : equals(fieldOf(cmd, 'type', $AfterEntry_3), resize(iface), $AfterEntry_4)
-          ? withRoom$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'room', $AfterEntry_5)))
-          : xsm
-    : equals(fieldOf(cmd, 'type', $AfterEntry_12), openSession(iface), $AfterEntry_13)
-      ? withSession(iface, cmd, fieldOf(xentry, 'client', $AfterEntry_14), xsm)
+    ? equals(fieldOf(cmd, 'type', $AfterEntry_12), endSessions(iface), $AfterEntry_13)
+      ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $AfterEntry_14)), xsm)
+      : equals(fieldOf(cmd, 'type', $AfterEntry_9), expire(iface), $AfterEntry_10)
+        ? expired(iface, xsm, fieldOf(cmd, 'stamps', $AfterEntry_11))
+        : equals(fieldOf(cmd, 'type', $AfterEntry_6), resize(iface), $AfterEntry_7)
+          ? withRoom$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'room', $AfterEntry_8)))
+          : equals(fieldOf(cmd, 'type', $AfterEntry_3), skip(iface), $AfterEntry_4)
+            ? withGap$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'at', $AfterEntry_5)))
+            : xsm
+    : equals(fieldOf(cmd, 'type', $AfterEntry_15), openSession(iface), $AfterEntry_16)
+      ? withSession(iface, cmd, fieldOf(xentry, 'client', $AfterEntry_17), xsm)
       : !isNewRequest(
         iface,
         cmd,
-        fieldOf(xentry, 'client', $AfterEntry_15),
-        fieldOf(xsm, 'sessions', $AfterEntry_16)
+        fieldOf(xentry, 'client', $AfterEntry_18),
+        fieldOf(xsm, 'sessions', $AfterEntry_19)
       )
         ? xsm
-        : equals(fieldOf(cmd, 'type', $AfterEntry_17), batch(iface), $AfterEntry_18)
+        : equals(fieldOf(cmd, 'type', $AfterEntry_20), batch(iface), $AfterEntry_21)
           ? afterBatch(iface, xentry, xsm)
           : isRepeated(iface, cmd, xsm)
             ? afterRequest$lazy(
@@ -8678,37 +8937,37 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
               xsm,
               lazy(
                 () => asBoolean(
-                  fieldOf(applyFunction(receiptFor(iface, cmd, xsm), 1, $AfterEntry_19), 'ok', $AfterEntry_20),
-                  $AfterEntry_20
+                  fieldOf(applyFunction(receiptFor(iface, cmd, xsm), 1, $AfterEntry_22), 'ok', $AfterEntry_23),
+                  $AfterEntry_23
                 ) &&
                   !isReused(iface, cmd, xsm)
               )
             )
-            : equals(fieldOf(cmd, 'type', $AfterEntry_21), put(iface), $AfterEntry_22) ||
-              (equals(fieldOf(cmd, 'type', $AfterEntry_23), compareAndSet(iface), $AfterEntry_24) &&
-                isAsExpected(iface, cmd, fieldOf(xsm, 'data', $AfterEntry_25)))
+            : equals(fieldOf(cmd, 'type', $AfterEntry_24), put(iface), $AfterEntry_25) ||
+              (equals(fieldOf(cmd, 'type', $AfterEntry_26), compareAndSet(iface), $AfterEntry_27) &&
+                isAsExpected(iface, cmd, fieldOf(xsm, 'data', $AfterEntry_28)))
               ? afterRequest(
                 iface,
                 xentry,
                 withValue$lazy(
                   iface,
                   xsm,
-                  lazy(() => fieldOf(cmd, 'key', $AfterEntry_26)),
-                  lazy(() => fieldOf(cmd, 'value', $AfterEntry_27))
+                  lazy(() => fieldOf(cmd, 'key', $AfterEntry_29)),
+                  lazy(() => fieldOf(cmd, 'value', $AfterEntry_30))
                 ),
                 true
               )
-              : equals(fieldOf(cmd, 'type', $AfterEntry_28), delete_(iface), $AfterEntry_29) &&
+              : equals(fieldOf(cmd, 'type', $AfterEntry_31), delete_(iface), $AfterEntry_32) &&
                 inDomain(
-                  fieldOf(cmd, 'key', $AfterEntry_30),
-                  fieldOf(xsm, 'data', $AfterEntry_31),
-                  $AfterEntry_32,
-                  $AfterEntry_33
+                  fieldOf(cmd, 'key', $AfterEntry_33),
+                  fieldOf(xsm, 'data', $AfterEntry_34),
+                  $AfterEntry_35,
+                  $AfterEntry_36
                 )
                 ? afterRequest(
                   iface,
                   xentry,
-                  withoutValue$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'key', $AfterEntry_34))),
+                  withoutValue$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'key', $AfterEntry_37))),
                   true
                 )
                 : afterRequest$lazy(
@@ -8716,10 +8975,34 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
                   xentry,
                   xsm,
                   lazy(
-                    () => equals(fieldOf(cmd, 'type', $AfterEntry_35), changeServer(iface), $AfterEntry_36) &&
-                      equals(fieldOf(cmd, 'refusal', $AfterEntry_37), noValue(iface), $AfterEntry_38)
+                    () => equals(fieldOf(cmd, 'type', $AfterEntry_38), changeServer(iface), $AfterEntry_39) &&
+                      equals(fieldOf(cmd, 'refusal', $AfterEntry_40), noValue(iface), $AfterEntry_41)
                   )
                 );
+}
+
+/**
+ * WillHaveRevisions, RaftStateMachine.tla
+ * The state machine has revisions once it has applied the whole log.
+ */
+export function willHaveRevisions(iface: ArchetypeInterface, xsm: Value, xlog: Value): boolean {
+  return hasRevisions(iface, xsm) ||
+    exists(
+      interval(
+        1,
+        len(fieldOf(xlog, 'entries', $WillHaveRevisions_1), $WillHaveRevisions_2),
+        $WillHaveRevisions_3
+      ),
+      (k) => needsRevisions(
+        iface,
+        fieldOf(
+          applyFunction(fieldOf(xlog, 'entries', $WillHaveRevisions_4), k, $WillHaveRevisions_5),
+          'cmd',
+          $WillHaveRevisions_6
+        )
+      ),
+      $WillHaveRevisions_7
+    );
 }
 
 /**
@@ -9158,6 +9441,11 @@ export function revisionsLevel(_iface: ArchetypeInterface): Value {
   return 5;
 }
 
+/** RecoveryLevel, RaftLevels.tla */
+export function recoveryLevel(_iface: ArchetypeInterface): Value {
+  return 6;
+}
+
 /**
  * ClusterClient, RaftLevels.tla
  * The holder of that session. No process has this id.
@@ -9269,66 +9557,89 @@ export function maxWatchLag(_iface: ArchetypeInterface): Value {
 }
 
 /**
+ * FoundGap, RaftWatches.tla
+ * The result of a watch that a recovery has ended. In no other are there revisions between `revision` and `first`.
+ */
+export function foundGap(iface: ArchetypeInterface, xsm: Value): Value {
+  return except(
+    except(
+      foundHistory(iface, xsm),
+      'revision',
+      () => fieldOf(gapOf(iface, xsm), 'from', $FoundGap_1),
+      $FoundGap_2
+    ),
+    'first',
+    (old) => greater(iface, old, fieldOf(gapOf(iface, xsm), 'to', $FoundGap_3)),
+    $FoundGap_2
+  );
+}
+
+/**
  * WatchResult, RaftWatches.tla
  * A result covers whole revisions, as far as MaxAnswer allows. A running watch ignores `compacted`, as in etcd.
  */
 export function watchResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
-  const history = fieldOf(xsm, 'history', $WatchResult_21);
+  const history = lazy(() => fieldOf(xsm, 'history', $WatchResult_23));
   const first = lazy(
-    () => positionOf$lazy(iface, history, lazy(() => fieldOf(cmd, 'start', $WatchResult_20)))
+    () => positionOf$lazy(iface, history(), lazy(() => fieldOf(cmd, 'start', $WatchResult_22)))
   );
   const beyond = lazy(
-    () => equals(first(), fieldOf(history, 'next', $WatchResult_12), $WatchResult_13)
+    () => equals(first(), fieldOf(history(), 'next', $WatchResult_14), $WatchResult_15)
       ? first()
       : search$lazy(
         iface,
-        lazy(() => fieldOf(history, 'changes', $WatchResult_14)),
+        lazy(() => fieldOf(history(), 'changes', $WatchResult_16)),
         () => 'offset',
         lazy(
           () => add(
             fieldOf(
-              applyFunction(fieldOf(history, 'changes', $WatchResult_15), first(), $WatchResult_16),
+              applyFunction(fieldOf(history(), 'changes', $WatchResult_17), first(), $WatchResult_18),
               'offset',
-              $WatchResult_17
+              $WatchResult_19
             ),
             maxAnswer(iface),
-            $WatchResult_18
+            $WatchResult_20
           )
         ),
         first(),
-        fieldOf(history, 'next', $WatchResult_19)
+        fieldOf(history(), 'next', $WatchResult_21)
+      )
+  );
+  const fitting_2 = lazy(
+    () => equals(beyond(), fieldOf(history(), 'next', $WatchResult_7), $WatchResult_8)
+      ? fieldOf(xsm, 'revision', $WatchResult_9)
+      : fieldOf(
+        applyFunction(
+          fieldOf(history(), 'changes', $WatchResult_10),
+          subtract(beyond(), 1, $WatchResult_11),
+          $WatchResult_12
+        ),
+        'revision',
+        $WatchResult_13
       )
   );
   const last = lazy(
-    () => equals(beyond(), fieldOf(history, 'next', $WatchResult_5), $WatchResult_6)
-      ? fieldOf(xsm, 'revision', $WatchResult_7)
-      : fieldOf(
-        applyFunction(
-          fieldOf(history, 'changes', $WatchResult_8),
-          subtract(beyond(), 1, $WatchResult_9),
-          $WatchResult_10
-        ),
-        'revision',
-        $WatchResult_11
-      )
+    () => lesser(iface, fitting_2(), reachOf(iface, xsm, fieldOf(cmd, 'start', $WatchResult_6)))
   );
-  return lessThan(
-    fieldOf(cmd, 'start', $WatchResult_1),
-    fieldOf(history, 'oldest', $WatchResult_2),
-    $WatchResult_3
-  )
-    ? foundHistory(iface, xsm)
-    : record$95bb(
-      /* kind: */ 'changes',
-      /* revision: */ last(),
-      /* changes: */ changesIn$lazy(
-        iface,
-        history,
-        () => cmd,
-        lazy(() => fieldOf(cmd, 'start', $WatchResult_4)),
-        last
-      )
-    );
+  return isAtGap(iface, xsm, fieldOf(cmd, 'start', $WatchResult_1))
+    ? foundGap(iface, xsm)
+    : lessThan(
+      fieldOf(cmd, 'start', $WatchResult_2),
+      fieldOf(history(), 'oldest', $WatchResult_3),
+      $WatchResult_4
+    )
+      ? foundHistory(iface, xsm)
+      : record$95bb(
+        /* kind: */ 'changes',
+        /* revision: */ last(),
+        /* changes: */ changesIn$lazy(
+          iface,
+          history(),
+          () => cmd,
+          lazy(() => fieldOf(cmd, 'start', $WatchResult_5)),
+          last
+        )
+      );
 }
 
 /** IsNothingNew, RaftWatches.tla */
@@ -9369,20 +9680,20 @@ export function quietUpTo(iface: ArchetypeInterface, request: Value, revision: V
  * `watchers` maps clients to held requests, whose ranges have no changes up to revision `watched`. These are due now.
  */
 export function dueWatchers(iface: ArchetypeInterface, watchers: Value, watched: Value, xsm: Value): Value {
-  const history = lazy(() => fieldOf(xsm, 'history', $DueWatchers_24));
+  const history = lazy(() => fieldOf(xsm, 'history', $DueWatchers_27));
   const changed = lazy(
     () => setMap(
       interval(
-        positionOf$lazy(iface, history(), lazy(() => add(watched, 1, $DueWatchers_16))),
-        subtract(fieldOf(history(), 'next', $DueWatchers_17), 1, $DueWatchers_18),
-        $DueWatchers_19
-      ),
-      (n) => fieldOf(
-        applyFunction(fieldOf(history(), 'changes', $DueWatchers_20), n, $DueWatchers_21),
-        'key',
+        positionOf$lazy(iface, history(), lazy(() => add(watched, 1, $DueWatchers_19))),
+        subtract(fieldOf(history(), 'next', $DueWatchers_20), 1, $DueWatchers_21),
         $DueWatchers_22
       ),
-      $DueWatchers_23
+      (n) => fieldOf(
+        applyFunction(fieldOf(history(), 'changes', $DueWatchers_23), n, $DueWatchers_24),
+        'key',
+        $DueWatchers_25
+      ),
+      $DueWatchers_26
     )
   );
   const IsDue = (cmd: Value): boolean => lessOrEqual(
@@ -9391,16 +9702,21 @@ export function dueWatchers(iface: ArchetypeInterface, watchers: Value, watched:
     $DueWatchers_7
   ) &&
     (lessThan(add(watched, 1, $DueWatchers_8), fieldOf(history(), 'oldest', $DueWatchers_9), $DueWatchers_10) ||
+      lessThan(
+        fieldOf(cmd, 'start', $DueWatchers_11),
+        fieldOf(gapOf(iface, xsm), 'to', $DueWatchers_12),
+        $DueWatchers_13
+      ) ||
       greaterOrEqual(
         subtract(
-          fieldOf(xsm, 'revision', $DueWatchers_11),
-          fieldOf(cmd, 'start', $DueWatchers_12),
-          $DueWatchers_13
+          fieldOf(xsm, 'revision', $DueWatchers_14),
+          fieldOf(cmd, 'start', $DueWatchers_15),
+          $DueWatchers_16
         ),
         maxWatchLag(iface),
-        $DueWatchers_14
+        $DueWatchers_17
       ) ||
-      greaterThan(countIn(iface, changed(), cmd), 0, $DueWatchers_15));
+      greaterThan(countIn(iface, changed(), cmd), 0, $DueWatchers_18));
   return setFilter(
     domain(watchers, $DueWatchers_1),
     (client) => IsDue(fieldOf(applyFunction(watchers, client, $DueWatchers_2), 'mcmd', $DueWatchers_3)),
@@ -10372,32 +10688,47 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
       union(
         union(
           union(
-            simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $LeaderCommand_1)),
-            makeRecordSet(
-              ['type', 'session', 'idx', 'key', 'value', 'stamps'],
-              [makeSet([expire(iface)], $LeaderCommand_2), Int, Nat, Str, Str, seqSet(Nat, $LeaderCommand_3)],
-              $LeaderCommand_4
+            union(
+              simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $LeaderCommand_1)),
+              makeRecordSet(
+                ['type', 'session', 'idx', 'key', 'value', 'stamps'],
+                [
+                  makeSet([expire(iface)], $LeaderCommand_2),
+                  Int,
+                  Nat,
+                  Str,
+                  Str,
+                  seqSet(Nat, $LeaderCommand_3)
+                ],
+                $LeaderCommand_4
+              ),
+              $LeaderCommand_5
             ),
-            $LeaderCommand_5
+            makeRecordSet(
+              ['type', 'session', 'idx', 'key', 'value', 'room'],
+              [makeSet([resize(iface)], $LeaderCommand_6), Int, Nat, Str, Str, Nat],
+              $LeaderCommand_7
+            ),
+            $LeaderCommand_8
           ),
           makeRecordSet(
-            ['type', 'session', 'idx', 'key', 'value', 'room'],
-            [makeSet([resize(iface)], $LeaderCommand_6), Int, Nat, Str, Str, Nat],
-            $LeaderCommand_7
+            ['type', 'session', 'idx', 'key', 'value', 'at'],
+            [makeSet([skip(iface)], $LeaderCommand_9), Int, Nat, Str, Str, Nat],
+            $LeaderCommand_10
           ),
-          $LeaderCommand_8
+          $LeaderCommand_11
         ),
         makeRecordSet(
           ['type', 'session', 'idx', 'key', 'value', 'members'],
-          [makeSet([members(iface)], $LeaderCommand_9), Int, Nat, Str, Str, configuration(iface)],
-          $LeaderCommand_10
+          [makeSet([members(iface)], $LeaderCommand_12), Int, Nat, Str, Str, configuration(iface)],
+          $LeaderCommand_13
         ),
-        $LeaderCommand_11
+        $LeaderCommand_14
       ),
       makeRecordSet(
         ['type', 'session', 'idx', 'key', 'value', 'server', 'refusal', 'members'],
         [
-          makeSet([changeServer(iface)], $LeaderCommand_12),
+          makeSet([changeServer(iface)], $LeaderCommand_15),
           Int,
           Nat,
           Str,
@@ -10406,23 +10737,23 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
           Str,
           configuration(iface)
         ],
-        $LeaderCommand_13
+        $LeaderCommand_16
       ),
-      $LeaderCommand_14
+      $LeaderCommand_17
     ),
     makeRecordSet(
       ['type', 'session', 'idx', 'key', 'value', 'unused'],
       [
-        makeSet([endSessions(iface)], $LeaderCommand_15),
+        makeSet([endSessions(iface)], $LeaderCommand_18),
         Int,
         Nat,
         Str,
         Str,
         finiteMap(iface, clientId(iface), Nat)
       ],
-      $LeaderCommand_16
+      $LeaderCommand_19
     ),
-    $LeaderCommand_17
+    $LeaderCommand_20
   ));
 }
 
@@ -10534,10 +10865,27 @@ export function storePart(iface: ArchetypeInterface): Value {
           () => makeRecordSet(['created', 'modified', 'version', 'lease'], [Nat, Nat, Nat, Str], $StorePart_1)
         )
       ),
-      makeRecordSet(
-        ['changes', 'first', 'next', 'size', 'room', 'oldest', 'compacted'],
-        [finiteMap$lazy(iface, Nat, lazy(() => historyRow(iface))), Nat, Nat, Nat, Nat, Nat, Int],
-        $StorePart_2
+      union(
+        makeRecordSet(
+          ['changes', 'first', 'next', 'size', 'room', 'oldest', 'compacted'],
+          [finiteMap$lazy(iface, Nat, lazy(() => historyRow(iface))), Nat, Nat, Nat, Nat, Nat, Int],
+          $StorePart_2
+        ),
+        makeRecordSet(
+          ['changes', 'first', 'next', 'size', 'room', 'oldest', 'compacted', 'gap'],
+          [
+            finiteMap$lazy(iface, Nat, lazy(() => historyRow(iface))),
+            Nat,
+            Nat,
+            Nat,
+            Nat,
+            Nat,
+            Int,
+            makeRecordSet(['from', 'to', 'stamp'], [Nat, Nat, Nat], $StorePart_3)
+          ],
+          $StorePart_4
+        ),
+        $StorePart_5
       ),
       makeRecordSet(
         ['stamp', 'granted', 'renewals', 'attached'],
@@ -10546,20 +10894,20 @@ export function storePart(iface: ArchetypeInterface): Value {
           finiteMap$lazy(
             iface,
             leaseId(iface),
-            lazy(() => makeRecordSet(['ttl', 'at', 'stamp'], [Nat, Nat, Nat], $StorePart_3))
+            lazy(() => makeRecordSet(['ttl', 'at', 'stamp'], [Nat, Nat, Nat], $StorePart_6))
           ),
           finiteMap$lazy(iface, Nat, lazy(() => leaseId(iface))),
-          finiteMap(iface, cartesianProduct([leaseId(iface), Str], $StorePart_4), literal$5c1b)
+          finiteMap(iface, cartesianProduct([leaseId(iface), Str], $StorePart_7), literal$5c1b)
         ],
-        $StorePart_5
+        $StorePart_8
       ),
       makeRecordSet(
         ['size', 'recent', 'earlier'],
         [Nat, resultTable(iface), resultTable(iface)],
-        $StorePart_6
+        $StorePart_9
       )
     ],
-    $StorePart_7
+    $StorePart_10
   ));
 }
 
@@ -12173,6 +12521,11 @@ function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revisi
     );
 }
 
+/** Unskipped, with arguments that are evaluated only when needed. */
+function unskipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): Value {
+  return isSkipped$lazy(iface, xsm, revision) ? fieldOf(gapOf(iface, xsm), 'to', $Unskipped_1) : revision();
+}
+
 /** Passes, with arguments that are evaluated only when needed. */
 function passes$lazy(iface: ArchetypeInterface, pair_2: () => Value, test: Value): boolean {
   return equals(fieldOf(test, 'relation', $Passes_20), '=', $Passes_21)
@@ -12202,6 +12555,13 @@ function passes$lazy(iface: ArchetypeInterface, pair_2: () => Value, test: Value
             lazy(() => applyFunction(pair_2(), fieldOf(test, 'field', $Passes_6), $Passes_7))
           )
           : fail('case-without-match', 'no arm of this CASE applies', [], $Passes_1);
+}
+
+/** IsSkipped, with arguments that are evaluated only when needed. */
+function isSkipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): boolean {
+  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
+    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision(), $IsSkipped_5) &&
+    lessThan(revision(), fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
 }
 
 /** Granted, with arguments that are evaluated only when needed. */
@@ -12431,6 +12791,44 @@ function mayGrow$lazy(iface: ArchetypeInterface, op: Value, data: () => Value): 
   return equals(fieldOf(op, 'op', $MayGrow_21), 'grant', $MayGrow_22);
 }
 
+/** WithGap, with arguments that are evaluated only when needed. */
+function withGap$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Value): Value {
+  const to = lazy(
+    () => greaterThan(
+      revisionAt(iface, time()),
+      add(fieldOf(xsm, 'revision', $WithGap_11), 1, $WithGap_12),
+      $WithGap_13
+    )
+      ? revisionAt(iface, time())
+      : add(fieldOf(xsm, 'revision', $WithGap_14), blindJump(iface), $WithGap_15)
+  );
+  const from_ = lazy(
+    () => lessOrEqual(
+      fieldOf(fieldOf(xsm, 'history', $WithGap_5), 'oldest', $WithGap_6),
+      fieldOf(gapOf(iface, xsm), 'to', $WithGap_7),
+      $WithGap_8
+    )
+      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9)
+      : fieldOf(xsm, 'revision', $WithGap_10)
+  );
+  return except(
+    except(xsm, 'revision', () => to(), $WithGap_1),
+    'history',
+    (old) => mergeFunctions(
+      record$7bf3(
+        /* gap: */ record$9303(
+          /* from: */ from_(),
+          /* to: */ to(),
+          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_2), 'stamp', $WithGap_3)
+        )
+      ),
+      old,
+      $WithGap_4
+    ),
+    $WithGap_1
+  );
+}
+
 /** WithRoom, with arguments that are evaluated only when needed. */
 function withRoom$lazy(iface: ArchetypeInterface, xsm: Value, room: () => Value): Value {
   return except(
@@ -12658,15 +13056,56 @@ function appendToLog$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => 
   return except(xlog, 'entries', (old) => append(old, entry(), $AppendToLog_1), $AppendToLog_2);
 }
 
+/** InitialLearnerVotes, with arguments that are evaluated only when needed. */
+function initialLearnerVotes$lazy(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  isLearner: () => Value,
+  isTrusted_2: Value
+): Value {
+  return union(
+    memberOf(
+      server,
+      union(
+        fieldOf(members_2, 'voters', $InitialLearnerVotes_1),
+        setOnDemand(() => fieldOf(members_2, 'leaving', $InitialLearnerVotes_2), $InitialLearnerVotes_2),
+        $InitialLearnerVotes_3,
+        true
+      ),
+      $InitialLearnerVotes_4
+    )
+      ? emptySet
+      : makeSet([nil(iface)], $InitialLearnerVotes_5),
+    asBoolean(isTrusted_2, $InitialLearnerVotes_6)
+      ? makeSet([negate(server, $InitialLearnerVotes_7)], $InitialLearnerVotes_8)
+      : asBoolean(isLearner(), $InitialLearnerVotes_9) ? makeSet([server], $InitialLearnerVotes_10) : emptySet,
+    $InitialLearnerVotes_11
+  );
+}
+
 /** WinsElection, with arguments that are evaluated only when needed. */
 function winsElection$lazy(
   iface: ArchetypeInterface,
-  members_2: Value,
+  members_2: () => Value,
   granted_2: () => Value,
-  learners: () => Value
+  learners: Value
 ): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted_2(), learners(), $WinsElection_1))) ||
-    subsetOf(electorate(iface, members_2), granted_2(), $WinsElection_2);
+  return (notMemberOf(nil(iface), learners, $WinsElection_1) &&
+    hasQuorum$lazy(iface, members_2(), lazy(() => difference(granted_2(), learners, $WinsElection_2)))) ||
+    subsetOf(electorate(iface, members_2()), granted_2(), $WinsElection_3);
+}
+
+/** WithIdentity, with arguments that are evaluated only when needed. */
+function withIdentity$lazy(iface: ArchetypeInterface, message: Value, cluster: Value, learner: () => Value): Value {
+  return equals(cluster, unknown_(iface), $WithIdentity_1) &&
+    equals(learner(), unknown_(iface), $WithIdentity_2)
+    ? message
+    : mergeFunctions(
+      message,
+      record$ea15(/* mcluster: */ cluster, /* mlearner: */ learner()),
+      $WithIdentity_3
+    );
 }
 
 /** Spare, with arguments that are evaluated only when needed. */
@@ -13361,18 +13800,26 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
     frame.sought = sought;
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // with (config = members[srvId], learns = isLearner[srvId])
+    // with (config = members[srvId], isTrusted = isLearner[srvId] /\ IsTrus...
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
-      const learns = iface.readAt(frame.isLearner, srvId);
-      if (learns === undefined) return BLOCKED;
+      const isLearner = iface.readAt(frame.isLearner, srvId);
+      if (isLearner === undefined) return BLOCKED;
+      const origins = iface.readAt(frame.origins, srvId);
+      if (origins === undefined) return BLOCKED;
+      const isTrusted_2 = lazy(
+        () => asBoolean(isLearner, $serverRequestVoteLoop_3) && isTrusted(iface, srvId, origins)
+      );
+      const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+      if (isLearner_2 === undefined) return BLOCKED;
+      const learns = lazy(() => asBoolean(isLearner_2, $serverRequestVoteLoop_4) && !isTrusted_2());
       // if (nomination[srvId] = currentTerm[srvId] + 1) { \* The others follo...
       const nomination = iface.readAt(frame.nomination, srvId);
       if (nomination === undefined) return BLOCKED;
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      if (equals(nomination, add(currentTerm, 1, $serverRequestVoteLoop_3), $serverRequestVoteLoop_4)) {
+      if (equals(nomination, add(currentTerm, 1, $serverRequestVoteLoop_5), $serverRequestVoteLoop_6)) {
         // if (~IsMember(config, srvId)) { await srvId \in config.leaving /\ com...  (macro AwaitEligible)
         if (!isMember(iface, config, srvId)) {
           // await srvId \in config.leaving /\ commitIndex[srvId] < config.index
@@ -13383,7 +13830,7 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
             return BLOCKED;
         }
         // if (learns)
-        if (asBoolean(learns, $serverRequestVoteLoop_5)) {
+        if (learns()) {
           // await LastIndex(log[srvId]) > 0
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
@@ -13397,10 +13844,10 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
             // await foundingTimeout /\ origins[srvId] = <<>>
             const foundingTimeout = iface.read(frame.foundingTimeout);
             if (foundingTimeout === undefined) return BLOCKED;
-            const origins = iface.readAt(frame.origins, srvId);
-            if (origins === undefined) return BLOCKED;
+            const origins_2 = iface.readAt(frame.origins, srvId);
+            if (origins_2 === undefined) return BLOCKED;
             if (!(asBoolean(foundingTimeout, $AwaitEligible_10) &&
-              equals(origins, emptyTuple, $AwaitEligible_11)))
+              equals(origins_2, emptyTuple, $AwaitEligible_11)))
               return BLOCKED;
           }
         }
@@ -13420,7 +13867,7 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
                 return BLOCKED;
             }
             // if (learns)
-            if (asBoolean(learns, $serverRequestVoteLoop_6)) {
+            if (learns()) {
               // await LastIndex(log[srvId]) > 0
               const log = iface.readAt(frame.log, srvId);
               if (log === undefined) return BLOCKED;
@@ -13434,10 +13881,10 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
                 // await foundingTimeout /\ origins[srvId] = <<>>
                 const foundingTimeout = iface.read(frame.foundingTimeout);
                 if (foundingTimeout === undefined) return BLOCKED;
-                const origins = iface.readAt(frame.origins, srvId);
-                if (origins === undefined) return BLOCKED;
+                const origins_2 = iface.readAt(frame.origins, srvId);
+                if (origins_2 === undefined) return BLOCKED;
                 if (!(asBoolean(foundingTimeout, $AwaitEligible_10) &&
-                  equals(origins, emptyTuple, $AwaitEligible_11)))
+                  equals(origins_2, emptyTuple, $AwaitEligible_11)))
                   return BLOCKED;
               }
             }
@@ -13457,11 +13904,11 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
               0,
               $serverRequestVoteLoop_10
             ) ||
-              asBoolean(learns, $serverRequestVoteLoop_11) ||
+              learns() ||
               equals(
-                fieldOf(versions, 'new', $serverRequestVoteLoop_12),
+                fieldOf(versions, 'new', $serverRequestVoteLoop_11),
                 founders(iface),
-                $serverRequestVoteLoop_13
+                $serverRequestVoteLoop_12
               );
             break;
           }
@@ -13473,9 +13920,9 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
             if (leader_2 === undefined) return BLOCKED;
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
-            if (!(notEquals(preVotes, emptySet, $serverRequestVoteLoop_14) &&
-              equals(leader_2, nil(iface), $serverRequestVoteLoop_15) &&
-              equals(term, add(currentTerm_2, 1, $serverRequestVoteLoop_16), $serverRequestVoteLoop_17)))
+            if (!(notEquals(preVotes, emptySet, $serverRequestVoteLoop_13) &&
+              equals(leader_2, nil(iface), $serverRequestVoteLoop_14) &&
+              equals(term, add(currentTerm_2, 1, $serverRequestVoteLoop_15), $serverRequestVoteLoop_16)))
               return BLOCKED;
             // await WinsElection(config, preVotes[srvId], learnerVotes[srvId])
             const preVotes_2 = iface.readAt(frame.preVotes, srvId);
@@ -13491,22 +13938,26 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
       // term := currentTerm[srvId] + 1
       const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm_2 === undefined) return BLOCKED;
-      term = add(currentTerm_2, 1, $serverRequestVoteLoop_18);
+      term = add(currentTerm_2, 1, $serverRequestVoteLoop_17);
       // idx := 1
       idx = 1;
       // leaderTimeout := LeaderTimeoutReset
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
       // leader[srvId] := Nil
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // learnerVotes[srvId] := InitialLearnerVotes(config, srvId, learns)
-      if (!iface.writeAt(frame.learnerVotes, srvId, initialLearnerVotes(iface, config, srvId, learns)))
+      // learnerVotes[srvId] := InitialLearnerVotes(config, srvId, learns, isT...
+      if (!iface.writeAt(
+        frame.learnerVotes,
+        srvId,
+        initialLearnerVotes$lazy(iface, config, srvId, learns, isTrusted_2())
+      ))
         return BLOCKED;
       // if (isPreVote)
-      if (asBoolean(isPreVote, $serverRequestVoteLoop_19)) {
+      if (asBoolean(isPreVote, $serverRequestVoteLoop_18)) {
         // state[srvId] := Follower
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
         // preVotes[srvId] := {srvId}
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $serverRequestVoteLoop_20)))
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $serverRequestVoteLoop_19)))
           return BLOCKED;
       } else {
         // currentTerm[srvId] := term
@@ -13518,19 +13969,19 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         // preVotes[srvId] := {}
         if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
         // votesResponded[srvId] := {srvId}
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $serverRequestVoteLoop_21)))
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $serverRequestVoteLoop_20)))
           return BLOCKED;
         // votesGranted[srvId] := {srvId}
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $serverRequestVoteLoop_22)))
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $serverRequestVoteLoop_21)))
           return BLOCKED;
         // if (WinsElection(config, {srvId}, learnerVotes[srvId])) { becomeLeade...
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
         if (winsElection$lazy(
           iface,
-          config,
-          lazy(() => makeSet([srvId], $serverRequestVoteLoop_23)),
-          () => learnerVotes
+          () => config,
+          lazy(() => makeSet([srvId], $serverRequestVoteLoop_22)),
+          learnerVotes
         )) {
           // becomeLeaderCh[srvId] := TRUE
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
@@ -13611,12 +14062,73 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
           // with (known = versions)  (macro SendToPeer)
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // if (IsUpgraded(known, to))
-          if (isUpgraded(iface, known, to())) {
+          // if (IsTrusted(srvId, origins[srvId]))
+          const origins = iface.readAt(frame.origins, srvId);
+          if (origins === undefined) return BLOCKED;
+          if (isTrusted(iface, srvId, origins)) {
+            // with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(k...
+            const reveals = lazy(
+              () => equals(
+                fieldOf(plain(), 'mtype', $SendToPeer_3),
+                requestVoteResponse(iface),
+                $SendToPeer_4
+              ) &&
+                greaterOrEqual(
+                  announcedLevel(iface, known, to(), recoveryLevel(iface)),
+                  recoveryLevel(iface),
+                  $SendToPeer_5
+                )
+            );
             // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
             if (asBoolean(exploreFail(iface), $Send_1)) {
               // either { net[dest] := message; } or { await fd[dest]; }
               switch (iface.choose(1, 2)) {
+                case 0: {
+                  // net[dest] := message
+                  const cluster = iface.readAt(frame.cluster, srvId);
+                  if (cluster === undefined) return BLOCKED;
+                  if (!iface.writeAt(
+                    frame.net,
+                    to(),
+                    withIdentity$lazy(
+                      iface,
+                      plain(),
+                      cluster,
+                      lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                    )
+                  ))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // await fd[dest]
+                  const fd = iface.readAt(frame.fd, to());
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $Send_2)) return BLOCKED;
+                }
+              }
+            } else {
+              // net[dest] := message
+              const cluster = iface.readAt(frame.cluster, srvId);
+              if (cluster === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.net,
+                to(),
+                withIdentity$lazy(
+                  iface,
+                  plain(),
+                  cluster,
+                  lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                )
+              ))
+                return BLOCKED;
+            }
+          } else if (isUpgraded(iface, known, to())) {
+            // if (IsUpgraded(known, to))  (macro SendToPeer)
+            // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
+            if (asBoolean(exploreFail(iface), $Send_1)) {
+              // either { net[dest] := message; } or { await fd[dest]; }
+              switch (iface.choose(2, 2)) {
                 case 0: {
                   // net[dest] := message
                   const cluster = iface.readAt(frame.cluster, srvId);
@@ -13647,13 +14159,13 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
             // if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = App...  (macro SendToPeer)
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_3), $SendToPeer_4) &&
-              equals(fieldOf(members_4, 'index', $SendToPeer_5), 0, $SendToPeer_6) &&
-              equals(fieldOf(plain(), 'mtype', $SendToPeer_7), appendEntriesResponse(iface), $SendToPeer_8)) {
+            if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_6), $SendToPeer_7) &&
+              equals(fieldOf(members_4, 'index', $SendToPeer_8), 0, $SendToPeer_9) &&
+              equals(fieldOf(plain(), 'mtype', $SendToPeer_10), appendEntriesResponse(iface), $SendToPeer_11)) {
               // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
               if (asBoolean(exploreFail(iface), $Send_1)) {
                 // either { net[dest] := message; } or { await fd[dest]; }
-                switch (iface.choose(2, 2)) {
+                switch (iface.choose(3, 2)) {
                   case 0: {
                     // net[dest] := message
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
@@ -13693,7 +14205,7 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
             // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
             if (asBoolean(exploreFail(iface), $Send_1)) {
               // either { net[dest] := message; } or { await fd[dest]; }
-              switch (iface.choose(3, 2)) {
+              switch (iface.choose(4, 2)) {
                 case 0: {
                   // net[dest] := message
                   const cluster = iface.readAt(frame.cluster, srvId);
@@ -13720,12 +14232,73 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
             // with (known = versions)  (macro SendToPeer)
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // if (IsUpgraded(known, to))
-            if (isUpgraded(iface, known, to())) {
+            // if (IsTrusted(srvId, origins[srvId]))
+            const origins = iface.readAt(frame.origins, srvId);
+            if (origins === undefined) return BLOCKED;
+            if (isTrusted(iface, srvId, origins)) {
+              // with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(k...
+              const reveals = lazy(
+                () => equals(
+                  fieldOf(plain(), 'mtype', $SendToPeer_3),
+                  requestVoteResponse(iface),
+                  $SendToPeer_4
+                ) &&
+                  greaterOrEqual(
+                    announcedLevel(iface, known, to(), recoveryLevel(iface)),
+                    recoveryLevel(iface),
+                    $SendToPeer_5
+                  )
+              );
               // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
               if (asBoolean(exploreFail(iface), $Send_1)) {
                 // either { net[dest] := message; } or { await fd[dest]; }
-                switch (iface.choose(4, 2)) {
+                switch (iface.choose(5, 2)) {
+                  case 0: {
+                    // net[dest] := message
+                    const cluster = iface.readAt(frame.cluster, srvId);
+                    if (cluster === undefined) return BLOCKED;
+                    if (!iface.writeAt(
+                      frame.net,
+                      to(),
+                      withIdentity$lazy(
+                        iface,
+                        plain(),
+                        cluster,
+                        lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                      )
+                    ))
+                      return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // await fd[dest]
+                    const fd = iface.readAt(frame.fd, to());
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $Send_2)) return BLOCKED;
+                  }
+                }
+              } else {
+                // net[dest] := message
+                const cluster = iface.readAt(frame.cluster, srvId);
+                if (cluster === undefined) return BLOCKED;
+                if (!iface.writeAt(
+                  frame.net,
+                  to(),
+                  withIdentity$lazy(
+                    iface,
+                    plain(),
+                    cluster,
+                    lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                  )
+                ))
+                  return BLOCKED;
+              }
+            } else if (isUpgraded(iface, known, to())) {
+              // if (IsUpgraded(known, to))  (macro SendToPeer)
+              // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
+              if (asBoolean(exploreFail(iface), $Send_1)) {
+                // either { net[dest] := message; } or { await fd[dest]; }
+                switch (iface.choose(6, 2)) {
                   case 0: {
                     // net[dest] := message
                     const cluster = iface.readAt(frame.cluster, srvId);
@@ -13756,13 +14329,17 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
               // if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = App...  (macro SendToPeer)
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_3), $SendToPeer_4) &&
-                equals(fieldOf(members_4, 'index', $SendToPeer_5), 0, $SendToPeer_6) &&
-                equals(fieldOf(plain(), 'mtype', $SendToPeer_7), appendEntriesResponse(iface), $SendToPeer_8)) {
+              if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_6), $SendToPeer_7) &&
+                equals(fieldOf(members_4, 'index', $SendToPeer_8), 0, $SendToPeer_9) &&
+                equals(
+                  fieldOf(plain(), 'mtype', $SendToPeer_10),
+                  appendEntriesResponse(iface),
+                  $SendToPeer_11
+                )) {
                 // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                 if (asBoolean(exploreFail(iface), $Send_1)) {
                   // either { net[dest] := message; } or { await fd[dest]; }
-                  switch (iface.choose(5, 2)) {
+                  switch (iface.choose(7, 2)) {
                     case 0: {
                       // net[dest] := message
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
@@ -13824,6 +14401,8 @@ class AServerBecomeLeaderFrame extends Frame {
   heard!: Resource;
   reachable!: Resource;
   learnerVotes!: Resource;
+  versions!: Resource;
+  timeOfDay!: Resource;
 }
 
 function AServerBecomeLeader_serverBecomeLeaderLoop(
@@ -13893,17 +14472,68 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         return BLOCKED;
       // quorumTimeout := LeaderTimeoutReset
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // if (config.index > 0) { log[srvId] := AppendToLog(xlog, InternalEntry...
+      // if (config.index > 0) { AppendFirstEntry(config, xlog); }
       if (greaterThan(fieldOf(config, 'index', $serverBecomeLeaderLoop_12), 0, $serverBecomeLeaderLoop_13)) {
-        // log[srvId] := AppendToLog(xlog, InternalEntry(currentTerm[srvId], NoO...
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.log,
-          srvId,
-          appendToLog$lazy(iface, xlog, lazy(() => internalEntry(iface, currentTerm, noOpCommand(iface))))
-        ))
-          return BLOCKED;
+        // if (/\ MayLackWrites(config, votesGranted[srvId], learnerVotes[srvId]...  (macro AppendFirstEntry)
+        const votesGranted_2 = iface.readAt(frame.votesGranted, srvId);
+        if (votesGranted_2 === undefined) return BLOCKED;
+        const learnerVotes_2 = iface.readAt(frame.learnerVotes, srvId);
+        if (learnerVotes_2 === undefined) return BLOCKED;
+        const sm = iface.readAt(frame.sm, srvId);
+        if (sm === undefined) return BLOCKED;
+        const versions = iface.read(frame.versions);
+        if (versions === undefined) return BLOCKED;
+        if (mayLackWrites(iface, config, votesGranted_2, learnerVotes_2) && willHaveRevisions(iface, sm, xlog) &&
+          greaterOrEqual(
+            commonLevel(iface, versions, config, recoveryLevel(iface)),
+            recoveryLevel(iface),
+            $AppendFirstEntry_1
+          )) {
+          // with (first = InternalEntry(currentTerm[srvId], Command(Skip) @@ [at ...
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          const timeOfDay = iface.read(frame.timeOfDay);
+          if (timeOfDay === undefined) return BLOCKED;
+          const first = lazy(
+            () => internalEntry(
+              iface,
+              currentTerm,
+              mergeFunctions(
+                command(iface, skip(iface)),
+                record$ee4e(/* at: */ timeOfDay),
+                $AppendFirstEntry_2
+              )
+            )
+          );
+          // log[srvId] := AppendToLog(xlog, first)
+          if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, first))) return BLOCKED;
+          // plog[srvId] := [cmd |-> LogConcat, entries |-> <<first>>]
+          if (!iface.writeAt(
+            frame.plog,
+            srvId,
+            record$2111(/* cmd: */ logConcat(iface), /* entries: */ makeTuple(first()))
+          ))
+            return BLOCKED;
+          // matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![srvId] = @ + 1]
+          const matchIndex = iface.readAt(frame.matchIndex, srvId);
+          if (matchIndex === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.matchIndex,
+            srvId,
+            except(matchIndex, srvId, (old) => add(old, 1, $AppendFirstEntry_3), $AppendFirstEntry_4)
+          ))
+            return BLOCKED;
+        } else {
+          // log[srvId] := AppendToLog(xlog, InternalEntry(currentTerm[srvId], NoO...
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.log,
+            srvId,
+            appendToLog$lazy(iface, xlog, lazy(() => internalEntry(iface, currentTerm, noOpCommand(iface))))
+          ))
+            return BLOCKED;
+        }
       }
       // appendEntriesCh[srvId] := TRUE
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
@@ -16100,6 +16730,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         // with (known = origins[srvId])
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
+        // await ~IsTrusted(srvId, known)
+        if (!!isTrusted(iface, srvId, known)) return BLOCKED;
         // if (config.index = 0 \/ HasQuorum(config, {j \in DOMAIN known : known...
         if (equals(fieldOf(config, 'index', $serverJoinLoop_21), 0, $serverJoinLoop_22) ||
           hasQuorum$lazy(
@@ -16117,8 +16749,11 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               )
             )
           )) {
-          // isLearner[srvId] := FALSE  (macro EndLearning)
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // origins[srvId] := (srvId :> Trusted) @@ origins[srvId]  (macro Trust)
+          const origins = iface.readAt(frame.origins, srvId);
+          if (origins === undefined) return BLOCKED;
+          if (!iface.writeAt(frame.origins, srvId, mergeWithPair(srvId, trusted(iface), origins, $Trust_1)))
+            return BLOCKED;
           // votedFor[srvId] := srvId
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
@@ -16217,8 +16852,15 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               // cluster[srvId] := alone.cluster  (macro ContinueAlone)
               if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $ContinueAlone_6)))
                 return BLOCKED;
-              // isLearner[srvId] := FALSE  (macro EndLearning)
-              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+              // origins[srvId] := (srvId :> Trusted) @@ origins[srvId]  (macro Trust)
+              const origins = iface.readAt(frame.origins, srvId);
+              if (origins === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.origins,
+                srvId,
+                mergeWithPair(srvId, trusted(iface), origins, $Trust_1)
+              ))
+                return BLOCKED;
               // votedFor[srvId] := srvId
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
               break;
@@ -16292,12 +16934,73 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       // with (known = versions)  (macro SendToPeer)
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // if (IsUpgraded(known, to))
-                      if (isUpgraded(iface, known_2, to())) {
+                      // if (IsTrusted(srvId, origins[srvId]))
+                      const origins = iface.readAt(frame.origins, srvId);
+                      if (origins === undefined) return BLOCKED;
+                      if (isTrusted(iface, srvId, origins)) {
+                        // with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(k...
+                        const reveals = lazy(
+                          () => equals(
+                            fieldOf(plain(), 'mtype', $SendToPeer_3),
+                            requestVoteResponse(iface),
+                            $SendToPeer_4
+                          ) &&
+                            greaterOrEqual(
+                              announcedLevel(iface, known_2, to(), recoveryLevel(iface)),
+                              recoveryLevel(iface),
+                              $SendToPeer_5
+                            )
+                        );
                         // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                         if (asBoolean(exploreFail(iface), $Send_1)) {
                           // either { net[dest] := message; } or { await fd[dest]; }
                           switch (iface.choose(5, 2)) {
+                            case 0: {
+                              // net[dest] := message
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                withIdentity$lazy(
+                                  iface,
+                                  plain(),
+                                  cluster,
+                                  lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                                )
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // await fd[dest]
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $Send_2)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // net[dest] := message
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          if (!iface.writeAt(
+                            frame.net,
+                            to(),
+                            withIdentity$lazy(
+                              iface,
+                              plain(),
+                              cluster,
+                              lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                            )
+                          ))
+                            return BLOCKED;
+                        }
+                      } else if (isUpgraded(iface, known_2, to())) {
+                        // if (IsUpgraded(known, to))  (macro SendToPeer)
+                        // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
+                        if (asBoolean(exploreFail(iface), $Send_1)) {
+                          // either { net[dest] := message; } or { await fd[dest]; }
+                          switch (iface.choose(6, 2)) {
                             case 0: {
                               // net[dest] := message
                               const cluster = iface.readAt(frame.cluster, srvId);
@@ -16336,17 +17039,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         // if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = App...  (macro SendToPeer)
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $SendToPeer_3), $SendToPeer_4) &&
-                          equals(fieldOf(members_2, 'index', $SendToPeer_5), 0, $SendToPeer_6) &&
+                        if (memberOf(to(), fieldOf(known_2, 'old', $SendToPeer_6), $SendToPeer_7) &&
+                          equals(fieldOf(members_2, 'index', $SendToPeer_8), 0, $SendToPeer_9) &&
                           equals(
-                            fieldOf(plain(), 'mtype', $SendToPeer_7),
+                            fieldOf(plain(), 'mtype', $SendToPeer_10),
                             appendEntriesResponse(iface),
-                            $SendToPeer_8
+                            $SendToPeer_11
                           )) {
                           // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                           if (asBoolean(exploreFail(iface), $Send_1)) {
                             // either { net[dest] := message; } or { await fd[dest]; }
-                            switch (iface.choose(6, 2)) {
+                            switch (iface.choose(7, 2)) {
                               case 0: {
                                 // net[dest] := message
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
@@ -16394,14 +17097,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         if (isLearner === undefined) return BLOCKED;
         if (!(asBoolean(isLearner, $serverJoinLoop_36) && memberOf(srvId, founders(iface), $serverJoinLoop_37)))
           return BLOCKED;
-        // await LastIndex(log[srvId]) = 0
+        // await LastIndex(log[srvId]) = 0 /\ ~IsTrusted(srvId, origins[srvId])
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $serverJoinLoop_38)) return BLOCKED;
-        // with (known = (srvId :> "new") @@ origins[srvId])
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeWithPair(srvId, 'new', origins, $serverJoinLoop_39);
+        if (!(equals(lastIndex(iface, log), 0, $serverJoinLoop_38) && !isTrusted(iface, srvId, origins)))
+          return BLOCKED;
+        // with (known = (srvId :> "new") @@ origins[srvId])
+        const origins_2 = iface.readAt(frame.origins, srvId);
+        if (origins_2 === undefined) return BLOCKED;
+        const known = mergeWithPair(srvId, 'new', origins_2, $serverJoinLoop_39);
         // await \A j \in DOMAIN known : known[j] # "data"
         if (!forAll(
           domain(known, $serverJoinLoop_40),
@@ -16429,7 +17135,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
           // either
-          switch (iface.choose(7, 2)) {
+          switch (iface.choose(8, 2)) {
             case 0: {
               // await MayFound({j \in DOMAIN known : known[j] = "new"})
               if (!mayFound(
@@ -16455,7 +17161,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
             }
             default: {
               // either with (j \in silent \ greeted)  (macro SendJoin)
-              switch (iface.choose(8, 2)) {
+              switch (iface.choose(9, 2)) {
                 case 0: {
                   // with (j \in silent \ greeted)
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
@@ -16467,7 +17173,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   );
                   const j_count = elementCount(j_set, $SendJoin_1);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $SendJoin_1);
+                  const j = elementAt(j_set, iface.choose(10, j_count), $SendJoin_1);
                   // await IsUpgraded(versions, j)
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
@@ -16483,7 +17189,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                       if (asBoolean(exploreFail(iface), $Send_1)) {
                         // either { net[dest] := message; } or { await fd[dest]; }
-                        switch (iface.choose(10, 2)) {
+                        switch (iface.choose(11, 2)) {
                           case 0: {
                             // net[dest] := message
                             const cluster = iface.readAt(frame.cluster, srvId);
@@ -16518,12 +17224,73 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       // with (known = versions)  (macro SendToPeer)
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // if (IsUpgraded(known, to))
-                      if (isUpgraded(iface, known_2, to())) {
+                      // if (IsTrusted(srvId, origins[srvId]))
+                      const origins_3 = iface.readAt(frame.origins, srvId);
+                      if (origins_3 === undefined) return BLOCKED;
+                      if (isTrusted(iface, srvId, origins_3)) {
+                        // with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(k...
+                        const reveals = lazy(
+                          () => equals(
+                            fieldOf(plain(), 'mtype', $SendToPeer_3),
+                            requestVoteResponse(iface),
+                            $SendToPeer_4
+                          ) &&
+                            greaterOrEqual(
+                              announcedLevel(iface, known_2, to(), recoveryLevel(iface)),
+                              recoveryLevel(iface),
+                              $SendToPeer_5
+                            )
+                        );
                         // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                         if (asBoolean(exploreFail(iface), $Send_1)) {
                           // either { net[dest] := message; } or { await fd[dest]; }
-                          switch (iface.choose(11, 2)) {
+                          switch (iface.choose(12, 2)) {
+                            case 0: {
+                              // net[dest] := message
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                withIdentity$lazy(
+                                  iface,
+                                  plain(),
+                                  cluster,
+                                  lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                                )
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // await fd[dest]
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $Send_2)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // net[dest] := message
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          if (!iface.writeAt(
+                            frame.net,
+                            to(),
+                            withIdentity$lazy(
+                              iface,
+                              plain(),
+                              cluster,
+                              lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                            )
+                          ))
+                            return BLOCKED;
+                        }
+                      } else if (isUpgraded(iface, known_2, to())) {
+                        // if (IsUpgraded(known, to))  (macro SendToPeer)
+                        // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
+                        if (asBoolean(exploreFail(iface), $Send_1)) {
+                          // either { net[dest] := message; } or { await fd[dest]; }
+                          switch (iface.choose(13, 2)) {
                             case 0: {
                               // net[dest] := message
                               const cluster = iface.readAt(frame.cluster, srvId);
@@ -16562,17 +17329,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         // if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = App...  (macro SendToPeer)
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $SendToPeer_3), $SendToPeer_4) &&
-                          equals(fieldOf(members_2, 'index', $SendToPeer_5), 0, $SendToPeer_6) &&
+                        if (memberOf(to(), fieldOf(known_2, 'old', $SendToPeer_6), $SendToPeer_7) &&
+                          equals(fieldOf(members_2, 'index', $SendToPeer_8), 0, $SendToPeer_9) &&
                           equals(
-                            fieldOf(plain(), 'mtype', $SendToPeer_7),
+                            fieldOf(plain(), 'mtype', $SendToPeer_10),
                             appendEntriesResponse(iface),
-                            $SendToPeer_8
+                            $SendToPeer_11
                           )) {
                           // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                           if (asBoolean(exploreFail(iface), $Send_1)) {
                             // either { net[dest] := message; } or { await fd[dest]; }
-                            switch (iface.choose(12, 2)) {
+                            switch (iface.choose(14, 2)) {
                               case 0: {
                                 // net[dest] := message
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
@@ -17912,18 +18679,35 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
                       // votedFor[srvId] := srvId
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+                    } else {
+                      // if (IsTrusted(srvId, origins[srvId]) /\ LastTerm(log[srvId]) = m.mter...  (macro OnAppendEntriesRequest)
+                      const origins = iface.readAt(frame.origins, srvId);
+                      if (origins === undefined) return BLOCKED;
+                      const log_2 = iface.readAt(frame.log, srvId);
+                      if (log_2 === undefined) return BLOCKED;
+                      if (isTrusted(iface, srvId, origins) &&
+                        equals(
+                          lastTerm(iface, log_2),
+                          fieldOf(m, 'mterm', $OnAppendEntriesRequest_34),
+                          $OnAppendEntriesRequest_35
+                        )) {
+                        // isLearner[srvId] := FALSE  (macro EndLearning)
+                        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+                        // votedFor[srvId] := srvId
+                        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+                      }
                     }
                   }
                   // reply := <<AppendEntriesReply(m.mterm, TRUE, last, prev, srvId, m.mso...  (macro OnAppendEntriesRequest)
                   reply = makeTuple(
                     appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $OnAppendEntriesRequest_34),
+                      fieldOf(m, 'mterm', $OnAppendEntriesRequest_36),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $OnAppendEntriesRequest_35)
+                      fieldOf(m, 'msource', $OnAppendEntriesRequest_37)
                     )
                   );
                 }
@@ -18238,15 +19022,21 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 return BLOCKED;
               // if (m.mvoteGranted)
               if (asBoolean(fieldOf(m, 'mvoteGranted', $OnRequestVoteResponse_6), $OnRequestVoteResponse_6)) {
-                // if (LearnerOf(m) # Unknown) { learnerVotes[srvId] := learnerVotes[srv...  (macro RecordLearnerVote)
+                // if (LearnerOf(m) # Unknown)  (macro RecordLearnerVote)
                 if (notEquals(learnerOf(iface, m), unknown_(iface), $RecordLearnerVote_1)) {
-                  // learnerVotes[srvId] := learnerVotes[srvId] \cup {m.msource}
+                  // learnerVotes[srvId] := learnerVotes[srvId] \cup {IF LearnerOf(m) = Tr...
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $RecordLearnerVote_2), $RecordLearnerVote_3)
+                    unionWith(
+                      learnerVotes,
+                      equals(learnerOf(iface, m), trusted(iface), $RecordLearnerVote_2)
+                        ? negate(fieldOf(m, 'msource', $RecordLearnerVote_3), $RecordLearnerVote_4)
+                        : fieldOf(m, 'msource', $RecordLearnerVote_5),
+                      $RecordLearnerVote_6
+                    )
                   ))
                     return BLOCKED;
                 }
@@ -18324,15 +19114,21 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 $OnPreVoteResponse_4
               ) &&
               notEquals(preVotes, emptySet, $OnPreVoteResponse_5)) {
-              // if (LearnerOf(m) # Unknown) { learnerVotes[srvId] := learnerVotes[srv...  (macro RecordLearnerVote)
+              // if (LearnerOf(m) # Unknown)  (macro RecordLearnerVote)
               if (notEquals(learnerOf(iface, m), unknown_(iface), $RecordLearnerVote_1)) {
-                // learnerVotes[srvId] := learnerVotes[srvId] \cup {m.msource}
+                // learnerVotes[srvId] := learnerVotes[srvId] \cup {IF LearnerOf(m) = Tr...
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $RecordLearnerVote_2), $RecordLearnerVote_3)
+                  unionWith(
+                    learnerVotes,
+                    equals(learnerOf(iface, m), trusted(iface), $RecordLearnerVote_2)
+                      ? negate(fieldOf(m, 'msource', $RecordLearnerVote_3), $RecordLearnerVote_4)
+                      : fieldOf(m, 'msource', $RecordLearnerVote_5),
+                    $RecordLearnerVote_6
+                  )
                 ))
                   return BLOCKED;
               }
@@ -18458,12 +19254,73 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // with (known = versions)  (macro SendToPeer)
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // if (IsUpgraded(known, to))
-                if (isUpgraded(iface, known, to())) {
+                // if (IsTrusted(srvId, origins[srvId]))
+                const origins = iface.readAt(frame.origins, srvId);
+                if (origins === undefined) return BLOCKED;
+                if (isTrusted(iface, srvId, origins)) {
+                  // with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(k...
+                  const reveals = lazy(
+                    () => equals(
+                      fieldOf(plain(), 'mtype', $SendToPeer_3),
+                      requestVoteResponse(iface),
+                      $SendToPeer_4
+                    ) &&
+                      greaterOrEqual(
+                        announcedLevel(iface, known, to(), recoveryLevel(iface)),
+                        recoveryLevel(iface),
+                        $SendToPeer_5
+                      )
+                  );
                   // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                   if (asBoolean(exploreFail(iface), $Send_1)) {
                     // either { net[dest] := message; } or { await fd[dest]; }
                     switch (iface.choose(2, 2)) {
+                      case 0: {
+                        // net[dest] := message
+                        const cluster_2 = iface.readAt(frame.cluster, srvId);
+                        if (cluster_2 === undefined) return BLOCKED;
+                        if (!iface.writeAt(
+                          frame.net,
+                          to(),
+                          withIdentity$lazy(
+                            iface,
+                            plain(),
+                            cluster_2,
+                            lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                          )
+                        ))
+                          return BLOCKED;
+                        break;
+                      }
+                      default: {
+                        // await fd[dest]
+                        const fd = iface.readAt(frame.fd, to());
+                        if (fd === undefined) return BLOCKED;
+                        if (!asBoolean(fd, $Send_2)) return BLOCKED;
+                      }
+                    }
+                  } else {
+                    // net[dest] := message
+                    const cluster_2 = iface.readAt(frame.cluster, srvId);
+                    if (cluster_2 === undefined) return BLOCKED;
+                    if (!iface.writeAt(
+                      frame.net,
+                      to(),
+                      withIdentity$lazy(
+                        iface,
+                        plain(),
+                        cluster_2,
+                        lazy(() => reveals() ? trusted(iface) : unknown_(iface))
+                      )
+                    ))
+                      return BLOCKED;
+                  }
+                } else if (isUpgraded(iface, known, to())) {
+                  // if (IsUpgraded(known, to))  (macro SendToPeer)
+                  // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
+                  if (asBoolean(exploreFail(iface), $Send_1)) {
+                    // either { net[dest] := message; } or { await fd[dest]; }
+                    switch (iface.choose(3, 2)) {
                       case 0: {
                         // net[dest] := message
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
@@ -18498,17 +19355,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   // if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = App...  (macro SendToPeer)
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_3), $SendToPeer_4) &&
-                    equals(fieldOf(members_2, 'index', $SendToPeer_5), 0, $SendToPeer_6) &&
+                  if (memberOf(to(), fieldOf(known, 'old', $SendToPeer_6), $SendToPeer_7) &&
+                    equals(fieldOf(members_2, 'index', $SendToPeer_8), 0, $SendToPeer_9) &&
                     equals(
-                      fieldOf(plain(), 'mtype', $SendToPeer_7),
+                      fieldOf(plain(), 'mtype', $SendToPeer_10),
                       appendEntriesResponse(iface),
-                      $SendToPeer_8
+                      $SendToPeer_11
                     )) {
                     // if (ExploreFail) { either { net[dest] := message; } or { await fd[des...  (macro Send)
                     if (asBoolean(exploreFail(iface), $Send_1)) {
                       // either { net[dest] := message; } or { await fd[dest]; }
-                      switch (iface.choose(3, 2)) {
+                      switch (iface.choose(4, 2)) {
                         case 0: {
                           // net[dest] := message
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
@@ -18564,7 +19421,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         );
         const hint_count = elementCount(hint_set, $Redirect_2);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $Redirect_2);
+        const hint = elementAt(hint_set, iface.choose(5, hint_count), $Redirect_2);
         // if (hint # srvId) { await ~fd[hint]; } else { await ~isHandingOver[sr...
         if (notEquals(hint, srvId, $Redirect_3)) {
           // await ~fd[hint]
@@ -18902,7 +19759,7 @@ function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCra
 export const jumpTable: MPCalJumpTable = [
   { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop, place: `raftkvs.tla:${line$.serverRequestVoteLoop}` },
   { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop, place: `raftkvs.tla:${line$.requestVoteLoop}` },
-  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: `raftkvs.tla:${line$.serverBecomeLeaderLoop}` },
+  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: `raftkvs.tla:${line$.serverBecomeLeaderLoop}`, timed: ['timeOfDay'] },
   { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop, place: `raftkvs.tla:${line$.serverAppendEntriesLoop}` },
   { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: `raftkvs.tla:${line$.appendEntriesLoop}` },
   { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: `raftkvs.tla:${line$.serverAdvanceCommitIndexLoop}` },
@@ -19030,7 +19887,9 @@ export const AServerBecomeLeader: MPCalArchetype = {
     'AServerBecomeLeader.joining',
     'AServerBecomeLeader.heard',
     'AServerBecomeLeader.reachable',
-    'AServerBecomeLeader.learnerVotes'
+    'AServerBecomeLeader.learnerVotes',
+    'AServerBecomeLeader.versions',
+    'AServerBecomeLeader.timeOfDay'
   ],
   requiredValParams: ['AServerBecomeLeader.srvId'],
   module: mpcalModule,
@@ -19042,7 +19901,6 @@ export const AServerBecomeLeader: MPCalArchetype = {
     'MaxSessions',
     'SendPulses',
     'Thrifty',
-    'LogConcat',
     'LogPop',
     'LogDrop',
     'LogReset',
@@ -19758,7 +20616,7 @@ const variable$isLearner: MPCalVariable = {
     (i) => memberOf(i, emptiedServers(iface), $isLearner_1),
     $isLearner_2
   ),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $SendToPeer_9)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $SendToPeer_12)]
 };
 const variable$members: MPCalVariable = {
   variable: 'members', arity: 1, isShared: true, constants: ['NumServers'],
@@ -19773,7 +20631,7 @@ const variable$joining: MPCalVariable = {
 const variable$origins: MPCalVariable = {
   variable: 'origins', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => perServer(iface, emptyTuple),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $RecordOrigin_10)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $SendToPeer_13)]
 };
 const variable$heard: MPCalVariable = {
   variable: 'heard', arity: 1, isShared: true, constants: ['NumServers'],
@@ -19798,7 +20656,7 @@ const variable$preVotes: MPCalVariable = {
 const variable$learnerVotes: MPCalVariable = {
   variable: 'learnerVotes', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => perServer(iface, emptySet),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $RecordLearnerVote_4)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $RecordLearnerVote_7)]
 };
 const variable$nomination: MPCalVariable = {
   variable: 'nomination', arity: 1, isShared: true, constants: ['NumServers'],
@@ -20210,25 +21068,25 @@ const spec$system: MPCalSystem = {
         currentTerm: { ...variable$currentTerm, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'r' },
         log: { ...variable$log, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'rw' },
         plog: {
-          place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, variable: 'plog', arity: 1, uses: '', isShared: true, obstacle: `raftkvs.tla:${line$.server + 9} maps plog via PersistentLog`
+          place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
         },
         commitIndex: { ...variable$commitIndex_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: '' },
         nextIndex: { ...variable$nextIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'w' },
-        matchIndex: { ...variable$matchIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'w' },
+        matchIndex: { ...variable$matchIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'rw' },
         votedFor: { ...variable$votedFor_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: '' },
         votesResponded: { ...variable$votesResponded_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: '' },
         votesGranted: { ...variable$votesGranted, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'r' },
         leader: { ...variable$knownLeader, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'w' },
-        sm: { ...variable$sm_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: '' },
+        sm: { ...variable$sm, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'r' },
         smDomain: { ...variable$smDomain_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: '' },
         leaderTimeout: {
           place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, variable: 'elections', uses: '', isShared: true, obstacle: `raftkvs.tla:${line$.server + 10} maps elections via LeaderTimeout`
         },
         appendEntriesCh: {
-          place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+          place: `raftkvs.tla:${line$.serverBecomeLeader + 8}`, macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
         },
         becomeLeaderCh: {
-          place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'r'
+          place: `raftkvs.tla:${line$.serverBecomeLeader + 8}`, macro: 'Channel', isOwnMacro: true, variable: 'becomeLeaderCh', arity: 1, uses: 'r'
         },
         quorumTimeout: {
           place: `raftkvs.tla:${line$.serverBecomeLeader + 6}`, macro: 'Timer', isOwnMacro: true, variable: 'quorumTimeout', uses: 'w'
@@ -20239,6 +21097,12 @@ const spec$system: MPCalSystem = {
         heard: { ...variable$heard, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'w' },
         reachable: { ...variable$reachable, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'w' },
         learnerVotes: { ...variable$learnerVotes, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'r' },
+        versions: {
+          place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, variable: 'versions', uses: 'r', obstacle: `raftkvs.tla:${line$.server + 11} maps versions via Announcements`
+        },
+        timeOfDay: {
+          place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'Stopwatch', isOwnMacro: true, variable: 'timeOfDay', uses: 'r'
+        },
       },
     },
     {
@@ -20322,7 +21186,7 @@ const spec$system: MPCalSystem = {
           place: `raftkvs.tla:${line$.serverJoin + 3}`, variable: 'versions', uses: 'r', obstacle: `raftkvs.tla:${line$.server + 11} maps versions via Announcements`
         },
         members: { ...variable$members, place: `raftkvs.tla:${line$.serverJoin + 3}`, uses: 'rw' },
-        origins: { ...variable$origins, place: `raftkvs.tla:${line$.serverJoin + 3}`, uses: 'r' },
+        origins: { ...variable$origins, place: `raftkvs.tla:${line$.serverJoin + 3}`, uses: 'rw' },
         isVouchedFor: {
           place: `raftkvs.tla:${line$.serverJoin + 3}`, variable: 'isVouchedFor', arity: 1, uses: 'r', constants: ['NumServers'],
           initial: (iface) => perServer(iface, false)
@@ -20532,8 +21396,8 @@ const $IsRead_6 = site('RaftLog.tla', line$.IsRead, 64, 'cmd.type = Query');
 const $IsRead_7 = site('RaftLog.tla', line$.IsRead, 84, 'cmd.type');
 const $IsRead_8 = site('RaftLog.tla', line$.IsRead, 84, 'cmd.type = Watch');
 const $NeedsRevisions_1 = site('RaftLog.tla', line$.NeedsRevisions, 27, 'cmd.type');
-const $NeedsRevisions_2 = site('RaftLog.tla', line$.NeedsRevisions, 40, '{Batch, Query, Watch, Revisions, Expire, Resize}');
-const $NeedsRevisions_3 = site('RaftLog.tla', line$.NeedsRevisions, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire, Resize}');
+const $NeedsRevisions_2 = site('RaftLog.tla', line$.NeedsRevisions, 40, '{Batch, Query, Watch, Revisions, Expire, Resize, Skip}');
+const $NeedsRevisions_3 = site('RaftLog.tla', line$.NeedsRevisions, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire, Resize, Skip}');
 const $IsVersion1Command_1 = site('RaftLog.tla', line$.IsVersion1Command, 27, 'cmd.type');
 const $IsVersion1Command_2 = site('RaftLog.tla', line$.IsVersion1Command, 27, 'cmd.type = Get');
 const $IsVersion1Command_3 = site('RaftLog.tla', line$.IsVersion1Command, 46, 'cmd.type');
@@ -20810,15 +21674,30 @@ const $HasQuorum_8 = site('RaftMembership.tla', line$.HasQuorum, 26, 'Cardinalit
 const $Electorate_1 = site('RaftMembership.tla', line$.Electorate, 24, 'members.voters');
 const $Electorate_2 = site('RaftMembership.tla', line$.Electorate, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
 const $Electorate_3 = site('RaftMembership.tla', line$.Electorate, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $WinsElection_1 = site('RaftMembership.tla', line$.WinsElection + 1, 22, 'granted \\ learners');
-const $WinsElection_2 = site('RaftMembership.tla', line$.WinsElection + 1, 45, 'Electorate(members) \\subseteq granted');
-const $InitialLearnerVotes_1 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 20, 'members.voters');
-const $InitialLearnerVotes_2 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 40, 'members.leaving');
-const $InitialLearnerVotes_3 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 20, 'members.voters \\cup members.leaving');
-const $InitialLearnerVotes_4 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 6, 'server \\notin members.voters \\cup members.leaving');
-const $InitialLearnerVotes_5 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 61, 'members.voters');
-const $InitialLearnerVotes_6 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 84, 'isLearner');
-const $InitialLearnerVotes_7 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 99, '{server}');
+const $IsTrusted_1 = site('RaftMembership.tla', line$.IsTrusted, 42, 'DOMAIN origins');
+const $IsTrusted_2 = site('RaftMembership.tla', line$.IsTrusted, 31, 'server \\in DOMAIN origins');
+const $IsTrusted_3 = site('RaftMembership.tla', line$.IsTrusted, 60, 'origins[server]');
+const $IsTrusted_4 = site('RaftMembership.tla', line$.IsTrusted, 60, 'origins[server] = Trusted');
+const $WinsElection_1 = site('RaftMembership.tla', line$.WinsElection + 1, 4, 'Nil \\notin learners');
+const $WinsElection_2 = site('RaftMembership.tla', line$.WinsElection + 1, 46, 'granted \\ learners');
+const $WinsElection_3 = site('RaftMembership.tla', line$.WinsElection + 1, 70, 'Electorate(members) \\subseteq granted');
+const $InitialLearnerVotes_1 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 18, 'members.voters');
+const $InitialLearnerVotes_2 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 38, 'members.leaving');
+const $InitialLearnerVotes_3 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 18, 'members.voters \\cup members.leaving');
+const $InitialLearnerVotes_4 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 7, 'server \\in members.voters \\cup members.leaving');
+const $InitialLearnerVotes_5 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 67, '{Nil}');
+const $InitialLearnerVotes_6 = site('RaftMembership.tla', line$.InitialLearnerVotes + 2, 12, 'isTrusted');
+const $InitialLearnerVotes_7 = site('RaftMembership.tla', line$.InitialLearnerVotes + 2, 28, '-server');
+const $InitialLearnerVotes_8 = site('RaftMembership.tla', line$.InitialLearnerVotes + 2, 27, '{-server}');
+const $InitialLearnerVotes_9 = site('RaftMembership.tla', line$.InitialLearnerVotes + 2, 45, 'isLearner');
+const $InitialLearnerVotes_10 = site('RaftMembership.tla', line$.InitialLearnerVotes + 2, 60, '{server}');
+const $InitialLearnerVotes_11 = site('RaftMembership.tla', line$.InitialLearnerVotes + 1, 3, '(IF server \\in members.voters \\cup members.leaving THEN {} ELSE {Nil}...');
+const $MayLackWrites_1 = site('RaftMembership.tla', line$.MayLackWrites + 1, 29, 'members.voters');
+const $MayLackWrites_2 = site('RaftMembership.tla', line$.MayLackWrites + 1, 46, 'j \\notin granted');
+const $MayLackWrites_3 = site('RaftMembership.tla', line$.MayLackWrites + 1, 66, 'j \\in learners');
+const $MayLackWrites_4 = site('RaftMembership.tla', line$.MayLackWrites + 1, 84, '-j');
+const $MayLackWrites_5 = site('RaftMembership.tla', line$.MayLackWrites + 1, 84, '-j \\in learners');
+const $MayLackWrites_6 = site('RaftMembership.tla', line$.MayLackWrites + 1, 22, '{j \\in members.voters : j \\notin granted \\/ j \\in learners \\/ -j \\in ...');
 const $MayFound_1 = site('RaftMembership.tla', line$.MayFound, 30, 'new \\cap Founders');
 const $MayFound_2 = site('RaftMembership.tla', line$.MayFound, 18, 'Cardinality(new \\cap Founders)');
 const $MayFound_3 = site('RaftMembership.tla', line$.MayFound, 18, 'Cardinality(new \\cap Founders) * 2');
@@ -21413,6 +22292,57 @@ const $CurrentStamps_6 = site('RaftLeases.tla', line$.CurrentStamps + 1, 88, 'le
 const $CurrentStamps_7 = site('RaftLeases.tla', line$.CurrentStamps + 1, 81, 'DOMAIN leases.renewals');
 const $CurrentStamps_8 = site('RaftLeases.tla', line$.CurrentStamps + 1, 71, 'stamp \\in DOMAIN leases.renewals');
 const $CurrentStamps_9 = site('RaftLeases.tla', line$.CurrentStamps + 1, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
+const $RevisionAt_1 = site('RaftRecovery.tla', line$.RevisionAt, 51, 'time \\div 1000000');
+const $RevisionAt_2 = site('RaftRecovery.tla', line$.RevisionAt, 51, 'time \\div 1000000 < 4000000');
+const $RevisionAt_3 = site('RaftRecovery.tla', line$.RevisionAt, 21, 'RevisionsPerMillisecond * (IF time \\div 1000000 < 4000000 THEN time E...');
+const $GapOf_1 = site('RaftRecovery.tla', line$.GapOf, 35, 'xsm.history');
+const $GapOf_2 = site('RaftRecovery.tla', line$.GapOf, 28, 'DOMAIN xsm.history');
+const $GapOf_3 = site('RaftRecovery.tla', line$.GapOf, 18, '"gap" \\in DOMAIN xsm.history');
+const $GapOf_4 = site('RaftRecovery.tla', line$.GapOf, 52, 'xsm.history');
+const $GapOf_5 = site('RaftRecovery.tla', line$.GapOf, 52, 'xsm.history.gap');
+const $WithGap_1 = site('RaftRecovery.tla', line$.WithGap + 3, 6, '[xsm EXCEPT !.revision = to, !.history = [gap |-> [from |-> from, to ...');
+const $WithGap_2 = site('RaftRecovery.tla', line$.WithGap + 3, 93, 'xsm.leases');
+const $WithGap_3 = site('RaftRecovery.tla', line$.WithGap + 3, 93, 'xsm.leases.stamp');
+const $WithGap_4 = site('RaftRecovery.tla', line$.WithGap + 3, 47, '[gap |-> [from |-> from, to |-> to, stamp |-> xsm.leases.stamp]] @@ @');
+const $WithGap_5 = site('RaftRecovery.tla', line$.WithGap + 2, 18, 'xsm.history');
+const $WithGap_6 = site('RaftRecovery.tla', line$.WithGap + 2, 18, 'xsm.history.oldest');
+const $WithGap_7 = site('RaftRecovery.tla', line$.WithGap + 2, 40, 'GapOf(xsm).to');
+const $WithGap_8 = site('RaftRecovery.tla', line$.WithGap + 2, 18, 'xsm.history.oldest <= GapOf(xsm).to');
+const $WithGap_9 = site('RaftRecovery.tla', line$.WithGap + 2, 59, 'GapOf(xsm).from');
+const $WithGap_10 = site('RaftRecovery.tla', line$.WithGap + 2, 80, 'xsm.revision');
+const $WithGap_11 = site('RaftRecovery.tla', line$.WithGap + 1, 37, 'xsm.revision');
+const $WithGap_12 = site('RaftRecovery.tla', line$.WithGap + 1, 37, 'xsm.revision + 1');
+const $WithGap_13 = site('RaftRecovery.tla', line$.WithGap + 1, 18, 'RevisionAt(time) > xsm.revision + 1');
+const $WithGap_14 = site('RaftRecovery.tla', line$.WithGap + 1, 81, 'xsm.revision');
+const $WithGap_15 = site('RaftRecovery.tla', line$.WithGap + 1, 81, 'xsm.revision + BlindJump');
+const $IsSkipped_1 = site('RaftRecovery.tla', line$.IsSkipped, 46, 'xsm.history');
+const $IsSkipped_2 = site('RaftRecovery.tla', line$.IsSkipped, 39, 'DOMAIN xsm.history');
+const $IsSkipped_3 = site('RaftRecovery.tla', line$.IsSkipped, 29, '"gap" \\in DOMAIN xsm.history');
+const $IsSkipped_4 = site('RaftRecovery.tla', line$.IsSkipped, 61, 'GapOf(xsm).from');
+const $IsSkipped_5 = site('RaftRecovery.tla', line$.IsSkipped, 61, 'GapOf(xsm).from < revision');
+const $IsSkipped_6 = site('RaftRecovery.tla', line$.IsSkipped, 102, 'GapOf(xsm).to');
+const $IsSkipped_7 = site('RaftRecovery.tla', line$.IsSkipped, 91, 'revision < GapOf(xsm).to');
+const $Unskipped_1 = site('RaftRecovery.tla', line$.Unskipped, 62, 'GapOf(xsm).to');
+const $ReachOf_1 = site('RaftRecovery.tla', line$.ReachOf, 35, 'GapOf(xsm).to');
+const $ReachOf_2 = site('RaftRecovery.tla', line$.ReachOf, 27, 'start < GapOf(xsm).to');
+const $ReachOf_3 = site('RaftRecovery.tla', line$.ReachOf, 54, 'GapOf(xsm).from');
+const $ReachOf_4 = site('RaftRecovery.tla', line$.ReachOf, 75, 'xsm.revision');
+const $IsAtGap_1 = site('RaftRecovery.tla', line$.IsAtGap, 32, 'GapOf(xsm).to');
+const $IsAtGap_2 = site('RaftRecovery.tla', line$.IsAtGap, 24, 'start < GapOf(xsm).to');
+const $IsAtGap_3 = site('RaftRecovery.tla', line$.IsAtGap, 64, 'xsm.history');
+const $IsAtGap_4 = site('RaftRecovery.tla', line$.IsAtGap, 64, 'xsm.history.oldest');
+const $IsAtGap_5 = site('RaftRecovery.tla', line$.IsAtGap, 86, 'GapOf(xsm).from');
+const $IsAtGap_6 = site('RaftRecovery.tla', line$.IsAtGap, 49, 'Greater(start, xsm.history.oldest) > GapOf(xsm).from');
+const $IsRenewable_1 = site('RaftRecovery.tla', line$.IsRenewable, 39, 'xsm.leases');
+const $IsRenewable_2 = site('RaftRecovery.tla', line$.IsRenewable, 39, 'xsm.leases.granted');
+const $IsRenewable_3 = site('RaftRecovery.tla', line$.IsRenewable, 32, 'DOMAIN xsm.leases.granted');
+const $IsRenewable_4 = site('RaftRecovery.tla', line$.IsRenewable, 25, 'id \\in DOMAIN xsm.leases.granted');
+const $IsRenewable_5 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases');
+const $IsRenewable_6 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted');
+const $IsRenewable_7 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted[id]');
+const $IsRenewable_8 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted[id].stamp');
+const $IsRenewable_9 = site('RaftRecovery.tla', line$.IsRenewable, 92, 'GapOf(xsm).stamp');
+const $IsRenewable_10 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted[id].stamp > GapOf(xsm).stamp');
 const $Succeeded_1 = site('RaftOperations.tla', line$.Succeeded, 30, 'xsm.revision');
 const $Failed_1 = site('RaftOperations.tla', line$.Failed, 55, 'xsm.revision');
 const $Found_1 = site('RaftOperations.tla', line$.Found + 1, 35, 'xsm.revision');
@@ -21427,10 +22357,10 @@ const $FoundLease_6 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.
 const $FoundLease_7 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.leases.granted');
 const $FoundLease_8 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.leases.granted[id]');
 const $FoundHistory_1 = site('RaftOperations.tla', line$.FoundHistory + 1, 37, 'xsm.revision');
-const $FoundHistory_2 = site('RaftOperations.tla', line$.FoundHistory + 1, 69, 'xsm.history');
-const $FoundHistory_3 = site('RaftOperations.tla', line$.FoundHistory + 1, 69, 'xsm.history.oldest');
-const $FoundHistory_4 = site('RaftOperations.tla', line$.FoundHistory + 1, 89, 'xsm.history');
-const $FoundHistory_5 = site('RaftOperations.tla', line$.FoundHistory + 1, 89, 'xsm.history.compacted');
+const $FoundHistory_2 = site('RaftOperations.tla', line$.FoundHistory + 2, 37, 'xsm.history');
+const $FoundHistory_3 = site('RaftOperations.tla', line$.FoundHistory + 2, 37, 'xsm.history.oldest');
+const $FoundHistory_4 = site('RaftOperations.tla', line$.FoundHistory + 2, 57, 'xsm.history');
+const $FoundHistory_5 = site('RaftOperations.tla', line$.FoundHistory + 2, 57, 'xsm.history.compacted');
 const $SumFrom_1 = site('RaftOperations.tla', line$.SumFrom, 36, 'Len(numbers)');
 const $SumFrom_2 = site('RaftOperations.tla', line$.SumFrom, 32, 'n > Len(numbers)');
 const $SumFrom_3 = site('RaftOperations.tla', line$.SumFrom, 80, 'n + 1');
@@ -21538,48 +22468,52 @@ const $FaultOf_7 = site('RaftOperations.tla', line$.FaultOf + 4, 8, 'op.op = "ra
 const $FaultOf_8 = site('RaftOperations.tla', line$.FaultOf + 5, 13, 'op.revision');
 const $FaultOf_9 = site('RaftOperations.tla', line$.FaultOf + 5, 27, 'xsm.revision');
 const $FaultOf_10 = site('RaftOperations.tla', line$.FaultOf + 5, 13, 'op.revision > xsm.revision');
-const $FaultOf_11 = site('RaftOperations.tla', line$.FaultOf + 6, 18, 'op.revision');
-const $FaultOf_12 = site('RaftOperations.tla', line$.FaultOf + 6, 18, 'op.revision > 0');
-const $FaultOf_13 = site('RaftOperations.tla', line$.FaultOf + 6, 37, 'op.revision');
-const $FaultOf_14 = site('RaftOperations.tla', line$.FaultOf + 6, 59, 'xsm.history');
-const $FaultOf_15 = site('RaftOperations.tla', line$.FaultOf + 6, 59, 'xsm.history.oldest');
-const $FaultOf_16 = site('RaftOperations.tla', line$.FaultOf + 6, 59, 'xsm.history.oldest - 1');
-const $FaultOf_17 = site('RaftOperations.tla', line$.FaultOf + 6, 83, 'xsm.history');
-const $FaultOf_18 = site('RaftOperations.tla', line$.FaultOf + 6, 83, 'xsm.history.compacted');
-const $FaultOf_19 = site('RaftOperations.tla', line$.FaultOf + 6, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
-const $FaultOf_20 = site('RaftOperations.tla', line$.FaultOf + 8, 8, 'op.op');
-const $FaultOf_21 = site('RaftOperations.tla', line$.FaultOf + 8, 8, 'op.op = "list"');
-const $FaultOf_22 = site('RaftOperations.tla', line$.FaultOf + 11, 47, 'f = NoSuchKey');
-const $FaultOf_23 = site('RaftOperations.tla', line$.FaultOf + 11, 64, 'f = NoSuchLease');
-const $FaultOf_24 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
-const $FaultOf_25 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
-const $FaultOf_26 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
-const $FaultOf_27 = site('RaftOperations.tla', line$.FaultOf + 11, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
-const $FaultOf_28 = site('RaftOperations.tla', line$.FaultOf + 10, 48, 'op.ops');
-const $FaultOf_29 = site('RaftOperations.tla', line$.FaultOf + 10, 44, 'Len(op.ops)');
-const $FaultOf_30 = site('RaftOperations.tla', line$.FaultOf + 10, 41, '1..Len(op.ops)');
-const $FaultOf_31 = site('RaftOperations.tla', line$.FaultOf + 10, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
-const $FaultOf_32 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'f # NoValue');
-const $FaultOf_33 = site('RaftOperations.tla', line$.FaultOf + 10, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
-const $FaultOf_34 = site('RaftOperations.tla', line$.FaultOf + 9, 36, 'op.ops');
-const $FaultOf_35 = site('RaftOperations.tla', line$.FaultOf + 9, 36, 'op.ops[n]');
-const $FaultOf_36 = site('RaftOperations.tla', line$.FaultOf + 9, 80, 'op.ops');
-const $FaultOf_37 = site('RaftOperations.tla', line$.FaultOf + 9, 80, 'op.ops[n]');
-const $FaultOf_38 = site('RaftOperations.tla', line$.FaultOf + 12, 8, 'op.op');
-const $FaultOf_39 = site('RaftOperations.tla', line$.FaultOf + 12, 8, 'op.op = "compact"');
-const $FaultOf_40 = site('RaftOperations.tla', line$.FaultOf + 13, 13, 'op.revision');
-const $FaultOf_41 = site('RaftOperations.tla', line$.FaultOf + 13, 28, 'xsm.history');
-const $FaultOf_42 = site('RaftOperations.tla', line$.FaultOf + 13, 28, 'xsm.history.compacted');
-const $FaultOf_43 = site('RaftOperations.tla', line$.FaultOf + 13, 13, 'op.revision <= xsm.history.compacted');
-const $FaultOf_44 = site('RaftOperations.tla', line$.FaultOf + 14, 18, 'op.revision');
-const $FaultOf_45 = site('RaftOperations.tla', line$.FaultOf + 14, 32, 'xsm.revision');
-const $FaultOf_46 = site('RaftOperations.tla', line$.FaultOf + 14, 18, 'op.revision > xsm.revision');
-const $FaultOf_47 = site('RaftOperations.tla', line$.FaultOf + 15, 8, 'op.op');
-const $FaultOf_48 = site('RaftOperations.tla', line$.FaultOf + 15, 8, 'op.op = "grant"');
-const $FaultOf_49 = site('RaftOperations.tla', line$.FaultOf + 15, 44, 'op.id');
-const $FaultOf_50 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op');
-const $FaultOf_51 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op \\in {"renew", "revoke", "lease"}');
-const $FaultOf_52 = site('RaftOperations.tla', line$.FaultOf + 16, 67, 'op.id');
+const $FaultOf_11 = site('RaftOperations.tla', line$.FaultOf + 6, 33, 'op.revision');
+const $FaultOf_12 = site('RaftOperations.tla', line$.FaultOf + 7, 18, 'op.revision');
+const $FaultOf_13 = site('RaftOperations.tla', line$.FaultOf + 7, 18, 'op.revision > 0');
+const $FaultOf_14 = site('RaftOperations.tla', line$.FaultOf + 7, 37, 'op.revision');
+const $FaultOf_15 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history');
+const $FaultOf_16 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history.oldest');
+const $FaultOf_17 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history.oldest - 1');
+const $FaultOf_18 = site('RaftOperations.tla', line$.FaultOf + 7, 83, 'xsm.history');
+const $FaultOf_19 = site('RaftOperations.tla', line$.FaultOf + 7, 83, 'xsm.history.compacted');
+const $FaultOf_20 = site('RaftOperations.tla', line$.FaultOf + 7, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
+const $FaultOf_21 = site('RaftOperations.tla', line$.FaultOf + 9, 8, 'op.op');
+const $FaultOf_22 = site('RaftOperations.tla', line$.FaultOf + 9, 8, 'op.op = "list"');
+const $FaultOf_23 = site('RaftOperations.tla', line$.FaultOf + 12, 47, 'f = NoSuchKey');
+const $FaultOf_24 = site('RaftOperations.tla', line$.FaultOf + 12, 64, 'f = NoSuchLease');
+const $FaultOf_25 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
+const $FaultOf_26 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
+const $FaultOf_27 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
+const $FaultOf_28 = site('RaftOperations.tla', line$.FaultOf + 12, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
+const $FaultOf_29 = site('RaftOperations.tla', line$.FaultOf + 11, 48, 'op.ops');
+const $FaultOf_30 = site('RaftOperations.tla', line$.FaultOf + 11, 44, 'Len(op.ops)');
+const $FaultOf_31 = site('RaftOperations.tla', line$.FaultOf + 11, 41, '1..Len(op.ops)');
+const $FaultOf_32 = site('RaftOperations.tla', line$.FaultOf + 11, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
+const $FaultOf_33 = site('RaftOperations.tla', line$.FaultOf + 11, 80, 'f # NoValue');
+const $FaultOf_34 = site('RaftOperations.tla', line$.FaultOf + 11, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
+const $FaultOf_35 = site('RaftOperations.tla', line$.FaultOf + 10, 36, 'op.ops');
+const $FaultOf_36 = site('RaftOperations.tla', line$.FaultOf + 10, 36, 'op.ops[n]');
+const $FaultOf_37 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'op.ops');
+const $FaultOf_38 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'op.ops[n]');
+const $FaultOf_39 = site('RaftOperations.tla', line$.FaultOf + 13, 8, 'op.op');
+const $FaultOf_40 = site('RaftOperations.tla', line$.FaultOf + 13, 8, 'op.op = "compact"');
+const $FaultOf_41 = site('RaftOperations.tla', line$.FaultOf + 14, 13, 'op.revision');
+const $FaultOf_42 = site('RaftOperations.tla', line$.FaultOf + 14, 28, 'xsm.history');
+const $FaultOf_43 = site('RaftOperations.tla', line$.FaultOf + 14, 28, 'xsm.history.compacted');
+const $FaultOf_44 = site('RaftOperations.tla', line$.FaultOf + 14, 13, 'op.revision <= xsm.history.compacted');
+const $FaultOf_45 = site('RaftOperations.tla', line$.FaultOf + 15, 18, 'op.revision');
+const $FaultOf_46 = site('RaftOperations.tla', line$.FaultOf + 15, 32, 'xsm.revision');
+const $FaultOf_47 = site('RaftOperations.tla', line$.FaultOf + 15, 18, 'op.revision > xsm.revision');
+const $FaultOf_48 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op');
+const $FaultOf_49 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op = "grant"');
+const $FaultOf_50 = site('RaftOperations.tla', line$.FaultOf + 16, 44, 'op.id');
+const $FaultOf_51 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op');
+const $FaultOf_52 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op = "renew"');
+const $FaultOf_53 = site('RaftOperations.tla', line$.FaultOf + 17, 47, 'op.id');
+const $FaultOf_54 = site('RaftOperations.tla', line$.FaultOf + 18, 8, 'op.op');
+const $FaultOf_55 = site('RaftOperations.tla', line$.FaultOf + 18, 8, 'op.op \\in {"revoke", "lease"}');
+const $FaultOf_56 = site('RaftOperations.tla', line$.FaultOf + 18, 58, 'op.id');
 const $Performed_1 = site('RaftOperations.tla', line$.Performed + 1, 8, 'op.op');
 const $Performed_2 = site('RaftOperations.tla', line$.Performed + 1, 8, 'op.op = "put"');
 const $Performed_3 = site('RaftOperations.tla', line$.Performed + 5, 25, 'op.withPairs');
@@ -21927,43 +22861,53 @@ const $NeedsRoom_27 = site('RaftStateMachine.tla', line$.NeedsRoom + 4, 63, 'DOM
 const $NeedsRoom_28 = site('RaftStateMachine.tla', line$.NeedsRoom + 4, 49, 'client \\notin DOMAIN xsm.sessions');
 const $AfterEntry_1 = site('RaftStateMachine.tla', line$.AfterEntry + 2, 9, 'xentry.client');
 const $AfterEntry_2 = site('RaftStateMachine.tla', line$.AfterEntry + 2, 9, 'xentry.client = Nil');
-const $AfterEntry_3 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type');
-const $AfterEntry_4 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type = Resize');
-const $AfterEntry_5 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 51, 'cmd.room');
-const $AfterEntry_6 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 16, 'cmd.type');
-const $AfterEntry_7 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 16, 'cmd.type = Expire');
-const $AfterEntry_8 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 50, 'cmd.stamps');
-const $AfterEntry_9 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 16, 'cmd.type');
-const $AfterEntry_10 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 16, 'cmd.type = EndSessions');
-const $AfterEntry_11 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 58, 'cmd.unused');
-const $AfterEntry_12 = site('RaftStateMachine.tla', line$.AfterEntry + 7, 14, 'cmd.type');
-const $AfterEntry_13 = site('RaftStateMachine.tla', line$.AfterEntry + 7, 14, 'cmd.type = OpenSession');
-const $AfterEntry_14 = site('RaftStateMachine.tla', line$.AfterEntry + 7, 59, 'xentry.client');
-const $AfterEntry_15 = site('RaftStateMachine.tla', line$.AfterEntry + 8, 33, 'xentry.client');
-const $AfterEntry_16 = site('RaftStateMachine.tla', line$.AfterEntry + 8, 48, 'xsm.sessions');
-const $AfterEntry_17 = site('RaftStateMachine.tla', line$.AfterEntry + 9, 14, 'cmd.type');
-const $AfterEntry_18 = site('RaftStateMachine.tla', line$.AfterEntry + 9, 14, 'cmd.type = Batch');
-const $AfterEntry_19 = site('RaftStateMachine.tla', line$.AfterEntry + 10, 66, 'ReceiptFor(cmd, xsm)[1]');
-const $AfterEntry_20 = site('RaftStateMachine.tla', line$.AfterEntry + 10, 66, 'ReceiptFor(cmd, xsm)[1].ok');
-const $AfterEntry_21 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 14, 'cmd.type');
-const $AfterEntry_22 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 14, 'cmd.type = Put');
-const $AfterEntry_23 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 33, 'cmd.type');
-const $AfterEntry_24 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 33, 'cmd.type = CompareAndSet');
-const $AfterEntry_25 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 79, 'xsm.data');
-const $AfterEntry_26 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 47, 'cmd.key');
-const $AfterEntry_27 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 56, 'cmd.value');
-const $AfterEntry_28 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 14, 'cmd.type');
-const $AfterEntry_29 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 14, 'cmd.type = Delete');
-const $AfterEntry_30 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 35, 'cmd.key');
-const $AfterEntry_31 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 54, 'xsm.data');
-const $AfterEntry_32 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 47, 'DOMAIN xsm.data');
-const $AfterEntry_33 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 35, 'cmd.key \\in DOMAIN xsm.data');
-const $AfterEntry_34 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 50, 'cmd.key');
-const $AfterEntry_35 = site('RaftStateMachine.tla', line$.AfterEntry + 15, 37, 'cmd.type');
-const $AfterEntry_36 = site('RaftStateMachine.tla', line$.AfterEntry + 15, 37, 'cmd.type = ChangeServer');
-const $AfterEntry_37 = site('RaftStateMachine.tla', line$.AfterEntry + 15, 64, 'cmd.refusal');
-const $AfterEntry_38 = site('RaftStateMachine.tla', line$.AfterEntry + 15, 64, 'cmd.refusal = NoValue');
-const $AfterEntry_39 = site('RaftStateMachine.tla', line$.AfterEntry + 1, 14, 'xentry.cmd');
+const $AfterEntry_3 = site('RaftStateMachine.tla', line$.AfterEntry + 6, 16, 'cmd.type');
+const $AfterEntry_4 = site('RaftStateMachine.tla', line$.AfterEntry + 6, 16, 'cmd.type = Skip');
+const $AfterEntry_5 = site('RaftStateMachine.tla', line$.AfterEntry + 6, 48, 'cmd.at');
+const $AfterEntry_6 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type');
+const $AfterEntry_7 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type = Resize');
+const $AfterEntry_8 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 51, 'cmd.room');
+const $AfterEntry_9 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 16, 'cmd.type');
+const $AfterEntry_10 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 16, 'cmd.type = Expire');
+const $AfterEntry_11 = site('RaftStateMachine.tla', line$.AfterEntry + 4, 50, 'cmd.stamps');
+const $AfterEntry_12 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 16, 'cmd.type');
+const $AfterEntry_13 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 16, 'cmd.type = EndSessions');
+const $AfterEntry_14 = site('RaftStateMachine.tla', line$.AfterEntry + 3, 58, 'cmd.unused');
+const $AfterEntry_15 = site('RaftStateMachine.tla', line$.AfterEntry + 8, 14, 'cmd.type');
+const $AfterEntry_16 = site('RaftStateMachine.tla', line$.AfterEntry + 8, 14, 'cmd.type = OpenSession');
+const $AfterEntry_17 = site('RaftStateMachine.tla', line$.AfterEntry + 8, 59, 'xentry.client');
+const $AfterEntry_18 = site('RaftStateMachine.tla', line$.AfterEntry + 9, 33, 'xentry.client');
+const $AfterEntry_19 = site('RaftStateMachine.tla', line$.AfterEntry + 9, 48, 'xsm.sessions');
+const $AfterEntry_20 = site('RaftStateMachine.tla', line$.AfterEntry + 10, 14, 'cmd.type');
+const $AfterEntry_21 = site('RaftStateMachine.tla', line$.AfterEntry + 10, 14, 'cmd.type = Batch');
+const $AfterEntry_22 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 66, 'ReceiptFor(cmd, xsm)[1]');
+const $AfterEntry_23 = site('RaftStateMachine.tla', line$.AfterEntry + 11, 66, 'ReceiptFor(cmd, xsm)[1].ok');
+const $AfterEntry_24 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 14, 'cmd.type');
+const $AfterEntry_25 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 14, 'cmd.type = Put');
+const $AfterEntry_26 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 33, 'cmd.type');
+const $AfterEntry_27 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 33, 'cmd.type = CompareAndSet');
+const $AfterEntry_28 = site('RaftStateMachine.tla', line$.AfterEntry + 12, 79, 'xsm.data');
+const $AfterEntry_29 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 47, 'cmd.key');
+const $AfterEntry_30 = site('RaftStateMachine.tla', line$.AfterEntry + 13, 56, 'cmd.value');
+const $AfterEntry_31 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 14, 'cmd.type');
+const $AfterEntry_32 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 14, 'cmd.type = Delete');
+const $AfterEntry_33 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 35, 'cmd.key');
+const $AfterEntry_34 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 54, 'xsm.data');
+const $AfterEntry_35 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 47, 'DOMAIN xsm.data');
+const $AfterEntry_36 = site('RaftStateMachine.tla', line$.AfterEntry + 14, 35, 'cmd.key \\in DOMAIN xsm.data');
+const $AfterEntry_37 = site('RaftStateMachine.tla', line$.AfterEntry + 15, 50, 'cmd.key');
+const $AfterEntry_38 = site('RaftStateMachine.tla', line$.AfterEntry + 16, 37, 'cmd.type');
+const $AfterEntry_39 = site('RaftStateMachine.tla', line$.AfterEntry + 16, 37, 'cmd.type = ChangeServer');
+const $AfterEntry_40 = site('RaftStateMachine.tla', line$.AfterEntry + 16, 64, 'cmd.refusal');
+const $AfterEntry_41 = site('RaftStateMachine.tla', line$.AfterEntry + 16, 64, 'cmd.refusal = NoValue');
+const $AfterEntry_42 = site('RaftStateMachine.tla', line$.AfterEntry + 1, 14, 'xentry.cmd');
+const $WillHaveRevisions_1 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 70, 'xlog.entries');
+const $WillHaveRevisions_2 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 66, 'Len(xlog.entries)');
+const $WillHaveRevisions_3 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 63, '1..Len(xlog.entries)');
+const $WillHaveRevisions_4 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 101, 'xlog.entries');
+const $WillHaveRevisions_5 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 101, 'xlog.entries[k]');
+const $WillHaveRevisions_6 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 101, 'xlog.entries[k].cmd');
+const $WillHaveRevisions_7 = site('RaftStateMachine.tla', line$.WillHaveRevisions, 54, '\\E k \\in 1..Len(xlog.entries) : NeedsRevisions(xlog.entries[k].cmd)');
 const $ApplyLogEntry_1 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 2, 22, 'after.data');
 const $ApplyLogEntry_2 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 2, 15, 'DOMAIN after.data');
 const $ApplyLogEntry_3 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 1, 75, 'xentry.cmd');
@@ -22118,27 +23062,32 @@ const $CommonLevel_1 = site('RaftLevels.tla', line$.CommonLevel + 1, 67, 'member
 const $CommonLevel_2 = site('RaftLevels.tla', line$.CommonLevel + 1, 60, 'DOMAIN members.servers');
 const $CommonLevel_3 = site('RaftLevels.tla', line$.CommonLevel + 1, 53, '{k \\in DOMAIN members.servers : IsMember(members, k)}');
 const $CommonLevel_4 = site('RaftLevels.tla', line$.CommonLevel + 1, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
-const $WatchResult_1 = site('RaftWatches.tla', line$.WatchResult + 6, 9, 'cmd.start');
-const $WatchResult_2 = site('RaftWatches.tla', line$.WatchResult + 6, 21, 'history.oldest');
-const $WatchResult_3 = site('RaftWatches.tla', line$.WatchResult + 6, 9, 'cmd.start < history.oldest');
-const $WatchResult_4 = site('RaftWatches.tla', line$.WatchResult + 7, 87, 'cmd.start');
-const $WatchResult_5 = site('RaftWatches.tla', line$.WatchResult + 5, 30, 'history.next');
-const $WatchResult_6 = site('RaftWatches.tla', line$.WatchResult + 5, 21, 'beyond = history.next');
-const $WatchResult_7 = site('RaftWatches.tla', line$.WatchResult + 5, 48, 'xsm.revision');
-const $WatchResult_8 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes');
-const $WatchResult_9 = site('RaftWatches.tla', line$.WatchResult + 5, 82, 'beyond - 1');
-const $WatchResult_10 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1]');
-const $WatchResult_11 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1].revision');
-const $WatchResult_12 = site('RaftWatches.tla', line$.WatchResult + 3, 29, 'history.next');
-const $WatchResult_13 = site('RaftWatches.tla', line$.WatchResult + 3, 21, 'first = history.next');
-const $WatchResult_14 = site('RaftWatches.tla', line$.WatchResult + 4, 30, 'history.changes');
-const $WatchResult_15 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes');
-const $WatchResult_16 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first]');
-const $WatchResult_17 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset');
-const $WatchResult_18 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset + MaxAnswer');
-const $WatchResult_19 = site('RaftWatches.tla', line$.WatchResult + 4, 107, 'history.next');
-const $WatchResult_20 = site('RaftWatches.tla', line$.WatchResult + 2, 38, 'cmd.start');
-const $WatchResult_21 = site('RaftWatches.tla', line$.WatchResult + 1, 18, 'xsm.history');
+const $FoundGap_1 = site('RaftWatches.tla', line$.FoundGap, 57, 'GapOf(xsm).from');
+const $FoundGap_2 = site('RaftWatches.tla', line$.FoundGap, 18, '[FoundHistory(xsm) EXCEPT !.revision = GapOf(xsm).from, !.first = Gre...');
+const $FoundGap_3 = site('RaftWatches.tla', line$.FoundGap, 95, 'GapOf(xsm).to');
+const $WatchResult_1 = site('RaftWatches.tla', line$.WatchResult + 7, 22, 'cmd.start');
+const $WatchResult_2 = site('RaftWatches.tla', line$.WatchResult + 8, 14, 'cmd.start');
+const $WatchResult_3 = site('RaftWatches.tla', line$.WatchResult + 8, 26, 'history.oldest');
+const $WatchResult_4 = site('RaftWatches.tla', line$.WatchResult + 8, 14, 'cmd.start < history.oldest');
+const $WatchResult_5 = site('RaftWatches.tla', line$.WatchResult + 9, 87, 'cmd.start');
+const $WatchResult_6 = site('RaftWatches.tla', line$.WatchResult + 6, 47, 'cmd.start');
+const $WatchResult_7 = site('RaftWatches.tla', line$.WatchResult + 5, 30, 'history.next');
+const $WatchResult_8 = site('RaftWatches.tla', line$.WatchResult + 5, 21, 'beyond = history.next');
+const $WatchResult_9 = site('RaftWatches.tla', line$.WatchResult + 5, 48, 'xsm.revision');
+const $WatchResult_10 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes');
+const $WatchResult_11 = site('RaftWatches.tla', line$.WatchResult + 5, 82, 'beyond - 1');
+const $WatchResult_12 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1]');
+const $WatchResult_13 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1].revision');
+const $WatchResult_14 = site('RaftWatches.tla', line$.WatchResult + 3, 29, 'history.next');
+const $WatchResult_15 = site('RaftWatches.tla', line$.WatchResult + 3, 21, 'first = history.next');
+const $WatchResult_16 = site('RaftWatches.tla', line$.WatchResult + 4, 30, 'history.changes');
+const $WatchResult_17 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes');
+const $WatchResult_18 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first]');
+const $WatchResult_19 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset');
+const $WatchResult_20 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset + MaxAnswer');
+const $WatchResult_21 = site('RaftWatches.tla', line$.WatchResult + 4, 107, 'history.next');
+const $WatchResult_22 = site('RaftWatches.tla', line$.WatchResult + 2, 38, 'cmd.start');
+const $WatchResult_23 = site('RaftWatches.tla', line$.WatchResult + 1, 18, 'xsm.history');
 const $IsNothingNew_1 = site('RaftWatches.tla', line$.IsNothingNew, 30, 'result.kind');
 const $IsNothingNew_2 = site('RaftWatches.tla', line$.IsNothingNew, 30, 'result.kind = "changes"');
 const $IsNothingNew_3 = site('RaftWatches.tla', line$.IsNothingNew, 57, 'result.changes');
@@ -22153,30 +23102,33 @@ const $IsUrgent_4 = site('RaftWatches.tla', line$.IsUrgent, 60, 'xsm.revision');
 const $IsUrgent_5 = site('RaftWatches.tla', line$.IsUrgent, 47, 'cmd.start <= xsm.revision');
 const $QuietUpTo_1 = site('RaftWatches.tla', line$.QuietUpTo, 75, 'revision + 1');
 const $QuietUpTo_2 = site('RaftWatches.tla', line$.QuietUpTo, 33, '[request EXCEPT !.mcmd.start = Greater(@, revision + 1)]');
-const $DueWatchers_1 = site('RaftWatches.tla', line$.DueWatchers + 7, 18, 'DOMAIN watchers');
-const $DueWatchers_2 = site('RaftWatches.tla', line$.DueWatchers + 7, 42, 'watchers[client]');
-const $DueWatchers_3 = site('RaftWatches.tla', line$.DueWatchers + 7, 42, 'watchers[client].mcmd');
-const $DueWatchers_4 = site('RaftWatches.tla', line$.DueWatchers + 7, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
+const $DueWatchers_1 = site('RaftWatches.tla', line$.DueWatchers + 8, 18, 'DOMAIN watchers');
+const $DueWatchers_2 = site('RaftWatches.tla', line$.DueWatchers + 8, 42, 'watchers[client]');
+const $DueWatchers_3 = site('RaftWatches.tla', line$.DueWatchers + 8, 42, 'watchers[client].mcmd');
+const $DueWatchers_4 = site('RaftWatches.tla', line$.DueWatchers + 8, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
 const $DueWatchers_5 = site('RaftWatches.tla', line$.DueWatchers + 3, 24, 'cmd.start');
 const $DueWatchers_6 = site('RaftWatches.tla', line$.DueWatchers + 3, 37, 'xsm.revision');
 const $DueWatchers_7 = site('RaftWatches.tla', line$.DueWatchers + 3, 24, 'cmd.start <= xsm.revision');
 const $DueWatchers_8 = site('RaftWatches.tla', line$.DueWatchers + 4, 27, 'watched + 1');
 const $DueWatchers_9 = site('RaftWatches.tla', line$.DueWatchers + 4, 41, 'history.oldest');
 const $DueWatchers_10 = site('RaftWatches.tla', line$.DueWatchers + 4, 27, 'watched + 1 < history.oldest');
-const $DueWatchers_11 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'xsm.revision');
-const $DueWatchers_12 = site('RaftWatches.tla', line$.DueWatchers + 5, 42, 'cmd.start');
-const $DueWatchers_13 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'xsm.revision - cmd.start');
-const $DueWatchers_14 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
-const $DueWatchers_15 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'CountIn(changed, cmd) > 0');
-const $DueWatchers_16 = site('RaftWatches.tla', line$.DueWatchers + 2, 73, 'watched + 1');
-const $DueWatchers_17 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next');
-const $DueWatchers_18 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next - 1');
-const $DueWatchers_19 = site('RaftWatches.tla', line$.DueWatchers + 2, 53, 'PositionOf(history, watched + 1)..(history.next - 1)');
-const $DueWatchers_20 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes');
-const $DueWatchers_21 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n]');
-const $DueWatchers_22 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n].key');
-const $DueWatchers_23 = site('RaftWatches.tla', line$.DueWatchers + 2, 21, '{history.changes[n].key : n \\in PositionOf(history, watched + 1)..(hi...');
-const $DueWatchers_24 = site('RaftWatches.tla', line$.DueWatchers + 1, 21, 'xsm.history');
+const $DueWatchers_11 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'cmd.start');
+const $DueWatchers_12 = site('RaftWatches.tla', line$.DueWatchers + 5, 39, 'GapOf(xsm).to');
+const $DueWatchers_13 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'cmd.start < GapOf(xsm).to');
+const $DueWatchers_14 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision');
+const $DueWatchers_15 = site('RaftWatches.tla', line$.DueWatchers + 6, 42, 'cmd.start');
+const $DueWatchers_16 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision - cmd.start');
+const $DueWatchers_17 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
+const $DueWatchers_18 = site('RaftWatches.tla', line$.DueWatchers + 7, 27, 'CountIn(changed, cmd) > 0');
+const $DueWatchers_19 = site('RaftWatches.tla', line$.DueWatchers + 2, 73, 'watched + 1');
+const $DueWatchers_20 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next');
+const $DueWatchers_21 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next - 1');
+const $DueWatchers_22 = site('RaftWatches.tla', line$.DueWatchers + 2, 53, 'PositionOf(history, watched + 1)..(history.next - 1)');
+const $DueWatchers_23 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes');
+const $DueWatchers_24 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n]');
+const $DueWatchers_25 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n].key');
+const $DueWatchers_26 = site('RaftWatches.tla', line$.DueWatchers + 2, 21, '{history.changes[n].key : n \\in PositionOf(history, watched + 1)..(hi...');
+const $DueWatchers_27 = site('RaftWatches.tla', line$.DueWatchers + 1, 21, 'xsm.history');
 const $Refusals_1 = site('RaftClients.tla', line$.Refusals, 13, '{StoreFull, KeyReused, NotUpgraded}');
 const $ClientRequest_1 = site('RaftClients.tla', line$.ClientRequest + 6, 9, 'cluster = Unknown');
 const $ClientRequest_2 = site('RaftClients.tla', line$.ClientRequest + 5, 60, 'common @@ Without(req, "nonce")');
@@ -22431,15 +23383,18 @@ const $LeaderCommand_5 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'Simp
 const $LeaderCommand_6 = site('RaftTypes.tla', line$.LeaderCommand + 3, 15, '{Resize}');
 const $LeaderCommand_7 = site('RaftTypes.tla', line$.LeaderCommand + 3, 8, '[type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $LeaderCommand_8 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_9 = site('RaftTypes.tla', line$.LeaderCommand + 4, 15, '{Members}');
-const $LeaderCommand_10 = site('RaftTypes.tla', line$.LeaderCommand + 4, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
+const $LeaderCommand_9 = site('RaftTypes.tla', line$.LeaderCommand + 4, 15, '{Skip}');
+const $LeaderCommand_10 = site('RaftTypes.tla', line$.LeaderCommand + 4, 8, '[type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at...');
 const $LeaderCommand_11 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_12 = site('RaftTypes.tla', line$.LeaderCommand + 5, 15, '{ChangeServer}');
-const $LeaderCommand_13 = site('RaftTypes.tla', line$.LeaderCommand + 5, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $LeaderCommand_12 = site('RaftTypes.tla', line$.LeaderCommand + 5, 15, '{Members}');
+const $LeaderCommand_13 = site('RaftTypes.tla', line$.LeaderCommand + 5, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $LeaderCommand_14 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_15 = site('RaftTypes.tla', line$.LeaderCommand + 7, 15, '{EndSessions}');
-const $LeaderCommand_16 = site('RaftTypes.tla', line$.LeaderCommand + 7, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $LeaderCommand_15 = site('RaftTypes.tla', line$.LeaderCommand + 6, 15, '{ChangeServer}');
+const $LeaderCommand_16 = site('RaftTypes.tla', line$.LeaderCommand + 6, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $LeaderCommand_17 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
+const $LeaderCommand_18 = site('RaftTypes.tla', line$.LeaderCommand + 8, 15, '{EndSessions}');
+const $LeaderCommand_19 = site('RaftTypes.tla', line$.LeaderCommand + 8, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $LeaderCommand_20 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $LogEntry_1 = site('RaftTypes.tla', line$.LogEntry + 1, 23, 'ClientId \\cup {Nil}');
 const $LogEntry_2 = site('RaftTypes.tla', line$.LogEntry + 2, 9, 'Version1Command \\cup Version2Command');
 const $LogEntry_3 = site('RaftTypes.tla', line$.LogEntry + 2, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
@@ -22456,11 +23411,14 @@ const $ReceiptsPart_1 = site('RaftTypes.tla', line$.ReceiptsPart, 17, '[count: N
 const $HistoryRow_1 = site('RaftTypes.tla', line$.HistoryRow + 1, 3, '[offset: Nat, revision: Nat, key: STRING, value: STRING, lease: STRIN...');
 const $StorePart_1 = site('RaftTypes.tla', line$.StorePart + 2, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
 const $StorePart_2 = site('RaftTypes.tla', line$.StorePart + 3, 13, '[changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Na...');
-const $StorePart_3 = site('RaftTypes.tla', line$.StorePart + 5, 53, '[ttl: Nat, at: Nat, stamp: Nat]');
-const $StorePart_4 = site('RaftTypes.tla', line$.StorePart + 6, 68, 'LeaseId \\X STRING');
-const $StorePart_5 = site('RaftTypes.tla', line$.StorePart + 5, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
-const $StorePart_6 = site('RaftTypes.tla', line$.StorePart + 7, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
-const $StorePart_7 = site('RaftTypes.tla', line$.StorePart + 1, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
+const $StorePart_3 = site('RaftTypes.tla', line$.StorePart + 6, 40, '[from: Nat, to: Nat, stamp: Nat]');
+const $StorePart_4 = site('RaftTypes.tla', line$.StorePart + 5, 18, '[changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Na...');
+const $StorePart_5 = site('RaftTypes.tla', line$.StorePart + 3, 13, '[changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Na...');
+const $StorePart_6 = site('RaftTypes.tla', line$.StorePart + 7, 53, '[ttl: Nat, at: Nat, stamp: Nat]');
+const $StorePart_7 = site('RaftTypes.tla', line$.StorePart + 8, 68, 'LeaseId \\X STRING');
+const $StorePart_8 = site('RaftTypes.tla', line$.StorePart + 7, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
+const $StorePart_9 = site('RaftTypes.tla', line$.StorePart + 9, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
+const $StorePart_10 = site('RaftTypes.tla', line$.StorePart + 1, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
 const $SnapshotContent_1 = site('RaftTypes.tla', line$.SnapshotContent + 1, 67, 'Seq(Any)');
 const $SnapshotContent_2 = site('RaftTypes.tla', line$.SnapshotContent + 1, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $SnapshotContent_3 = site('RaftTypes.tla', line$.SnapshotContent + 2, 72, 'Seq(Any)');
@@ -22724,27 +23682,26 @@ const $StopIfCrashed_1 = site('raftkvs.tla', line$.StopIfCrashed, 29, 'ExploreFa
 const $StopIfCrashed_2 = site('raftkvs.tla', line$.StopIfCrashed, 50, 'netEnabled[srvId]');
 const $serverRequestVoteLoop_1 = site('raftkvs.tla', line$.serverRequestVoteLoop + 3, 9, 'state[srvId] = Leader');
 const $serverRequestVoteLoop_2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 4, 11, 'isHandingOver[srvId]');
-const $serverRequestVoteLoop_3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 7, 31, 'currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_4 = site('raftkvs.tla', line$.serverRequestVoteLoop + 7, 11, 'nomination[srvId] = currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_5 = site('raftkvs.tla', line$.serverRequestVoteLoop + 8, 31, 'learns');
-const $serverRequestVoteLoop_6 = site('raftkvs.tla', line$.serverRequestVoteLoop + 11, 31, 'learns');
-const $serverRequestVoteLoop_7 = site('raftkvs.tla', line$.serverRequestVoteLoop + 12, 15, 'leaderTimeout');
-const $serverRequestVoteLoop_8 = site('raftkvs.tla', line$.serverRequestVoteLoop + 13, 15, 'netLen[srvId] = 0');
-const $serverRequestVoteLoop_9 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 22, 'config.index');
-const $serverRequestVoteLoop_10 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 22, 'config.index > 0');
-const $serverRequestVoteLoop_11 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 42, 'learns');
-const $serverRequestVoteLoop_12 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 52, 'versions.new');
-const $serverRequestVoteLoop_13 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 52, 'versions.new = Founders');
-const $serverRequestVoteLoop_14 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 15, 'preVotes[srvId] # {}');
-const $serverRequestVoteLoop_15 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 39, 'leader[srvId] = Nil');
-const $serverRequestVoteLoop_16 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 69, 'currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_17 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 62, 'term = currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_18 = site('raftkvs.tla', line$.serverRequestVoteLoop + 20, 15, 'currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_19 = site('raftkvs.tla', line$.serverRequestVoteLoop + 25, 11, 'isPreVote');
-const $serverRequestVoteLoop_20 = site('raftkvs.tla', line$.serverRequestVoteLoop + 27, 28, '{srvId}');
-const $serverRequestVoteLoop_21 = site('raftkvs.tla', line$.serverRequestVoteLoop + 33, 34, '{srvId}');
-const $serverRequestVoteLoop_22 = site('raftkvs.tla', line$.serverRequestVoteLoop + 34, 32, '{srvId}');
-const $serverRequestVoteLoop_23 = site('raftkvs.tla', line$.serverRequestVoteLoop + 35, 34, '{srvId}');
+const $serverRequestVoteLoop_3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 6, 55, 'isLearner[srvId]');
+const $serverRequestVoteLoop_4 = site('raftkvs.tla', line$.serverRequestVoteLoop + 7, 27, 'isLearner[srvId]');
+const $serverRequestVoteLoop_5 = site('raftkvs.tla', line$.serverRequestVoteLoop + 8, 31, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_6 = site('raftkvs.tla', line$.serverRequestVoteLoop + 8, 11, 'nomination[srvId] = currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_7 = site('raftkvs.tla', line$.serverRequestVoteLoop + 13, 15, 'leaderTimeout');
+const $serverRequestVoteLoop_8 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 15, 'netLen[srvId] = 0');
+const $serverRequestVoteLoop_9 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 22, 'config.index');
+const $serverRequestVoteLoop_10 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 22, 'config.index > 0');
+const $serverRequestVoteLoop_11 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 52, 'versions.new');
+const $serverRequestVoteLoop_12 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 52, 'versions.new = Founders');
+const $serverRequestVoteLoop_13 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 15, 'preVotes[srvId] # {}');
+const $serverRequestVoteLoop_14 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 39, 'leader[srvId] = Nil');
+const $serverRequestVoteLoop_15 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 69, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_16 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 62, 'term = currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_17 = site('raftkvs.tla', line$.serverRequestVoteLoop + 21, 15, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_18 = site('raftkvs.tla', line$.serverRequestVoteLoop + 26, 11, 'isPreVote');
+const $serverRequestVoteLoop_19 = site('raftkvs.tla', line$.serverRequestVoteLoop + 28, 28, '{srvId}');
+const $serverRequestVoteLoop_20 = site('raftkvs.tla', line$.serverRequestVoteLoop + 34, 34, '{srvId}');
+const $serverRequestVoteLoop_21 = site('raftkvs.tla', line$.serverRequestVoteLoop + 35, 32, '{srvId}');
+const $serverRequestVoteLoop_22 = site('raftkvs.tla', line$.serverRequestVoteLoop + 36, 34, '{srvId}');
 const $SeekSuccessor_1 = site('raftkvs.tla', line$.SeekSuccessor + 2, 11, 'commitIndex[srvId] = last');
 const $SeekSuccessor_2 = site('raftkvs.tla', line$.SeekSuccessor + 2, 40, 'sought # last');
 const $CheckQuorum_1 = site('raftkvs.tla', line$.CheckQuorum + 1, 9, 'SendPulses');
@@ -22774,13 +23731,17 @@ const $requestVoteLoop_6 = site('raftkvs.tla', line$.requestVoteLoop + 6, 48, 'c
 const $requestVoteLoop_7 = site('raftkvs.tla', line$.requestVoteLoop + 10, 14, 'idx + 1');
 const $SendToPeer_1 = site('raftkvs.tla', line$.SendToPeer + 1, 31, 'plain.mdest');
 const $SendToPeer_2 = site('raftkvs.tla', line$.SendToPeer + 2, 10, 'isLearner[srvId]');
-const $SendToPeer_3 = site('raftkvs.tla', line$.SendToPeer + 7, 25, 'known.old');
-const $SendToPeer_4 = site('raftkvs.tla', line$.SendToPeer + 7, 18, 'to \\in known.old');
-const $SendToPeer_5 = site('raftkvs.tla', line$.SendToPeer + 7, 38, 'members[srvId].index');
-const $SendToPeer_6 = site('raftkvs.tla', line$.SendToPeer + 7, 38, 'members[srvId].index = 0');
-const $SendToPeer_7 = site('raftkvs.tla', line$.SendToPeer + 7, 66, 'plain.mtype');
-const $SendToPeer_8 = site('raftkvs.tla', line$.SendToPeer + 7, 66, 'plain.mtype = AppendEntriesResponse');
-const $SendToPeer_9 = site('raftkvs.tla', line$.SendToPeer + 2, 20, 'srvId');
+const $SendToPeer_3 = site('raftkvs.tla', line$.SendToPeer + 6, 25, 'plain.mtype');
+const $SendToPeer_4 = site('raftkvs.tla', line$.SendToPeer + 6, 25, 'plain.mtype = RequestVoteResponse');
+const $SendToPeer_5 = site('raftkvs.tla', line$.SendToPeer + 6, 62, 'AnnouncedLevel(known, to, RecoveryLevel) >= RecoveryLevel');
+const $SendToPeer_6 = site('raftkvs.tla', line$.SendToPeer + 11, 25, 'known.old');
+const $SendToPeer_7 = site('raftkvs.tla', line$.SendToPeer + 11, 18, 'to \\in known.old');
+const $SendToPeer_8 = site('raftkvs.tla', line$.SendToPeer + 11, 38, 'members[srvId].index');
+const $SendToPeer_9 = site('raftkvs.tla', line$.SendToPeer + 11, 38, 'members[srvId].index = 0');
+const $SendToPeer_10 = site('raftkvs.tla', line$.SendToPeer + 11, 66, 'plain.mtype');
+const $SendToPeer_11 = site('raftkvs.tla', line$.SendToPeer + 11, 66, 'plain.mtype = AppendEntriesResponse');
+const $SendToPeer_12 = site('raftkvs.tla', line$.SendToPeer + 2, 20, 'srvId');
+const $SendToPeer_13 = site('raftkvs.tla', line$.SendToPeer + 5, 36, 'srvId');
 const $Send_1 = site('raftkvs.tla', line$.Send + 1, 7, 'ExploreFail');
 const $Send_2 = site('raftkvs.tla', line$.Send + 1, 66, 'fd[dest]');
 const $serverBecomeLeaderLoop_1 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 5, 11, 'signal');
@@ -22796,6 +23757,10 @@ const $serverBecomeLeaderLoop_10 = site('raftkvs.tla', line$.serverBecomeLeaderL
 const $serverBecomeLeaderLoop_11 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 11, 75, 'config.voters');
 const $serverBecomeLeaderLoop_12 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 14, 13, 'config.index');
 const $serverBecomeLeaderLoop_13 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 14, 13, 'config.index > 0');
+const $AppendFirstEntry_1 = site('raftkvs.tla', line$.AppendFirstEntry + 2, 10, 'CommonLevel(versions, config, RecoveryLevel) >= RecoveryLevel');
+const $AppendFirstEntry_2 = site('raftkvs.tla', line$.AppendFirstEntry + 3, 53, 'Command(Skip) @@ [at |-> timeOfDay]');
+const $AppendFirstEntry_3 = site('raftkvs.tla', line$.AppendFirstEntry + 6, 65, '@ + 1');
+const $AppendFirstEntry_4 = site('raftkvs.tla', line$.AppendFirstEntry + 6, 28, '[matchIndex[srvId] EXCEPT ![srvId] = @ + 1]');
 const $serverAppendEntriesLoop_1 = site('raftkvs.tla', line$.serverAppendEntriesLoop + 3, 11, 'state[srvId] = Leader');
 const $serverAppendEntriesLoop_2 = site('raftkvs.tla', line$.serverAppendEntriesLoop + 4, 9, 'isOwing');
 const $serverAppendEntriesLoop_3 = site('raftkvs.tla', line$.serverAppendEntriesLoop + 5, 9, 'inBulk');
@@ -23077,41 +24042,42 @@ const $serverJoinLoop_17 = site('raftkvs.tla', line$.serverJoinLoop + 11, 37, 'c
 const $serverJoinLoop_18 = site('raftkvs.tla', line$.serverJoinLoop + 11, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
 const $serverJoinLoop_19 = site('raftkvs.tla', line$.serverJoinLoop + 14, 15, 'isLearner[srvId]');
 const $serverJoinLoop_20 = site('raftkvs.tla', line$.serverJoinLoop + 14, 35, 'isVouchedFor[srvId]');
-const $serverJoinLoop_21 = site('raftkvs.tla', line$.serverJoinLoop + 16, 15, 'config.index');
-const $serverJoinLoop_22 = site('raftkvs.tla', line$.serverJoinLoop + 16, 15, 'config.index = 0');
-const $serverJoinLoop_23 = site('raftkvs.tla', line$.serverJoinLoop + 16, 60, 'DOMAIN known');
-const $serverJoinLoop_24 = site('raftkvs.tla', line$.serverJoinLoop + 16, 75, 'known[j]');
-const $serverJoinLoop_25 = site('raftkvs.tla', line$.serverJoinLoop + 16, 75, 'known[j] # "new"');
-const $serverJoinLoop_26 = site('raftkvs.tla', line$.serverJoinLoop + 16, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $serverJoinLoop_27 = site('raftkvs.tla', line$.serverJoinLoop + 16, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $serverJoinLoop_28 = site('raftkvs.tla', line$.serverJoinLoop + 19, 55, 'DOMAIN known');
-const $serverJoinLoop_29 = site('raftkvs.tla', line$.serverJoinLoop + 19, 70, 'known[j]');
-const $serverJoinLoop_30 = site('raftkvs.tla', line$.serverJoinLoop + 19, 70, 'known[j] # "data"');
-const $serverJoinLoop_31 = site('raftkvs.tla', line$.serverJoinLoop + 19, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $serverJoinLoop_32 = site('raftkvs.tla', line$.serverJoinLoop + 20, 19, 'foundingTimeout');
-const $serverJoinLoop_33 = site('raftkvs.tla', line$.serverJoinLoop + 22, 49, 'DOMAIN known');
-const $serverJoinLoop_34 = site('raftkvs.tla', line$.serverJoinLoop + 22, 49, 'DOMAIN known \\cup {srvId}');
-const $serverJoinLoop_35 = site('raftkvs.tla', line$.serverJoinLoop + 22, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $serverJoinLoop_36 = site('raftkvs.tla', line$.serverJoinLoop + 25, 15, 'isLearner[srvId]');
-const $serverJoinLoop_37 = site('raftkvs.tla', line$.serverJoinLoop + 25, 35, 'srvId \\in Founders');
-const $serverJoinLoop_38 = site('raftkvs.tla', line$.serverJoinLoop + 26, 15, 'LastIndex(log[srvId]) = 0');
-const $serverJoinLoop_39 = site('raftkvs.tla', line$.serverJoinLoop + 27, 23, '(srvId :> "new") @@ origins[srvId]');
-const $serverJoinLoop_40 = site('raftkvs.tla', line$.serverJoinLoop + 28, 26, 'DOMAIN known');
-const $serverJoinLoop_41 = site('raftkvs.tla', line$.serverJoinLoop + 28, 41, 'known[j]');
-const $serverJoinLoop_42 = site('raftkvs.tla', line$.serverJoinLoop + 28, 41, 'known[j] # "data"');
-const $serverJoinLoop_43 = site('raftkvs.tla', line$.serverJoinLoop + 28, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $serverJoinLoop_44 = site('raftkvs.tla', line$.serverJoinLoop + 29, 26, '{srvId}');
-const $serverJoinLoop_45 = site('raftkvs.tla', line$.serverJoinLoop + 29, 15, 'Contacts = {srvId}');
-const $serverJoinLoop_46 = site('raftkvs.tla', line$.serverJoinLoop + 30, 19, 'foundingTimeout');
-const $serverJoinLoop_47 = site('raftkvs.tla', line$.serverJoinLoop + 32, 41, 'DOMAIN known');
-const $serverJoinLoop_48 = site('raftkvs.tla', line$.serverJoinLoop + 32, 22, 'Contacts \\subseteq DOMAIN known');
-const $serverJoinLoop_49 = site('raftkvs.tla', line$.serverJoinLoop + 35, 35, 'DOMAIN known');
-const $serverJoinLoop_50 = site('raftkvs.tla', line$.serverJoinLoop + 35, 50, 'known[j]');
-const $serverJoinLoop_51 = site('raftkvs.tla', line$.serverJoinLoop + 35, 50, 'known[j] = "new"');
-const $serverJoinLoop_52 = site('raftkvs.tla', line$.serverJoinLoop + 35, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $serverJoinLoop_53 = site('raftkvs.tla', line$.serverJoinLoop + 36, 19, 'foundingTimeout');
-const $serverJoinLoop_54 = site('raftkvs.tla', line$.serverJoinLoop + 38, 38, 'DOMAIN known');
-const $serverJoinLoop_55 = site('raftkvs.tla', line$.serverJoinLoop + 38, 27, 'Contacts \\ DOMAIN known');
+const $serverJoinLoop_21 = site('raftkvs.tla', line$.serverJoinLoop + 17, 15, 'config.index');
+const $serverJoinLoop_22 = site('raftkvs.tla', line$.serverJoinLoop + 17, 15, 'config.index = 0');
+const $serverJoinLoop_23 = site('raftkvs.tla', line$.serverJoinLoop + 17, 60, 'DOMAIN known');
+const $serverJoinLoop_24 = site('raftkvs.tla', line$.serverJoinLoop + 17, 75, 'known[j]');
+const $serverJoinLoop_25 = site('raftkvs.tla', line$.serverJoinLoop + 17, 75, 'known[j] # "new"');
+const $serverJoinLoop_26 = site('raftkvs.tla', line$.serverJoinLoop + 17, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $serverJoinLoop_27 = site('raftkvs.tla', line$.serverJoinLoop + 17, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $serverJoinLoop_28 = site('raftkvs.tla', line$.serverJoinLoop + 20, 55, 'DOMAIN known');
+const $serverJoinLoop_29 = site('raftkvs.tla', line$.serverJoinLoop + 20, 70, 'known[j]');
+const $serverJoinLoop_30 = site('raftkvs.tla', line$.serverJoinLoop + 20, 70, 'known[j] # "data"');
+const $serverJoinLoop_31 = site('raftkvs.tla', line$.serverJoinLoop + 20, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $serverJoinLoop_32 = site('raftkvs.tla', line$.serverJoinLoop + 21, 19, 'foundingTimeout');
+const $serverJoinLoop_33 = site('raftkvs.tla', line$.serverJoinLoop + 23, 49, 'DOMAIN known');
+const $serverJoinLoop_34 = site('raftkvs.tla', line$.serverJoinLoop + 23, 49, 'DOMAIN known \\cup {srvId}');
+const $serverJoinLoop_35 = site('raftkvs.tla', line$.serverJoinLoop + 23, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $serverJoinLoop_36 = site('raftkvs.tla', line$.serverJoinLoop + 26, 15, 'isLearner[srvId]');
+const $serverJoinLoop_37 = site('raftkvs.tla', line$.serverJoinLoop + 26, 35, 'srvId \\in Founders');
+const $serverJoinLoop_38 = site('raftkvs.tla', line$.serverJoinLoop + 27, 15, 'LastIndex(log[srvId]) = 0');
+const $serverJoinLoop_39 = site('raftkvs.tla', line$.serverJoinLoop + 28, 23, '(srvId :> "new") @@ origins[srvId]');
+const $serverJoinLoop_40 = site('raftkvs.tla', line$.serverJoinLoop + 29, 26, 'DOMAIN known');
+const $serverJoinLoop_41 = site('raftkvs.tla', line$.serverJoinLoop + 29, 41, 'known[j]');
+const $serverJoinLoop_42 = site('raftkvs.tla', line$.serverJoinLoop + 29, 41, 'known[j] # "data"');
+const $serverJoinLoop_43 = site('raftkvs.tla', line$.serverJoinLoop + 29, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $serverJoinLoop_44 = site('raftkvs.tla', line$.serverJoinLoop + 30, 26, '{srvId}');
+const $serverJoinLoop_45 = site('raftkvs.tla', line$.serverJoinLoop + 30, 15, 'Contacts = {srvId}');
+const $serverJoinLoop_46 = site('raftkvs.tla', line$.serverJoinLoop + 31, 19, 'foundingTimeout');
+const $serverJoinLoop_47 = site('raftkvs.tla', line$.serverJoinLoop + 33, 41, 'DOMAIN known');
+const $serverJoinLoop_48 = site('raftkvs.tla', line$.serverJoinLoop + 33, 22, 'Contacts \\subseteq DOMAIN known');
+const $serverJoinLoop_49 = site('raftkvs.tla', line$.serverJoinLoop + 36, 35, 'DOMAIN known');
+const $serverJoinLoop_50 = site('raftkvs.tla', line$.serverJoinLoop + 36, 50, 'known[j]');
+const $serverJoinLoop_51 = site('raftkvs.tla', line$.serverJoinLoop + 36, 50, 'known[j] = "new"');
+const $serverJoinLoop_52 = site('raftkvs.tla', line$.serverJoinLoop + 36, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $serverJoinLoop_53 = site('raftkvs.tla', line$.serverJoinLoop + 37, 19, 'foundingTimeout');
+const $serverJoinLoop_54 = site('raftkvs.tla', line$.serverJoinLoop + 39, 38, 'DOMAIN known');
+const $serverJoinLoop_55 = site('raftkvs.tla', line$.serverJoinLoop + 39, 27, 'Contacts \\ DOMAIN known');
+const $Trust_1 = site('raftkvs.tla', line$.Trust, 35, '(srvId :> Trusted) @@ origins[srvId]');
 const $ContinueAlone_1 = site('raftkvs.tla', line$.ContinueAlone + 2, 34, 'commitIndex[srvId] + 1');
 const $ContinueAlone_2 = site('raftkvs.tla', line$.ContinueAlone + 2, 58, 'last.index');
 const $ContinueAlone_3 = site('raftkvs.tla', line$.ContinueAlone + 3, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
@@ -23251,7 +24217,6 @@ const $RecordOrigin_6 = site('raftkvs.tla', line$.RecordOrigin + 1, 69, 'origins
 const $RecordOrigin_7 = site('raftkvs.tla', line$.RecordOrigin + 1, 69, 'origins[srvId][m.msource] # "data"');
 const $RecordOrigin_8 = site('raftkvs.tla', line$.RecordOrigin + 2, 24, 'm.msource');
 const $RecordOrigin_9 = site('raftkvs.tla', line$.RecordOrigin + 2, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $RecordOrigin_10 = site('raftkvs.tla', line$.RecordOrigin + 2, 13, 'srvId');
 const $OnPeerMessage_1 = site('raftkvs.tla', line$.OnPeerMessage + 1, 7, 'm.mtype');
 const $OnPeerMessage_2 = site('raftkvs.tla', line$.OnPeerMessage + 1, 7, 'm.mtype # PreVoteRequest');
 const $OnPeerMessage_3 = site('raftkvs.tla', line$.OnPeerMessage + 1, 46, 'm.mterm');
@@ -23471,8 +24436,10 @@ const $OnAppendEntriesRequest_30 = site('raftkvs.tla', line$.OnAppendEntriesRequ
 const $OnAppendEntriesRequest_31 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 27, 16, 'last = 0');
 const $OnAppendEntriesRequest_32 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 27, 51, 'm.mterm');
 const $OnAppendEntriesRequest_33 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 27, 28, 'LastTerm(log[srvId]) = m.mterm');
-const $OnAppendEntriesRequest_34 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 29, 37, 'm.mterm');
-const $OnAppendEntriesRequest_35 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 29, 71, 'm.msource');
+const $OnAppendEntriesRequest_34 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 29, 77, 'm.mterm');
+const $OnAppendEntriesRequest_35 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 29, 54, 'LastTerm(log[srvId]) = m.mterm');
+const $OnAppendEntriesRequest_36 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 31, 37, 'm.mterm');
+const $OnAppendEntriesRequest_37 = site('raftkvs.tla', line$.OnAppendEntriesRequest + 31, 71, 'm.msource');
 const $OnTimeoutNow_1 = site('raftkvs.tla', line$.OnTimeoutNow, 45, 'm.mterm');
 const $OnTimeoutNow_2 = site('raftkvs.tla', line$.OnTimeoutNow, 45, 'm.mterm + 1');
 const $OnTimeoutNow_3 = site('raftkvs.tla', line$.OnTimeoutNow, 35, 'srvId');
@@ -23527,9 +24494,12 @@ const $OnRequestVoteResponse_8 = site('raftkvs.tla', line$.OnRequestVoteResponse
 const $OnRequestVoteResponse_9 = site('raftkvs.tla', line$.OnRequestVoteResponse + 2, 20, 'srvId');
 const $OnRequestVoteResponse_10 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 22, 'srvId');
 const $RecordLearnerVote_1 = site('raftkvs.tla', line$.RecordLearnerVote + 1, 7, 'LearnerOf(m) # Unknown');
-const $RecordLearnerVote_2 = site('raftkvs.tla', line$.RecordLearnerVote + 1, 82, 'm.msource');
-const $RecordLearnerVote_3 = site('raftkvs.tla', line$.RecordLearnerVote + 1, 56, 'learnerVotes[srvId] \\cup {m.msource}');
-const $RecordLearnerVote_4 = site('raftkvs.tla', line$.RecordLearnerVote + 1, 46, 'srvId');
+const $RecordLearnerVote_2 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 57, 'LearnerOf(m) = Trusted');
+const $RecordLearnerVote_3 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 86, 'm.msource');
+const $RecordLearnerVote_4 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 85, '-m.msource');
+const $RecordLearnerVote_5 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 101, 'm.msource');
+const $RecordLearnerVote_6 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 28, 'learnerVotes[srvId] \\cup {IF LearnerOf(m) = Trusted THEN -m.msource E...');
+const $RecordLearnerVote_7 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 18, 'srvId');
 const $OnPreVoteRequest_1 = site('raftkvs.tla', line$.OnPreVoteRequest + 1, 18, 'state[srvId] # Leader');
 const $OnPreVoteRequest_2 = site('raftkvs.tla', line$.OnPreVoteRequest + 1, 44, 'leader[srvId] = Nil');
 const $OnPreVoteRequest_3 = site('raftkvs.tla', line$.OnPreVoteRequest + 1, 67, 'leaseTimeout');

@@ -11,6 +11,7 @@ FirstLevel     == 2  \* configurations, sessions and snapshots; the level of a c
 KeysLevel      == 4  \* idempotency keys
 HandOverLevel  == 4  \* TimeoutNow
 RevisionsLevel == 5  \* revisions, batches, leases and watches
+RecoveryLevel  == 6  \* Skip, and the votes of trusted learners
 
 \* The holder of that session. No process has this id.
 ClusterClient == 2147483647

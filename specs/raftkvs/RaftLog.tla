@@ -23,12 +23,13 @@ EndSessions == "end"        \* .unused: the idle clients, each with the idx of i
 Revisions   == "revisions"  \* the store has revisions from here on
 Expire      == "expire"     \* .stamps: those of overdue leases
 Resize      == "resize"     \* .room: that of the history
+Skip        == "skip"       \* .at: the Unix time of a recovery in milliseconds; see RaftRecovery
 
 \* A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
 IsKeyed(cmd) == "once" \in DOMAIN cmd
 
 IsRead(cmd)            == cmd.type = Get \/ cmd.type = List \/ cmd.type = Query \/ cmd.type = Watch
-NeedsRevisions(cmd)    == cmd.type \in {Batch, Query, Watch, Revisions, Expire, Resize}
+NeedsRevisions(cmd)    == cmd.type \in {Batch, Query, Watch, Revisions, Expire, Resize, Skip}
 IsVersion1Command(cmd) == cmd.type = Get \/ (cmd.type = Put /\ ~IsKeyed(cmd))
 
 Command(type) == [session |-> 0, idx |-> 0, type |-> type, key |-> NoValue, value |-> NoValue]

@@ -34,14 +34,25 @@ HasQuorum(members, s) == Cardinality({k \in members.voters : k \in s}) * 2 > Car
 \* The servers that a candidate asks: all that may have data, as far as its configuration shows.
 Electorate(members) == members.voters \cup {j \in Contacts : ~IsRemoved(members, j)}
 
+\* The origin that a learner notes for itself once it acts on an operator's trust. Its votes carry this as their name.
+Trusted == "trusted"
+
+IsTrusted(server, origins) == server \in DOMAIN origins /\ origins[server] = Trusted
+
+(* In an election, `learners` has j for the vote of learner j, or -j if that is trusted. It has Nil if the candidate
+   is not yet a voter. Such a member may have the best log, so it may stand, but it needs a unanimous election. *)
+
 \* Section 5.2: a majority wins. Learners count only in a unanimous election, whose winner has the best log left.
 WinsElection(members, granted, learners) ==
-  HasQuorum(members, granted \ learners) \/ Electorate(members) \subseteq granted
+  (Nil \notin learners /\ HasQuorum(members, granted \ learners)) \/ Electorate(members) \subseteq granted
 
-\* The votes that a candidate discounts from the start. A member that is not yet a voter may have the best log, so it
-\* may stand. It discounts all voters, and therefore needs a unanimous election.
-InitialLearnerVotes(members, server, isLearner) ==
-  IF server \notin members.voters \cup members.leaving THEN members.voters ELSE IF isLearner THEN {server} ELSE {}
+InitialLearnerVotes(members, server, isLearner, isTrusted) ==
+  (IF server \in members.voters \cup members.leaving THEN {} ELSE {Nil})
+  \cup (IF isTrusted THEN {-server} ELSE IF isLearner THEN {server} ELSE {})
+
+\* A majority may have committed an entry that none of the winner's voters still has.
+MayLackWrites(members, granted, learners) ==
+  HasQuorum(members, {j \in members.voters : j \notin granted \/ j \in learners \/ -j \in learners})
 
 \* Founders with new directories may start a cluster without the silent servers, if they are a majority of all
 \* contacts. A majority of the founders is not enough: it may be a minority of a cluster that has grown.

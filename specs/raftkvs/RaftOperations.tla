@@ -1,7 +1,7 @@
 ---------------------------------------------- MODULE RaftOperations ---------------------------------------------
 (* The operations on a store with revisions, and transactions. They mean what they do in etcd. RaftTypes has the fields
    of each operation and each result. An operation that fails changes nothing. *)
-EXTENDS RaftRanges, RaftLeases
+EXTENDS RaftRanges, RaftLeases, RaftRecovery
 
 (* The causes of a failure. *)
 
@@ -37,7 +37,8 @@ FoundLease(xsm, id, withKeys) ==
 
 \* A new watch may start at revision `first`.
 FoundHistory(xsm) ==
-  [kind |-> "history", revision |-> xsm.revision, first |-> Greater(xsm.history.oldest, xsm.history.compacted)]
+  [kind |-> "history", revision |-> xsm.revision,
+   first |-> Unskipped(xsm, Greater(xsm.history.oldest, xsm.history.compacted))]
 
 RECURSIVE SumFrom(_, _, _)
 SumFrom(numbers, n, sum) == IF n > Len(numbers) THEN sum ELSE SumFrom(numbers, n + 1, sum + numbers[n])
@@ -92,6 +93,7 @@ FaultOf(op, xsm) ==
          ELSE IF LacksKey(op, xsm) THEN NoSuchKey ELSE NoValue
     [] op.op = "range" ->
          IF op.revision > xsm.revision THEN FutureRevision
+         ELSE IF IsSkipped(xsm, op.revision) THEN PastRevision
          ELSE IF op.revision > 0 /\ op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)
          THEN PastRevision ELSE NoValue
     [] op.op = "list" ->
@@ -102,7 +104,8 @@ FaultOf(op, xsm) ==
          IF op.revision <= xsm.history.compacted THEN PastRevision
          ELSE IF op.revision > xsm.revision THEN FutureRevision ELSE NoValue
     [] op.op = "grant" -> IF HasLease(xsm, op.id) THEN LeaseExists ELSE NoValue
-    [] op.op \in {"renew", "revoke", "lease"} -> IF HasLease(xsm, op.id) THEN NoValue ELSE NoSuchLease
+    [] op.op = "renew" -> IF IsRenewable(xsm, op.id) THEN NoValue ELSE NoSuchLease
+    [] op.op \in {"revoke", "lease"} -> IF HasLease(xsm, op.id) THEN NoValue ELSE NoSuchLease
     [] OTHER -> NoValue
 
 (* Performs a decided operation without a fault, and returns <<the state machine, the result>>. `start` is the state

@@ -86,6 +86,7 @@ AfterEntry(xentry, xsm) ==
      THEN CASE cmd.type = EndSessions -> WithoutSessions(cmd.unused, xsm)
             [] cmd.type = Expire -> Expired(xsm, cmd.stamps)
             [] cmd.type = Resize -> WithRoom(xsm, cmd.room)
+            [] cmd.type = Skip -> WithGap(xsm, cmd.at)
             [] OTHER -> xsm
      ELSE IF cmd.type = OpenSession THEN WithSession(cmd, xentry.client, xsm)
      ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions) THEN xsm
@@ -96,6 +97,9 @@ AfterEntry(xentry, xsm) ==
      ELSE IF cmd.type = Delete /\ cmd.key \in DOMAIN xsm.data
      THEN AfterRequest(xentry, WithoutValue(xsm, cmd.key), TRUE)
      ELSE AfterRequest(xentry, xsm, cmd.type = ChangeServer /\ cmd.refusal = NoValue)
+
+\* The state machine has revisions once it has applied the whole log.
+WillHaveRevisions(xsm, xlog) == HasRevisions(xsm) \/ \E k \in 1..Len(xlog.entries) : NeedsRevisions(xlog.entries[k].cmd)
 
 \* Applies one entry. Returns <<the state machine, its keys>>. The first command that needs revisions starts them,
 \* because no server of an earlier version gets past that entry.

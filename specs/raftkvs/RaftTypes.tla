@@ -126,6 +126,7 @@ LeaderCommand ==
   SimpleCommand({NoOperation, Revisions})
   \cup [type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, stamps: Seq(Nat)]
   \cup [type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, room: Nat]
+  \cup [type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at: Nat]
   \cup [type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING, members: Configuration]
   \cup [type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: STRING, server: Nat, refusal: STRING,
         members: Configuration]
@@ -149,7 +150,9 @@ StorePart ==
   [revision: Nat, created: FiniteMap(STRING, Nat),
    updated: FiniteMap(STRING, [created: Nat, modified: Nat, version: Nat, lease: STRING]),
    history: [changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat,
-             compacted: Int],
+             compacted: Int]
+            \cup [changes: FiniteMap(Nat, HistoryRow), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat,
+                  compacted: Int, gap: [from: Nat, to: Nat, stamp: Nat]],
    leases: [stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: Nat]),
             renewals: FiniteMap(Nat, LeaseId), attached: FiniteMap(LeaseId \X STRING, {TRUE})],
    results: [size: Nat, recent: ResultTable, earlier: ResultTable]]

@@ -87,6 +87,7 @@ variables
   askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isVouchedFor = PerServer(FALSE);
   isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;  quota = 3 * MaxHistory;
+  timeOfDay = 0;
 
 \* ============================================ 2. Messages and terms =============================================
 
@@ -100,13 +101,17 @@ macro Send(dest, message) {
 }
 
 \* Adds the cluster's name, and says whether the sender is a learner. A version 1 server would not understand that,
-\* so a learner sends it nothing but replies to AppendEntries.
+\* so a learner sends it nothing but replies to AppendEntries. A trusted one reveals itself only in its votes.
 macro SendToPeer(message) {
   with (plain = message, to = plain.mdest) {
     if (~isLearner[srvId]) {
       Send(to, WithIdentity(plain, cluster[srvId], Unknown));
     } else with (known = versions) {
-      if (IsUpgraded(known, to)) {
+      if (IsTrusted(srvId, origins[srvId])) {
+        with (reveals = plain.mtype = RequestVoteResponse /\ AnnouncedLevel(known, to, RecoveryLevel) >= RecoveryLevel) {
+          Send(to, WithIdentity(plain, cluster[srvId], IF reveals THEN Trusted ELSE Unknown));
+        };
+      } else if (IsUpgraded(known, to)) {
         Send(to, WithIdentity(plain, cluster[srvId], incarnation[srvId]));
       } else if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = AppendEntriesResponse) {
         Send(to, plain);
@@ -220,7 +225,8 @@ serverRequestVoteLoop:
     if (state[srvId] = Leader) {
       if (isHandingOver[srvId]) { either { SeekSuccessor(); } or { CheckQuorum(); }; } else { CheckQuorum(); };
       goto serverRequestVoteLoop;
-    } else with (config = members[srvId], learns = isLearner[srvId]) {
+    } else with (config = members[srvId], isTrusted = isLearner[srvId] /\ IsTrusted(srvId, origins[srvId]),
+                 learns = isLearner[srvId] /\ ~isTrusted) {
       if (nomination[srvId] = currentTerm[srvId] + 1) {  \* The others follow a live leader, and would refuse a PreVote.
         AwaitEligible(config, learns);
         isPreVote := FALSE;
@@ -238,7 +244,7 @@ serverRequestVoteLoop:
       idx := 1;
       leaderTimeout := LeaderTimeoutReset;
       leader[srvId] := Nil;
-      learnerVotes[srvId] := InitialLearnerVotes(config, srvId, learns);
+      learnerVotes[srvId] := InitialLearnerVotes(config, srvId, learns, isTrusted);
       if (isPreVote) {
         state[srvId] := Follower;
         preVotes[srvId] := {srvId};
@@ -282,7 +288,9 @@ macro OnRequestVoteRequest() {
 }
 
 macro RecordLearnerVote() {
-  if (LearnerOf(m) # Unknown) { learnerVotes[srvId] := learnerVotes[srvId] \cup {m.msource}; };
+  if (LearnerOf(m) # Unknown) {
+    learnerVotes[srvId] := learnerVotes[srvId] \cup {IF LearnerOf(m) = Trusted THEN -m.msource ELSE m.msource};
+  };
 }
 
 \* Figure 2, candidates: count the votes of this term.
@@ -316,6 +324,19 @@ macro OnPreVoteResponse() {
   };
 }
 
+\* A leader that may lack acknowledged writes skips their revisions (part 8). The entry goes to disk in the step that
+\* ends its learning, because a later election would not show the doubt.
+macro AppendFirstEntry(config, xlog) {
+  if (/\ MayLackWrites(config, votesGranted[srvId], learnerVotes[srvId]) /\ WillHaveRevisions(sm[srvId], xlog)
+      /\ CommonLevel(versions, config, RecoveryLevel) >= RecoveryLevel) {
+    with (first = InternalEntry(currentTerm[srvId], Command(Skip) @@ [at |-> timeOfDay])) {
+      log[srvId] := AppendToLog(xlog, first);
+      plog[srvId] := [cmd |-> LogConcat, entries |-> <<first>>];
+      matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![srvId] = @ + 1];
+    };
+  } else { log[srvId] := AppendToLog(xlog, InternalEntry(currentTerm[srvId], NoOpCommand)); };
+}
+
 \* Figure 2, candidates: become leader with the votes of a majority.
 \* mpcal-ts-allow MP901
 archetype AServerBecomeLeader(
@@ -323,7 +344,7 @@ archetype AServerBecomeLeader(
   ref plog[_], ref commitIndex[_], ref nextIndex[_], ref matchIndex[_], ref votedFor[_], ref votesResponded[_],
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref quorumTimeout, ref isLearner[_], ref members[_], ref joining[_], ref heard[_],
-  ref reachable[_], ref learnerVotes[_])
+  ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay)
 {
 serverBecomeLeaderLoop:
   while (TRUE) {
@@ -339,7 +360,7 @@ serverBecomeLeaderLoop:
         joining[srvId] := <<>>;  heard[srvId] := {};  reachable[srvId] := config.voters;
         quorumTimeout := LeaderTimeoutReset;
         \* Section 8: committing a no-op tells the new leader which entries are committed.
-        if (config.index > 0) { log[srvId] := AppendToLog(xlog, InternalEntry(currentTerm[srvId], NoOpCommand)); };
+        if (config.index > 0) { AppendFirstEntry(config, xlog); };
         appendEntriesCh[srvId] := TRUE;  \* Figure 2, leaders: send a heartbeat upon election.
         debug(<<"leader", srvId, currentTerm[srvId]>>);
       };
@@ -471,7 +492,9 @@ macro OnAppendEntriesRequest() {
       \* A cluster with a version 1 server cannot log that a learner is back. Having all committed entries must do.
       if (isLearner[srvId]) {
         if (/\ versions.old # {} /\ members[srvId].index = 0 /\ last >= m.mcommitIndex
-            /\ last = 0 \/ LastTerm(log[srvId]) = m.mterm) { EndLearning(); };
+            /\ last = 0 \/ LastTerm(log[srvId]) = m.mterm) { EndLearning(); }
+        \* The leader's first entry settles the doubt about a trusted learner.
+        else if (IsTrusted(srvId, origins[srvId]) /\ LastTerm(log[srvId]) = m.mterm) { EndLearning(); };
       };
       reply := <<AppendEntriesReply(m.mterm, TRUE, last, prev, srvId, m.msource)>>;
     };
@@ -1022,6 +1045,9 @@ macro SendJoin(silent) {
   };
 }
 
+\* The learner counts like a full member from now on, but a leader that needs its vote knows that writes may be lost.
+macro Trust() { origins[srvId] := (srvId :> Trusted) @@ origins[srvId];  votedFor[srvId] := srvId; }
+
 \* The last server with data becomes the only voter, and its whole log becomes a snapshot. The cluster gets a new
 \* name, because the lost servers may have committed other entries. They can return with empty directories.
 macro ContinueAlone(config) {
@@ -1030,7 +1056,7 @@ macro ContinueAlone(config) {
         alone = [config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !.leaving = {}]) {
     Restore(last, alone, applied[1]);
     cluster[srvId] := alone.cluster;
-    EndLearning();
+    Trust();
   };
 }
 
@@ -1066,8 +1092,9 @@ serverJoinLoop:
       } or {  \* An operator trusts this directory, and accepts that writes may be lost.
         await isLearner[srvId] /\ isVouchedFor[srvId];
         with (known = origins[srvId]) {
+          await ~IsTrusted(srvId, known);
           if (config.index = 0 \/ HasQuorum(config, {j \in DOMAIN known : known[j] # "new"} \cup {srvId})) {
-            EndLearning();
+            Trust();
           } else either {
             await IsMember(config, srvId) /\ \A j \in DOMAIN known : known[j] # "data";
             await foundingTimeout;
@@ -1076,7 +1103,7 @@ serverJoinLoop:
         };
       } or {  \* No server has data, so the founders start a new cluster.
         await isLearner[srvId] /\ srvId \in Founders;
-        await LastIndex(log[srvId]) = 0;
+        await LastIndex(log[srvId]) = 0 /\ ~IsTrusted(srvId, origins[srvId]);
         with (known = (srvId :> "new") @@ origins[srvId]) {
           await \A j \in DOMAIN known : known[j] # "data";
           if (Contacts = {srvId}) {
@@ -1359,8 +1386,9 @@ fair process (serverBecomeLeader \in ServerBecomeLeaderSet) == instance AServerB
   ref currentTerm[_], ref log[_], ref plog[_], ref commitIndex[_], ref nextIndex[_], ref matchIndex[_], ref votedFor[_],
   ref votesResponded[_], ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections,
   ref appendEntriesCh[_], ref becomeLeaderCh[_], ref quorumTimeout, ref isLearner[_], ref members[_], ref joining[_],
-  ref heard[_], ref reachable[_], ref learnerVotes[_])
+  ref heard[_], ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay)
   mapping @4[_] via NetworkToggle  mapping quorumTimeout via Timer
+  mapping plog[_] via PersistentLog  mapping timeOfDay via Stopwatch
   mapping appendEntriesCh[_] via Channel  mapping becomeLeaderCh[_] via Channel;
 
 fair process (serverReconfigure \in ServerReconfigureSet) == instance AServerReconfigure(

@@ -2,10 +2,13 @@
  * `mpcal-ts/raftkvs/archetypes`: the protocol that the server and the client run, for programs that bind it themselves.
  * Of the spec's operators, only those that PGo's raftkvs has are public.
  */
+import { interval, makeFunction, makeRecordFromObject, newImmutableResource } from 'mpcal-ts/runtime';
 import type { MPCalArchetype, MPCalContext, MPCalContextConfig, Plain, Value } from 'mpcal-ts/runtime';
 import { newBoundContext } from 'mpcal-ts/runtime/generated';
 import type { MPCalModule } from 'mpcal-ts/runtime/generated';
 import * as spec from '../../generated/raftkvs/raftkvs.ts';
+import { NodeIds } from './config/node-ids.ts';
+import { mostServers } from './config/schema.ts';
 import { keyAt, rank } from './protocol/key-order.ts';
 
 export {
@@ -14,12 +17,12 @@ export {
   PersistentLogConstantDefs,
 } from './protocol/constants.ts';
 export {
-  AServerRequestVote, AServerAppendEntries, AServerBecomeLeader, AServerReconfigure, AServerTakeSnapshot,
-  AServerCrasher, AClient, newAServerRequestVote, newAServerAppendEntries, newAServerBecomeLeader,
+  AServerRequestVote, AServerAppendEntries, AServerReconfigure, AServerTakeSnapshot,
+  AServerCrasher, AClient, newAServerRequestVote, newAServerAppendEntries,
   newAServerReconfigure, newAServerTakeSnapshot, newAServerCrasher, newAClient,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export type {
-  AServerRequestVoteBindings, AServerAppendEntriesBindings, AServerBecomeLeaderBindings,
+  AServerRequestVoteBindings, AServerAppendEntriesBindings,
   AServerReconfigureBindings, AServerTakeSnapshotBindings, AServerCrasherBindings, AClientBindings,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export {
@@ -58,6 +61,27 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
 export const AServerJoin: MPCalArchetype = { ...spec.AServerJoin, module: mpcalModule };
 export const AServerExpireLeases: MPCalArchetype = { ...spec.AServerExpireLeases, module: mpcalModule };
 
+// Nor do they bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
+
+type Leading<Data> = spec.AServerBecomeLeaderBindings<Data>;
+export type AServerBecomeLeaderBindings<Data = Value> = Pick<Leading<Data>, 'self'> & {
+  readonly constants: Omit<Leading<Data>['constants'], 'LogConcat'> & Partial<Constants<Data>>;
+  readonly params: Omit<Leading<Data>['params'], 'versions' | 'timeOfDay'>;
+};
+
+export const AServerBecomeLeader: MPCalArchetype = {
+  ...spec.AServerBecomeLeader,
+  requiredRefParams: spec.AServerBecomeLeader.requiredRefParams.filter(
+    (name) => !/\.(versions|timeOfDay)$/u.test(name),
+  ),
+  optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), 'LogConcat'],
+  newFrame: () => {
+    const levels = makeFunction(interval(1, new NodeIds(mostServers).lastServer), () => 5);
+    const versions = newImmutableResource(makeRecordFromObject({ levels }));
+    return Object.assign(spec.AServerBecomeLeader.newFrame(), { versions });
+  },
+};
+
 function factoryOf<Given extends { readonly self: Plain }>(archetype: MPCalArchetype) {
   return (bindings: Given, ...configs: MPCalContextConfig[]): MPCalContext =>
     newBoundContext(archetype, bindings, configs);
@@ -66,5 +90,6 @@ function factoryOf<Given extends { readonly self: Plain }>(archetype: MPCalArche
 export const newAServer = factoryOf<AServerBindings<Plain>>(AServer);
 export const newAServerAdvanceCommitIndex =
   factoryOf<AServerAdvanceCommitIndexBindings<Plain>>(AServerAdvanceCommitIndex);
+export const newAServerBecomeLeader = factoryOf<AServerBecomeLeaderBindings<Plain>>(AServerBecomeLeader);
 export const newAServerJoin = factoryOf<AServerJoinBindings<Plain>>(AServerJoin);
 export const newAServerExpireLeases = factoryOf<AServerExpireLeasesBindings<Plain>>(AServerExpireLeases);

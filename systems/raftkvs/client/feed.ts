@@ -26,11 +26,16 @@ export const mostQueuedWeight = 16 * 1024 * 1024;
 export class CompactedError extends RaftkvsError {
   /** The earliest revision at which a watch may start. */
   readonly first: number;
+  /** True if the revision is gone because the cluster was recovered. */
+  readonly isRecovery: boolean;
 
-  constructor(needed: number, first: number) {
-    const cause = `the watch needs revision ${needed}, but the history begins at ${first}`;
+  constructor(needed: number, first: number, isRecovery = false) {
+    const cause = isRecovery
+      ? `the cluster was recovered and may have lost writes, so it skips the revisions before ${first}`
+      : `the watch needs revision ${needed}, but the history begins at ${first}`;
     super('RAFTKVS_COMPACTED', `${cause}: read the present state, and watch from its revision on`);
     this.first = first;
+    this.isRecovery = isRecovery;
   }
 }
 
@@ -282,7 +287,7 @@ export class Feed {
     this.latest = Math.max(this.latest, answer.revision);
     if (answer.kind === 'changes') this.distribute(poll, answer);
     // The held request may know that the lost changes were in other ranges. So may a hurried one that came first.
-    else if (manner !== 'hurried' && poll.next === start) this.skipTo(poll, answer.first);
+    else if (manner !== 'hurried' && poll.next === start) this.skipTo(poll, answer);
     for (const listener of [...this.listeners]) listener();
     return answer.kind === 'changes';
   }
@@ -317,12 +322,12 @@ export class Feed {
       });
   }
 
-  /** Ends the members that need a revision before `first`. */
-  private skipTo(poll: Poll, first: number): void {
+  /** Ends the members that need a revision before `first`. See `FoundGap` in the spec for a recovery. */
+  private skipTo(poll: Poll, { first, revision }: ResultOf<'history'>): void {
     const lost = poll.members.items().filter((member) => nextOf(member) < first);
     for (const member of lost) this.leave(member);
     poll.next = Math.max(poll.next, first);
-    this.fail(lost, ({ next }) => new CompactedError(next, first));
+    this.fail(lost, ({ next }) => new CompactedError(next, first, first > revision + 1));
   }
 }
 

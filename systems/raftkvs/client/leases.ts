@@ -143,7 +143,8 @@ export class RenewedLease implements Lease {
           await this.#operations.execute({ op: 'renew', id: this.id, at: timeOfDay(clock) }),
         ] as const;
       });
-      if (isGone(result)) this.#end('has expired, or another client has revoked it');
+      if (isGone(result))
+        this.#end('has expired, or another client has revoked it, or the cluster was recovered');
       if (this.signal.aborted) return;
       requireResult(result, 'lease');
       this.#countFrom(sentMilliseconds);

@@ -4,12 +4,13 @@
  */
 import { showDuration } from '../../shared/duration.ts';
 import { pause } from '../../shared/pause.ts';
-import { codeOf, messageOf } from '../../shared/text.ts';
+import { messageOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
 import { showStored } from '../protocol/bytes.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { plainPut, wholeRange } from '../protocol/operations.ts';
 import type { Comparison, KeyOperation, Operation, Result, ResultOf } from '../protocol/operations.ts';
+import { CompactedError } from './feed.ts';
 import type { Feed } from './feed.ts';
 import { grantLease } from './leases.ts';
 import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
@@ -228,7 +229,11 @@ class Contender implements Lock {
           nextDeletion(feed, key, known + 1, signal),
         );
       } catch (error) {
-        if (codeOf(error) !== 'RAFTKVS_COMPACTED') throw error;
+        if (!(error instanceof CompactedError)) throw error;
+        if (error.isRecovery) {
+          this.#lose('is lost: the cluster was recovered, and may have lost writes', { cause: error });
+          this.lease.abandon();
+        }
       }
       const present = requireResult(await this.#execute({ op: 'get', key }, signal), 'pairs');
       if (present.pairs[0]?.created !== created) return;

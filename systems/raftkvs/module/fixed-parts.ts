@@ -14,7 +14,7 @@ export const repeatedDefinitions: readonly string[] = [
 const freeDefinitions: readonly string[] = ['MaxHistory', 'ModelRequest', 'Keyed', 'KeySet', 'Value1'];
 
 /** The `fixedDigestOf` the spec that the hand-written code agrees with. */
-export const implementedDigest = '2600469adb22';
+export const implementedDigest = '21996df1bbe9';
 
 interface Part {
   readonly span: Span;

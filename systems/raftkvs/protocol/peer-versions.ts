@@ -19,6 +19,9 @@ export const currentFeature = 'raftkvs/4';
 /** Announced by servers that know revisions, batches, leases and watches. */
 export const revisionsFeature = 'raftkvs/5';
 
+/** Announced by servers that skip revisions after a recovery. */
+export const recoveryFeature = 'raftkvs/6';
+
 /** A server of level N announces `raftkvs/N`, besides the features of earlier levels. See RaftLevels.tla. */
 function levelOf(features: readonly string[]): number {
   return Math.max(1, ...features.map((feature) => Number(/^raftkvs\/(\d{1,6})$/u.exec(feature)?.[1] ?? 1)));

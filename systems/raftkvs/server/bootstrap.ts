@@ -11,7 +11,12 @@ import type { ModuleOption } from '../module/option.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
-import { currentFeature, revisionsFeature, versionFeature } from '../protocol/peer-versions.ts';
+import {
+  currentFeature,
+  recoveryFeature,
+  revisionsFeature,
+  versionFeature,
+} from '../protocol/peer-versions.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
@@ -116,7 +121,7 @@ export async function startServer(
       connectionLimit,
       // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
       backoffMilliseconds: config.appendEntriesSendInterval / 2,
-      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature],
+      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature, recoveryFeature],
     },
   };
   const open = (storage: Storage) =>

@@ -89,6 +89,7 @@ export async function runArchetypes(
     joinTimeout: node.timer(heartbeat),
     foundingTimeout: node.timer(foundingMilliseconds(config.leaderElection, circumstances)),
     clock: newClock({ environment: withoutTimeOfDay(environment) }),
+    timeOfDay: newClock({ environment }),
     quota: newImmutableResource(Math.floor(parts.quotaBytes)),
   };
   // A busy leader signals constantly, but only a heartbeat repairs a follower that lost a message.

@@ -37,6 +37,7 @@ import type { ServerMetrics } from './metrics.ts';
 import { ServerNetwork } from './network.ts';
 import { runArchetypes } from './parameters.ts';
 import { Quota } from './quota.ts';
+import { reportRecovery } from './recovery-report.ts';
 import { RequestTimes } from './request-times.ts';
 import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
@@ -272,6 +273,7 @@ export class Server implements RunningServer {
         queueMicrotask(() => this.log.role(state));
         this.quota.forgetLog();
         if (state === 'candidate') this.serverMetrics.electionStarted();
+        if (state === 'leader') queueMicrotask(() => reportRecovery(this.variables, this.parts.logger));
         if (state === 'leader') this.serverMetrics.leadershipWon();
       },
       leader: (leader) =>

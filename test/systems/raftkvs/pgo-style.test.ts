@@ -64,6 +64,20 @@ it('a program needs neither Rank and KeyAt, nor levels in its versions', () => {
   expect([1, 2].map((id) => model().operators.AnnouncedLevel(rt.toValue(versions), id, 2))).toEqual([4, 2]);
 });
 
+it('AServerBecomeLeader keeps its released parameters and constants', () => {
+  const names = raftkvs.AServerBecomeLeader.requiredRefParams.map((name) => name.split('.')[1] as string);
+  const params = { srvId: 1, ...Object.fromEntries(names.map((name) => [name, rt.newDummy(0)])) } as never;
+  const constants = {
+    NumServers: 1,
+    AddedServers: new Set<number>(),
+    ExploreFail: false,
+    Debug: false,
+    LeaderTimeoutReset: true,
+  };
+  expect(names.at(-1)).toBe('learnerVotes');
+  expect(() => raftkvs.newAServerBecomeLeader({ self: 5, constants, params })).not.toThrow();
+});
+
 it('the deprecated names keep the meaning of the first version', () => {
   const iface = rt.newMPCalContextWithoutArchetype(
     first.mpcalModule,

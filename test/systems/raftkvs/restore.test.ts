@@ -55,9 +55,9 @@ describe('a restore', () => {
     for (const id of [2, 1, 3]) await cluster.startServer(id);
     const store = await cluster.connect();
     expect(await store.list()).toEqual(pairs);
-    expect(cluster.statusOf(2).revision).toBe(1);
+    expect(cluster.statusOf(2).revision).toBeGreaterThan(1e14);
     await cluster.settled();
-    await until('the level', () => [1, 3].every((id) => cluster.statusOf(id).featureLevel === 5));
+    await until('the level', () => [1, 3].every((id) => cluster.statusOf(id).featureLevel === 6));
     await cluster.stopServer(2);
     expect(await store.compareAndSet('', 'empty key', 'new', { idempotencyKey: 'first' })).toBe(true);
     const { cluster: name } = await store.backup(join(folder, 'second'));
@@ -92,22 +92,26 @@ describe('a restore', () => {
     await restoreBackup(cluster.config, 1, path);
     for (const server of [1, 2]) await cluster.startServer(server);
     const { operations } = await cluster.open();
-    expect(await operations.execute({ ...wholeRange(everything), revision: 5 })).toEqual(before);
+    const { revision } = await operations.execute({ op: 'history' });
+    expect(await operations.execute({ ...wholeRange(everything), revision: 5 })).toEqual({
+      ...before,
+      revision,
+    });
     expect(await operations.execute({ ...wholeRange(everything), revision: 4 })).toMatchObject({
       error: 'compacted',
     });
     expect(await operations.changes(everything, 5, new AbortController().signal)).toMatchObject({
       kind: 'history',
-      first: 6,
+      first: revision,
     });
     expect(await operations.execute({ op: 'lease', id, withKeys: true })).toMatchObject({
       ttl: 600,
       keys: [bytes],
     });
     await operations.execute({ op: 'grant', id: short, ttl: 600, at: 0 });
-    expect(await operations.execute({ op: 'revoke', id })).toMatchObject({ revision: 6 });
+    expect(await operations.execute({ op: 'revoke', id })).toMatchObject({ revision: revision + 1 });
     await cluster.settled();
-    expect(cluster.statusOf(2)).toMatchObject({ revision: 6, keys: 2, leases: 1 });
+    expect(cluster.statusOf(2)).toMatchObject({ revision: revision + 1, keys: 2, leases: 1 });
   });
 
   it('lets the leases of the backup expire', async (context) => {
@@ -116,7 +120,7 @@ describe('a restore', () => {
     await cluster.startServer(1);
     expect(cluster.statusOf(1)).toMatchObject({ revision: 5, keys: 1, leases: 1 });
     await until('the expiry', () => cluster.statusOf(1).leases === 0);
-    expect(cluster.statusOf(1)).toMatchObject({ revision: 6, keys: 0 });
+    expect(cluster.statusOf(1)).toMatchObject({ keys: 0 });
   });
 
   it('that waits warns against restoring the others, and does not suggest --trust-data', async (context) => {

@@ -1,0 +1,142 @@
+/** "After a recovery" in docs/raftkvs/operations.md, with clients that keep running. */
+import { cpSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { restoreBackup } from '../../../systems/raftkvs/index.ts';
+import type { RaftkvsStore } from '../../../systems/raftkvs/index.ts';
+import { itInBulk, sized } from '../../bulk.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
+import { TestCluster, until, watchedLogger } from './cluster.ts';
+
+useVirtualTime();
+
+const [long, compacted] = [{ ttlSeconds: 600 }, { code: 'RAFTKVS_COMPACTED' }];
+const beside = (cluster: TestCluster, name: string | number): string =>
+  join(dirname(cluster.config.dataDir), `${name}`);
+const write = async (store: RaftkvsStore, value: string): Promise<number> =>
+  (await store.transaction({ then: [{ put: 'key', value }] })).revision;
+
+/** Starts servers on the old copies of their directories, on empty ones, or on those that they have. */
+async function start(cluster: TestCluster, data: 'copy' | 'empty' | 'own', ...ids: number[]): Promise<void> {
+  for (const id of ids) {
+    if (data !== 'own') rmSync(cluster.directoryOf(id), { recursive: true, force: true });
+    if (data === 'copy') cpSync(beside(cluster, id), cluster.directoryOf(id), { recursive: true });
+    await cluster.startServer(id);
+  }
+}
+
+async function trust(cluster: TestCluster, data: 'copy' | 'empty'): Promise<void> {
+  await start(cluster, data, 1);
+  const { incarnation } = cluster.statusOf(1);
+  await cluster.stopServer(1);
+  await cluster.startServer(1, { trustData: incarnation });
+}
+
+async function restore(cluster: TestCluster): Promise<void> {
+  rmSync(cluster.config.dataDir, { recursive: true });
+  await restoreBackup(cluster.config, 1, beside(cluster, 'backup'));
+  await start(cluster, 'own', ...cluster.config.servers.keys());
+}
+
+/** Server 3 has missed the last writes. */
+const remedies: Record<string, (cluster: TestCluster) => Promise<void>> = {
+  'one copy': (cluster) => start(cluster, 'copy', 1).then(() => start(cluster, 'empty', 2, 3)),
+  'a trusted copy': (cluster) => trust(cluster, 'copy').then(() => start(cluster, 'own', 3)),
+  'a trusted empty directory': (cluster) => trust(cluster, 'empty').then(() => start(cluster, 'own', 3)),
+  'a server that continues alone': (cluster) =>
+    trust(cluster, 'copy')
+      .then(() => until('a leader', () => cluster.statusOf(1).leader === 1))
+      .then(() => start(cluster, 'empty', 2, 3)),
+  'copies of all directories': (cluster) => start(cluster, 'copy', 1, 2, 3),
+  'a minority': (cluster) => start(cluster, 'own', 3).then(() => start(cluster, 'empty', 1, 2)),
+  'a backup': restore,
+};
+
+it.for(Object.entries(remedies).slice(0, sized(2, Infinity)))(
+  'a recovery from %s repeats no revision, and ends watches, leases and locks',
+  async ([, remedy], context) => {
+    const cluster = await TestCluster.during(context);
+    const { store: old } = await cluster.open();
+    const kept = await old.lock('kept', long);
+    await write(old, 'saved');
+    await old.backup(beside(cluster, 'backup'));
+    await cluster.settled();
+    await cluster.stopServers();
+    for (const id of [1, 2, 3]) cpSync(cluster.directoryOf(id), beside(cluster, id), { recursive: true });
+    await start(cluster, 'own', 1, 2);
+    await write(old, 'lost');
+    const lost = await old.lock('lost', long);
+    const running = (await old.watch('key')).next().catch((error: unknown) => error);
+    expect([lost.revision, kept.signal.aborted]).toEqual([5, false]);
+    await cluster.stopServers();
+    await remedy(cluster);
+
+    const { store, operations } = await cluster.open();
+    const { revision, pairs } = await store.read('key');
+    expect(pairs).toMatchObject([{ value: 'saved', modified: 3 }]);
+    const next = await store.lock('lost', long);
+    expect(next.revision).toBeGreaterThan(lost.revision);
+    await write(store, 'new');
+    expect(await running).toMatchObject({ code: expect.stringMatching(/COMPACTED|WRONG_CLUSTER/u) });
+    await until('the loss of the locks', () => kept.signal.aborted && lost.signal.aborted);
+    // etcd's clients resume through a new connection, whatever the cluster's name.
+    for (const first of [3, 4, 6])
+      await expect(
+        store.watch('quiet', { start: first }).then((watch) => watch.next()),
+      ).rejects.toMatchObject(compacted);
+    await expect(store.read('key', { revision: 4 })).rejects.toMatchObject(compacted);
+    expect((await (await store.watch('key', { start: revision })).next()).value?.revision).toBe(revision + 2);
+    const renewals = [kept, next].map(({ lease }) =>
+      operations.execute({ op: 'renew', id: lease.id, at: 0 }),
+    );
+    expect(await Promise.all(renewals)).toMatchObject([{ error: 'no lease' }, { kind: 'lease' }]);
+    expect(await store.get(kept.key)).toBe('');
+    await cluster.settled();
+    for (const server of cluster.servers.values()) expect(server.status().revision).toBe(revision + 2);
+  },
+);
+
+it('a backup that is restored twice repeats no revision, and the server says why it jumps', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  await (await cluster.open()).store.backup(beside(cluster, 'backup'));
+  let last = 1;
+  for (const value of ['first', 'second']) {
+    await cluster.stopServers();
+    rmSync(cluster.config.dataDir, { recursive: true });
+    await restoreBackup(cluster.config, 1, beside(cluster, 'backup'));
+    const { logger, warning } = watchedLogger();
+    await cluster.startServer(1, { logger });
+    expect(await warning('recovery')).toContain('Revisions jump ahead');
+    const revision = await write((await cluster.open()).store, value);
+    expect(revision).toBeGreaterThan(last + 1);
+    last = revision;
+  }
+});
+
+async function replaceOneDisk(context: TestContext, servers: number): Promise<void> {
+  const cluster = await TestCluster.during(context, { servers });
+  const { store } = await cluster.open();
+  const lock = await store.lock('job', long);
+  await cluster.stopServers();
+  for (let id = servers; id > 0; id -= 1) await start(cluster, id === 1 ? 'empty' : 'own', id);
+  expect([await write(store, 'next'), lock.signal.aborted]).toEqual([3, false]);
+}
+
+it('one lost disk of two loses no write, and skips no revision', (context) => replaceOneDisk(context, 2));
+itInBulk('nor does one of three', (context) => replaceOneDisk(context, 3));
+
+itInBulk('a snapshot passes the skipped revisions on', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  await (await cluster.open()).store.backup(beside(cluster, 'backup'));
+  await cluster.stopServers();
+  await restore(cluster);
+  const { store } = await cluster.open();
+  for (let count = 0; count < 100; count += 1) await write(store, `${count}`);
+  for (const id of [1, 2]) {
+    await cluster.settled();
+    await cluster.stopServer(id);
+    await start(cluster, 'empty', id);
+  }
+  await expect(store.read('key', { revision: 2 })).rejects.toMatchObject(compacted);
+});
