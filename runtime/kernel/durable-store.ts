@@ -1,6 +1,8 @@
 import { nameNode } from '../tracing/index.ts';
 import { TlaCodecError } from '../tla/index.ts';
 import { Durations } from './activity.ts';
+import { BackgroundWrites } from './background-writes.ts';
+import type { Writing } from './background-writes.ts';
 import { errorOf, reasonOf } from './errors.ts';
 import { FailureSignal } from './failure-signal.ts';
 import type { DurableParticipant, WriteBatch } from './resource.ts';
@@ -34,6 +36,15 @@ interface PendingEffect {
 class CollectedBatch implements WriteBatch {
   readonly operations: StorageOperation[] = [];
   attached: object[] | undefined = undefined;
+  private readonly background: BackgroundWrites;
+
+  constructor(background: BackgroundWrites) {
+    this.background = background;
+  }
+
+  putAhead(key: string, value: Uint8Array): void {
+    this.background.add({ kind: 'put', key, value });
+  }
 
   attach(change: object): void {
     (this.attached ??= []).push(change);
@@ -66,6 +77,7 @@ export class DurableStore {
   /** The time that each batch took to collect, write and sync. */
   readonly syncs = new Durations();
   private readonly scheduler: Scheduler;
+  private readonly background: BackgroundWrites;
   private readonly dirty = new Set<DurableParticipant>();
   private readonly signal = new FailureSignal<DurabilityError>((callback) => this.tell(callback));
   private readonly idleListeners: (() => void)[] = [];
@@ -75,6 +87,7 @@ export class DurableStore {
   private openBatch = 1;
   private syncedBatch = 0;
   private writing = false;
+  private isCollecting = false;
   private writingSinceMilliseconds = 0;
   private flushIsDue = false;
   private closing: Promise<void> | undefined = undefined;
@@ -83,6 +96,11 @@ export class DurableStore {
   constructor(storage: Storage, scheduler: Scheduler) {
     this.storage = storage;
     this.scheduler = scheduler;
+    this.background = new BackgroundWrites(scheduler.environment, {
+      isCollecting: () => this.isCollecting,
+      flush: () => this.startBatch(),
+      fail: (cause) => this.lose(cause),
+    });
     lastSerial += 1;
     this.serial = lastSerial;
     if ('incarnation' in storage) nameNode(scheduler, `disk ${String(storage.incarnation)}`);
@@ -131,6 +149,11 @@ export class DurableStore {
     else this.effects.push({ batch, effect, lost });
   }
 
+  /** For the runtime's resources: writes records that only a later batch makes count. Closing abandons the job. */
+  writeInBackground(job: Writing): void {
+    this.release(() => this.background.start(job));
+  }
+
   /** Resolves when everything registered so far is durable and released; rejects if durability is lost. */
   whenIdle(): Promise<void> {
     if (this.failure !== undefined) return Promise.reject(this.failure);
@@ -154,6 +177,7 @@ export class DurableStore {
   }
 
   private async shutDown(): Promise<void> {
+    this.background.stop();
     try {
       await this.whenIdle();
     } finally {
@@ -163,16 +187,18 @@ export class DurableStore {
   }
 
   private startBatch(): void {
-    if (this.writing || this.failure !== undefined || this.dirty.size === 0) return;
+    if (this.writing || this.failure !== undefined) return;
+    if (this.dirty.size === 0 && !this.background.isFull) return;
     if (this.isClosed) {
       this.end(new DurabilityError('a context writes to a store that is closed; stop it first', undefined));
       return;
     }
-    const batch = new CollectedBatch();
+    const batch = new CollectedBatch(this.background);
     const participants = [...this.dirty];
     this.dirty.clear();
-    this.openBatch += 1;
-    this.writing = true;
+    // No effect waits for a batch that has only background writes.
+    if (participants.length > 0) this.openBatch += 1;
+    this.writing = this.isCollecting = true;
     this.writingSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
     const unfinished: Iterator<void, void>[] = [];
     try {
@@ -197,18 +223,31 @@ export class DurableStore {
       const end = unfinished.length === 0 ? 0 : clock.nowMilliseconds() + collectingMilliseconds;
       for (let rest = unfinished.at(-1); rest !== undefined; rest = unfinished.at(-1)) {
         if (rest.next().done === true) unfinished.pop();
+        else if (this.background.isFull) return this.writeAhead(() => this.completeBatch(batch, unfinished));
         else if (clock.nowMilliseconds() >= end) {
           this.scheduler.environment.defer(() => this.completeBatch(batch, unfinished));
           return;
         }
       }
-      written = this.storage.write(batch.operations, batch.attached);
+      this.isCollecting = false;
+      written = this.storage.write(this.background.before(batch.operations), batch.attached);
     } catch (cause) {
       this.lose(cause);
       return;
     }
     written.then(
       () => this.finishBatch(),
+      (cause: unknown) => this.lose(cause),
+    );
+  }
+
+  /** Writes a part of a large batch, so that it is never in memory as a whole. */
+  private writeAhead(proceed: () => void): void {
+    this.storage.write(this.background.before([])).then(
+      () => {
+        this.writingSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
+        this.scheduler.environment.defer(proceed);
+      },
       (cause: unknown) => this.lose(cause),
     );
   }
@@ -256,6 +295,7 @@ export class DurableStore {
     const effects = this.effects.slice(this.firstEffect);
     this.effects = [];
     this.firstEffect = 0;
+    this.background.stop();
     this.signal.fail(failure);
     for (const effect of effects) this.tell(() => effect.lost?.(failure));
   }

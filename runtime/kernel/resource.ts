@@ -97,6 +97,8 @@ export interface DurableParticipant {
 export interface WriteBatch {
   put(key: string, value: Uint8Array): void;
   delete(key: string): void;
+  /** Like `put`, for a record that means nothing without the batch. It may reach the disk earlier. */
+  putAhead?(key: string, value: Uint8Array): void;
   /** Passes a change to the storage as it is. Only for a storage that knows it. */
   attach?(change: object): void;
 }

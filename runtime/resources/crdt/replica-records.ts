@@ -7,7 +7,7 @@ import { makeTuple, makeTupleFrom, sameValue, toValue, withoutKey } from '../../
 import type { Value } from '../../tla/index.ts';
 import { incarnationOf } from '../durable/identified-storage.ts';
 import { openStructure } from '../durable/persistent-structure.ts';
-import type { StructureRecords } from '../durable/structure-records.ts';
+import type { StoredStructure } from '../durable/stored-structure.ts';
 import { packed } from './replica.ts';
 import type { Position, Replica } from './replica.ts';
 
@@ -30,7 +30,7 @@ export class ReplicaRecords implements DurableParticipant {
   readonly releaseKey: () => void;
   readonly wasOnDisk: boolean;
   private readonly replica: Replica;
-  private readonly records: StructureRecords;
+  private readonly records: StoredStructure;
   /** What the disk has once the current batch is synced. */
   private stored: Value | undefined;
   private log = asFunction(emptyTuple);
@@ -44,7 +44,7 @@ export class ReplicaRecords implements DurableParticipant {
     peers: readonly Value[],
   ): Promise<ReplicaRecords> {
     const create = (
-      records: StructureRecords,
+      records: StoredStructure,
       _: unknown,
       stored: Value | undefined,
       __: unknown,
@@ -66,7 +66,7 @@ export class ReplicaRecords implements DurableParticipant {
     replica: Replica,
     peers: readonly Value[],
     opened: Pick<ReplicaRecords, 'store' | 'releaseKey'> & {
-      records: StructureRecords;
+      records: StoredStructure;
       stored: Value | undefined;
     },
   ) {

@@ -23,7 +23,7 @@ export async function identify(
   directory: string,
   owner: string | undefined,
   aliases: readonly string[] = [],
-): Promise<Identity & { readonly location: Location }> {
+): Promise<Identity & { readonly location: Location; readonly identity: string | undefined }> {
   const [foundOwner, found] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
   const keys = await database.keys({ limit: 3 }).all();
   const hasData = keys.some((key) => key !== ownerKey && key !== incarnationKey);
@@ -48,7 +48,7 @@ export async function identify(
       incarnationKey,
       [identity.incarnation, identity.origin, ...location.record()].join('\n'),
     );
-  return { ...identity, location };
+  return { ...identity, location, identity: foundOwner ?? owner };
 }
 
 export function setOwner(database: Database, owner: string): Promise<void> {

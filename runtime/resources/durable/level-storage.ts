@@ -23,6 +23,8 @@ const operationsPerTurn = 1_000;
 const synced = { sync: true, keyEncoding: 'utf8', valueEncoding: 'view' } as const;
 /** The library spreads each operation over a copy of these. That is five times as fast if it adds no field. */
 const syncedBatch = { ...synced, type: 'del', key: '', value: undefined } as const;
+/** By default, a scan makes a trip to LevelDB's thread for each 16 KiB. */
+const largeChunks = { highWaterMarkBytes: 1 << 20 };
 
 /** Gets that share one trip to LevelDB's thread, which costs more than a lookup. */
 interface Gets {
@@ -44,6 +46,8 @@ export interface LevelStorageOptions {
 export class LevelStorage implements IdentifiedStorage {
   readonly incarnation: string;
   readonly origin: IdentifiedStorage['origin'];
+  /** The identity that it had on opening. */
+  readonly identity: string | undefined;
   /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
   readonly interrupted: string | undefined;
   private readonly database: Database;
@@ -60,11 +64,15 @@ export class LevelStorage implements IdentifiedStorage {
   constructor(
     database: Database,
     directory: string,
-    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & { readonly location: Location },
+    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & {
+      readonly location: Location;
+      readonly identity?: string | undefined;
+    },
   ) {
     this.database = database;
     this.directory = directory;
     this.incarnation = found.incarnation;
+    this.identity = found.identity;
     this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.location = found.location;
@@ -130,11 +138,11 @@ export class LevelStorage implements IdentifiedStorage {
   private async scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
-    const iterator = this.database.iterator({ ...(range ?? { gte: wanted }), values });
+    const bounds = range ?? { gte: wanted, lt: endOf(wanted) };
+    const iterator = this.database.iterator({ ...bounds, values, ...largeChunks });
     try {
-      // Without values, a chunk could reach far beyond the prefix.
-      for (let size = 8; ; size = Math.min(2 * size, 1000)) {
-        const chunk = await iterator.nextv(size);
+      for (;;) {
+        const chunk = await iterator.nextv(operationsPerTurn);
         for (const [key, value] of chunk) {
           if (!key.startsWith(wanted)) return inKeyOrder(found);
           found.push([key.slice(dataPrefix.length), value]);

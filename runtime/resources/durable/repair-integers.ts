@@ -2,6 +2,7 @@ import type { Storage, StorageOperation } from '../../kernel/environment.ts';
 import { requireValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { keyPrefixes, openRecord, sealRecord } from './durable-record.ts';
+import { pagesMark } from './stored-structure.ts';
 
 /**
  * Replaces the integers beyond 2^53 - 1 in all persistent values, logs and structures. Versions that did not check
@@ -18,6 +19,7 @@ export async function repairStoredIntegers(
   const batch: StorageOperation[] = [];
   for (const prefix of Object.values(keyPrefixes)) {
     for (const [key, record] of await storage.entries(prefix)) {
+      if (key.endsWith(pagesMark)) continue;
       let replaced = 0;
       const value = openRecord(key, record, (integer) => {
         replaced += 1;

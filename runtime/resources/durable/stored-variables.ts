@@ -4,7 +4,7 @@ import { corrupt, escapedName, keyPrefixes, openRecord, unescapedName } from './
 import { archetypePrefix } from './durable-state.ts';
 import type { StorageReader } from './level-reader.ts';
 import { SpreadVariables } from './spread-variables.ts';
-import { recoverStructure } from './structure-records.ts';
+import { loadStructure } from './stored-structure.ts';
 
 export interface StoredVariable {
   readonly name: string;
@@ -31,7 +31,7 @@ async function* namesIn(
 }
 
 async function structureAt(prefix: string, storage: StorageReader): Promise<Value> {
-  return (await recoverStructure(prefix, storage)).value as Value;
+  return (await loadStructure(prefix, storage)).value as Value;
 }
 
 /** Lists the durable archetypes. `read` gives the value of a `StoredState`. */

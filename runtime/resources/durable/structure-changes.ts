@@ -4,7 +4,10 @@ import { TlaRecord } from '../../tla/functions/record.ts';
 import { changesBetween } from '../../tla/functions/function-changes.ts';
 import type { NextChange } from '../../tla/functions/function-changes.ts';
 
-/** A function or record larger than this is stored element by element. Everything else is stored whole. */
+/**
+ * A function or record larger than this is stored element by element. Everything else is stored whole. Stored pages rely
+ * on that division, so neither this limit nor `bytesOf` may change.
+ */
 const largestWholeBytes = 1024;
 const bytesPerValue = 8;
 
@@ -118,13 +121,13 @@ export function growthBy(edit: Edit): number {
 }
 
 /** The function, if its elements are stored one by one. */
-function storedByElement(value: Value, bytes = bytesOf(value)): TlaFunctionLike | undefined {
+export function storedByElement(value: Value, bytes = bytesOf(value)): TlaFunctionLike | undefined {
   if (!isFunctionLike(value) || value.size === Infinity) return undefined;
   return bytes > largestWholeBytes ? value.evaluated() : undefined;
 }
 
 /** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
-function bytesOf(value: Value): number {
+export function bytesOf(value: Value): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
   if (typeof value !== 'object') return bytesPerValue;
   if (value instanceof TlaRecord) return bytesOfRecord(value);

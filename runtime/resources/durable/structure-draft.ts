@@ -1,6 +1,6 @@
-import { compare, isFunctionLike, TlaFunction, ValueMap } from '../../tla/index.ts';
+import { compare, isFunctionLike, ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { ARRAY_LIMIT, canonicalFunction } from '../../tla/functions/function.ts';
+import { loadedFunction, SharedKeys } from './loaded-values.ts';
 import { rootKey } from './structure-changes.ts';
 import type { Path } from './structure-changes.ts';
 
@@ -80,11 +80,7 @@ export class DraftFunction {
       add(key, this.contents[position]);
     }
     for (const { key, content } of others.slice(next)) add(key, content);
-    const result = canonicalFunction(keys, values);
-    // Build the tree now, so that the first section to update a large function is not delayed. The arrays can go.
-    return result instanceof TlaFunction && result.size > ARRAY_LIMIT
-      ? TlaFunction.ofTree(result.tree)
-      : result;
+    return loadedFunction(keys, values);
   }
 
   /** Moves to a key in the sorted array, and returns false if it is absent. Gallops forward from the last lookup. */
@@ -110,6 +106,7 @@ export class DraftFunction {
 
 /** Rebuilds a value by applying edits in the order they were stored. */
 export class StructureDraft {
+  readonly keys = new SharedKeys();
   private readonly root = new DraftFunction();
 
   /** The function at a path. */

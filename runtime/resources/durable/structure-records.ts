@@ -11,13 +11,13 @@ import type { DraftFunction } from './structure-draft.ts';
 
 const numberDigits = 16;
 /** The maximum number of edits in a group. Longer tuples are slow to build. */
-const largestGroup = 64;
+export const largestGroup = 64;
 /** A copy starts when the records exceed `copyFactor` times the size of the value, plus `copyAfterBytes`. */
 const copyFactor = 1.5;
 /** Bytes that are copied for each byte of changes. */
 const copiedPerChanged = 2;
 /** The estimated overhead of a record's key and header. */
-const bytesPerRecord = 128;
+export const bytesPerRecord = 128;
 
 /** CRDTs and tests use smaller sizes. */
 export interface RecordSizes {
@@ -26,9 +26,14 @@ export interface RecordSizes {
   /** The least that a batch adds to a copy. Default: a full record. */
   readonly copyStepBytes?: number;
   readonly deletedPerBatch: number;
+  readonly pageBytes?: number;
 }
 
-const usualSizes: RecordSizes = { fullRecordBytes: 1 << 15, copyAfterBytes: 1 << 13, deletedPerBatch: 256 };
+export const usualSizes: RecordSizes = {
+  fullRecordBytes: 1 << 15,
+  copyAfterBytes: 1 << 13,
+  deletedPerBatch: 256,
+};
 
 /**
  * Bookkeeping for the whole structure. Every record has a header, and the last one is authoritative. Sizes are
@@ -50,7 +55,7 @@ interface Header {
 }
 
 /**
- * The disk layout of a large value: numbered records of edits, which rebuild the value when applied in order. Each
+ * The disk layout of a small structure: numbered records of edits, which rebuild the value when applied in order. Each
  * batch appends its changes.
  *
  * Periodically all elements are copied, a few per batch, and the records before the copy are deleted. So disk use and
@@ -79,6 +84,16 @@ export class StructureRecords {
     this.header = header;
     this.oldest = oldest;
     this.next = next;
+  }
+
+  /** The estimated size of the records that a recovery reads. */
+  get storedBytes(): number {
+    return this.header.storedBytes;
+  }
+
+  /** The keys of all its records. */
+  keys(): string[] {
+    return Array.from({ length: this.next - this.oldest }, (_, at) => keyOf(this.prefix, this.oldest + at));
   }
 
   /** Adds the operations that change the stored value from `before` to `after`. Yields after each full record. */
@@ -158,7 +173,7 @@ export class StructureRecords {
   }
 }
 
-function keyOf(prefix: string, number: number): string {
+export function keyOf(prefix: string, number: number): string {
   return prefix + String(number).padStart(numberDigits, '0');
 }
 
@@ -304,18 +319,19 @@ function apply(
     const [path, keys, values, removed] = partsOf(key, group, 4).map((part) => partsOf(key, part));
     if (path === undefined || keys === undefined || values?.length !== keys.length) throw malformed(key);
     const holder = draft.at(path);
-    for (const [position, element] of keys.entries()) set(holder, element, values[position] as Value);
+    for (const [position, element] of keys.entries())
+      set(holder, draft.keys.of(element), values[position] as Value);
     for (const element of removed ?? []) holder.delete(element);
   }
 }
 
 /** Returns the elements of a tuple, checking its length if `count` is given. */
-function partsOf(key: string, value: Value | undefined, count?: number): readonly Value[] {
+export function partsOf(key: string, value: Value | undefined, count?: number): readonly Value[] {
   if (value === undefined || !isTuple(value) || value.length !== (count ?? value.length))
     throw malformed(key);
   return (value as TlaTuple).toArray();
 }
 
-function malformed(key: string): Error {
+export function malformed(key: string): Error {
   return corrupt(`the record ${key} holds no edits of a structure`);
 }

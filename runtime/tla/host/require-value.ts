@@ -105,6 +105,11 @@ export function inspectParts(value: TlaObject, place: string, enclosingLevels: n
     new Inspection(place, enclosingLevels).heightOf(value);
 }
 
+/** For a large function that the runtime has built from decoded parts. The encoder still guards its depth. */
+export function spareInspection(value: TlaFunctionLike): void {
+  if (value.size >= REMEMBERED_FROM_PARTS) heights.set(value, 1);
+}
+
 /** Most requests are records of booleans, integers and strings. They need no paths or heights. */
 function isFlatRecord(value: TlaObject): boolean {
   if (!(value instanceof TlaRecord) || typeof value.kind !== 'number') return false;
