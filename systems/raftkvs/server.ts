@@ -90,7 +90,6 @@ async function main(values: FlagValues): Promise<number> {
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
-  limitGarbage();
   const server = await startServer(config, id, {
     logger,
     module,
@@ -101,6 +100,7 @@ async function main(values: FlagValues): Promise<number> {
     },
     trustData: values.text('trust-data'),
   });
+  limitGarbage();
   tuneEngine();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }

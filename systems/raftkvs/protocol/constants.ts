@@ -36,7 +36,7 @@ const firstMaxAppendEntries = 128;
 const maxApply = 256;
 
 /** The number of client sessions kept in a snapshot. Sessions used since the previous snapshot are always kept. */
-const maxSessions = 10_000;
+export const maxSessions = 10_000;
 
 /** The constants of both versions of the specification. Those that only models read need no value. */
 function commonConstants(config: RaftkvsConfig) {

@@ -1,6 +1,7 @@
 import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { Clock, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
+import { maxSessions } from '../protocol/constants.ts';
 import { sizeOfEntry } from '../protocol/portions.ts';
 import type { MemoryBudget } from './memory.ts';
 
@@ -9,12 +10,15 @@ const keptShare = 0.25;
 /** The log is no longer held for a follower that makes no progress for this long. */
 const patienceMilliseconds = 5_000;
 /**
- * A snapshot is one write to the disk, and the process keeps the memory that its largest write took. Waiting saves the
- * writing of overwritten values, but not that of new keys.
+ * A restart applies the entries after the snapshot again, which is far slower than loading it. So a snapshot comes early,
+ * and keeps the log, after so many new keys or this share of the longest log. Waiting saves only the writing of
+ * overwritten values.
  */
-const mostNewKeys = 1_000;
+const mostNewKeys = 10_000;
+const replayedShare = 0.1;
+const leastReplayedEntries = 2_000;
 
-/** A server stores no entries while it writes a large snapshot. With different limits, a majority seldom waits at once. */
+/** A large snapshot takes up to half of a server's time. With different limits, a majority is seldom slow at once. */
 export function staggered(budget: MemoryBudget, server: number): MemoryBudget {
   return { ...budget, logBytes: budget.logBytes * (1 - ((server - 1) % 5) / 16) };
 }
@@ -37,6 +41,9 @@ export class CompactionPolicy extends Gauge {
   private start = 0;
   /** Prefix sums of entry sizes from index `start`, with an arbitrary origin. */
   private sums = [0];
+  /** The length of the log after the last snapshot. */
+  private keptEntries = 0;
+  private sessions = 0;
   private keys = 0;
   /** The least number of keys since the last snapshot. */
   private fewestKeys = Infinity;
@@ -55,7 +62,7 @@ export class CompactionPolicy extends Gauge {
     if (start !== this.start || entries.length < this.sums.length - 1) {
       const kept = this.sums.slice(start - this.start, start - this.start + entries.length + 1);
       this.sums = kept.length === 0 ? [0] : kept;
-      if (start !== this.start) this.fewestKeys = Infinity;
+      if (start !== this.start) [this.fewestKeys, this.keptEntries] = [Infinity, entries.length];
       this.start = start;
       this.show(undefined);
     }
@@ -63,11 +70,13 @@ export class CompactionPolicy extends Gauge {
     while (sums.length <= entries.length) {
       sums.push((sums.at(-1) as number) + sizeOfEntry(entries.at(sums.length - 1) as Value));
     }
-    if (this.reading === undefined) this.decide();
+    // The log grows while a snapshot is written.
+    this.decide();
   }
 
-  /** Call with the number of keys in every committed state machine. */
-  observeKeys(count: number): void {
+  /** Call with the numbers of keys and sessions in every committed state machine. */
+  observeKeys(count: number, sessions = 0): void {
+    this.sessions = sessions;
     this.keys = count;
     this.fewestKeys = Math.min(this.fewestKeys, count);
   }
@@ -110,11 +119,16 @@ export class CompactionPolicy extends Gauge {
     const length = this.sums.length - 1;
     const bytes = this.bytesBehind(0);
     const hasGrown = this.keys - this.fewestKeys >= mostNewKeys && length > 0;
-    if (length < this.longestLogEntries && bytes < this.budget.logBytes && !hasGrown) return;
+    const isStale =
+      length - this.keptEntries >= Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
+    // Surplus sessions end if they are idle between two snapshots.
+    const isEarly = (hasGrown || isStale) && this.sessions <= maxSessions;
+    if (length < this.longestLogEntries && bytes < this.budget.logBytes && !isEarly) return;
     const free = bytes < this.budget.heldLogBytes ? this.firstNeeded() - this.start : length;
     // A snapshot that frees little would soon be followed by the next.
     if (free < length / 2) return;
-    let dropped = Math.max(1, length - Math.floor(keptShare * this.longestLogEntries));
+    const offered = this.reading === undefined ? 1 : (this.reading as number) - this.start;
+    let dropped = Math.max(offered, length - Math.floor(keptShare * this.longestLogEntries));
     while (this.bytesBehind(dropped) > keptShare * this.budget.logBytes) dropped += 1;
     this.show(this.start + Math.min(dropped, free));
   }

@@ -1,5 +1,5 @@
 import { asFunction, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
-import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
+import type { Environment, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { noLease } from '../protocol/operations.ts';
 import { changesData, commandsByType } from '../protocol/request-kinds.ts';
@@ -11,6 +11,12 @@ const pairOverheadBytes = 250;
 /** A lease with its deadline, and each key's place in it. */
 const leaseBytes = 500;
 const attachmentBytes = 150;
+/** A key is in up to four tables, which may each have a copy of it. Its bytes beyond these count twice. */
+const shortKeyBytes = 128;
+/** So many changes are measured in about a millisecond. */
+const changesPerSlice = 500;
+/** Fewer pairs are quick to measure at any time. */
+const leastFollowedPairs = 20_000;
 
 /** V8 may store text with two bytes a character, unless it is all ASCII. */
 function bytesOfText(text: string): number {
@@ -18,9 +24,9 @@ function bytesOfText(text: string): number {
 }
 
 export function bytesOfPair(key: Value, value: Value | undefined): number {
-  return value === undefined
-    ? 0
-    : pairOverheadBytes + bytesOfText(key as string) + bytesOfText(value as string);
+  if (value === undefined) return 0;
+  const keyBytes = bytesOfText(key as string);
+  return pairOverheadBytes + keyBytes + Math.max(0, keyBytes - shortKeyBytes) + bytesOfText(value as string);
 }
 
 export function bytesOfLeases(leases: number, attachedKeys: number): number {
@@ -34,7 +40,7 @@ function mostGrowthOf(request: Value): number {
   const inner = value === undefined || value === '' ? operationsIn(fields) : undefined;
   if (inner !== undefined) return inner.reduce((sum: number, operation) => sum + mostGrowthOf(operation), 0);
   if (value === undefined) return fields.get('op') === 'grant' ? leaseBytes : 0;
-  return pairOverheadBytes + attachmentBytes + 2 * ((fields.get('key') as string).length + value.length);
+  return pairOverheadBytes + attachmentBytes + 2 * (2 * (fields.get('key') as string).length + value.length);
 }
 
 /** The operations of a batch, or those of both lists of a transaction. */
@@ -99,6 +105,8 @@ export class Quota extends Gauge {
   private readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
   private measured: TlaFunctionLike = asFunction(emptyTuple);
   private measuredBytes = 0;
+  /** The changes that lead to `measured`, and that `measuredBytes` still lacks. */
+  private uncounted: ReturnType<typeof changesBetween> | undefined = undefined;
   /** The size of the data after the entries up to `boundIndex` is at most this. */
   private boundBytes = 0;
   private boundIndex = -1;
@@ -114,11 +122,9 @@ export class Quota extends Gauge {
   /** The size of the applied data. The time depends on the number of changes since the last call. */
   measure(): number {
     const machine = this.variables.sm.value;
-    const data = asFunction(fieldOf(machine, 'data'));
-    const next = changesBetween(this.measured, data);
-    for (let change = next(); change !== undefined; change = next())
-      this.measuredBytes += bytesOfPair(change.key, change.after) - bytesOfPair(change.key, change.before);
-    this.measured = data;
+    this.count(Infinity);
+    this.turnToPresent();
+    this.count(Infinity);
     return this.measuredBytes + bytesOfLeases(leasesOf(machine).size, countLeasedKeys(machine));
   }
 
@@ -127,9 +133,20 @@ export class Quota extends Gauge {
     return this.boundIndex >= 0 && this.boundBytes >= this.limitBytes;
   }
 
-  /** Call after a snapshot. The data that were measured last stay in memory, which is tolerated up to `bytes`. */
-  releaseBeyond(bytes: number): void {
-    if (this.measuredBytes > bytes) this.measure();
+  /**
+   * Measures a large store in slices, so that `measure` has little left to do. That also frees the data that were measured
+   * last, which are tolerated up to `bytes`.
+   */
+  follow(environment: Pick<Environment, 'defer'>, bytes: number): void {
+    const isSmall =
+      Math.max(this.measured.size, this.data.size) < leastFollowedPairs && this.measuredBytes <= bytes;
+    if (isSmall || this.uncounted !== undefined) return;
+    const slice = (): void => {
+      this.count(changesPerSlice);
+      if (this.uncounted !== undefined) environment.defer(slice);
+    };
+    this.turnToPresent();
+    environment.defer(slice);
   }
 
   /** Call when the server's role changes, because a follower's entries may be replaced. */
@@ -149,6 +166,27 @@ export class Quota extends Gauge {
     return (
       this.boundBytes >= this.limitBytes && (this.exactAt === committed || this.isExactlyFull(log, committed))
     );
+  }
+
+  private get data(): TlaFunctionLike {
+    return asFunction(fieldOf(this.variables.sm.value, 'data'));
+  }
+
+  private turnToPresent(): void {
+    const { data } = this;
+    // After a large delete, the rest is quicker to count.
+    if (2 * data.size < this.measured.size) [this.measured, this.measuredBytes] = [emptyTuple, 0];
+    this.uncounted = changesBetween(this.measured, data);
+    this.measured = data;
+  }
+
+  private count(mostChanges: number): void {
+    for (let counted = 0; counted < mostChanges && this.uncounted !== undefined; counted += 1) {
+      const change = this.uncounted();
+      if (change === undefined) this.uncounted = undefined;
+      else
+        this.measuredBytes += bytesOfPair(change.key, change.after) - bytesOfPair(change.key, change.before);
+    }
   }
 
   /** Treats a repeated request like a new one. The next measurement corrects that. */

@@ -2,30 +2,35 @@ import { asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { LevelStorage, Storage, Value } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 
-/** Earlier releases quote it when they refuse the directory, so it carries the remedy. */
-export function markedIdentity(identity: string): string {
-  return `${identity}, with revisions: keep this directory, and start version 0.2.0 or later`;
-}
+/** Suffixes of a directory's identity. Earlier releases quote them when they refuse it, so they carry the remedy. */
+export const marks = [
+  ', with revisions: keep this directory, and start version 0.2.0 or later',
+  ', in the format of level 6: keep this directory, and start version 0.3.0 or later',
+] as const;
+
+/** The level of features that each mark stands for, from this one on. */
+const firstMarkedLevel = 5;
 
 const { NeedsRevisions } = model().operators;
 
 /**
  * A release without revisions would skip the entries that need them, and serve wrong data. So a directory gets another
- * identity before such an entry or snapshot is written to it.
+ * identity before such an entry or snapshot is written to it, and again before it gets anything of level 6.
  */
 export class RevisionsMark {
-  private readonly disk: Storage & Partial<Pick<LevelStorage, 'setIdentity'>>;
+  private readonly disk: Storage & Partial<Pick<LevelStorage, 'identity' | 'setIdentity'>>;
   private readonly identity: string;
-  private isSet = false;
+  private level: number;
 
   constructor(disk: Storage, identity: string) {
     this.disk = disk;
     this.identity = identity;
+    this.level = firstMarkedLevel + marks.findIndex((mark) => this.disk.identity === identity + mark);
   }
 
   /** Call when a section commits a log. The disk gets its entries only afterwards. */
   observeLog(log: Value, before: Value): void {
-    if (this.isSet) return;
+    if (this.level >= firstMarkedLevel) return;
     const [entries, earlier] = [asTuple(fieldOf(log, 'entries')), asTuple(fieldOf(before, 'entries'))];
     const shift = (fieldOf(log, 'index') as number) - (fieldOf(before, 'index') as number);
     for (let position = entries.length - 1; position >= 0; position -= 1) {
@@ -35,10 +40,11 @@ export class RevisionsMark {
     }
   }
 
-  set(): void {
-    if (this.isSet) return;
-    this.isSet = true;
+  /** Never lowers the mark. */
+  set(level: 5 | 6 = firstMarkedLevel): void {
+    if (this.level >= level) return;
+    this.level = level;
     // A failure also fails the storage, and with it every later write.
-    this.disk.setIdentity?.(markedIdentity(this.identity)).catch(() => undefined);
+    this.disk.setIdentity?.(`${this.identity}${marks[level - firstMarkedLevel]}`).catch(() => undefined);
   }
 }

@@ -291,11 +291,13 @@ export class Server implements RunningServer {
       log: (log, before) => {
         compaction.observeLog(log);
         revisionsMark.observeLog(log, before);
-        if (fieldOf(log, 'index') !== fieldOf(before, 'index'))
-          queueMicrotask(() => this.quota.releaseBeyond(this.parts.budget.logBytes));
+        if (fieldOf(log, 'index') !== fieldOf(before, 'index')) queueMicrotask(() => this.followUsage());
       },
       sm: (sm, before) => {
-        compaction.observeKeys(asFunction(fieldOf(sm, 'data')).size);
+        compaction.observeKeys(
+          asFunction(fieldOf(sm, 'data')).size,
+          asFunction(fieldOf(sm, 'sessions')).size,
+        );
         if (revisionOf(before) !== undefined || revisionOf(sm) === undefined) return;
         // A snapshot may bring them without an entry.
         revisionsMark.set();
@@ -372,6 +374,10 @@ export class Server implements RunningServer {
     this.reportUsage();
   }
 
+  private followUsage(): void {
+    this.quota.follow(this.parts.node.environment, this.parts.budget.logBytes);
+  }
+
   private reportUsage(): void {
     this.log.usage(this.quota.measure(), this.quota.limitBytes);
   }
@@ -386,6 +392,7 @@ export class Server implements RunningServer {
     this.log.followers(this.checkup.followers());
     if (this.security.review()) this.network.describer.announce();
     if (this.quota.wasFull) this.reportUsage();
+    else this.followUsage();
     const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
     for (const { id, mailboxAddr } of others)
       if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);

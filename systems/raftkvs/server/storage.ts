@@ -21,16 +21,18 @@ import type {
 } from 'mpcal-ts/runtime';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import { NodeIds } from '../config/node-ids.ts';
 import { RaftkvsError } from '../errors.ts';
 import { logConcat, logDrop, logPop, logReset } from '../protocol/constants.ts';
 import { emptySnapshot } from '../protocol/members.ts';
+import { loggedLevel } from '../protocol/peer-versions.ts';
 import { nil } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
 import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
-import { markedIdentity, RevisionsMark } from './revisions-mark.ts';
+import { marks, RevisionsMark } from './revisions-mark.ts';
 
 /** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
@@ -80,23 +82,37 @@ export async function openServerNode(
       directory === undefined
         ? newMemoryStorage()
         : await (environment.simulation?.openStorage(directory) ??
-            openLevelStorage(directory, { identity, aliases: [markedIdentity(identity)] }));
+            openLevelStorage(directory, { identity, aliases: marks.map((mark) => identity + mark) }));
     node = await open(disk);
     const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, disk.incarnation);
     const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
-    const recovered = await recover(disk, exchanges, node.store as DurableStore, config.numServers);
     const revisionsMark = new RevisionsMark(disk, identity);
+    const store = node.store as DurableStore;
+    const snapshot = newPersistentStructure('snapshot', store, emptySnapshot(config.numServers), {
+      backgroundWriter: new NodeIds(config.numServers).takeSnapshot(server),
+      allowsPages: (value) => allowPages(value, revisionsMark),
+    });
+    const recovered = await recover(disk, exchanges, store, snapshot);
     return { node, storage: { directory, memberNote, revisionsMark, ...recovered } };
   } catch (error) {
     await node?.close();
     if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
       const remedy = 'If you changed numServers, change it back, and list new servers under addedServers';
       // The mark's remedy is meant for earlier releases.
-      const problem = messageOf(error).replace(markedIdentity(''), '');
+      const problem = marks.reduce((text: string, mark) => text.replace(mark, ''), messageOf(error));
       throw new RaftkvsError('RAFTKVS_CANNOT_START', `${problem}. ${remedy}`, { cause: error });
     }
     throw startFailure(error, `the data directory ${directory ?? ''}`);
   }
+}
+
+const pagesLevel = 6;
+
+/** A server can be rolled back until all members are upgraded. A restored snapshot, at index 1, has no level yet. */
+function allowPages(snapshot: Value, mark: RevisionsMark): boolean {
+  if (loggedLevel(fieldOf(snapshot, 'sm')) < pagesLevel && fieldOf(snapshot, 'index') !== 1) return false;
+  mark.set(pagesLevel);
+  return true;
 }
 
 type OpenStorage = IdentifiedStorage & { readonly interrupted?: string | undefined };
@@ -105,7 +121,7 @@ async function recover(
   storage: OpenStorage,
   exchanges: number | undefined,
   store: DurableStore,
-  numServers: number,
+  openingSnapshot: Promise<PersistentStructure>,
 ): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'revisionsMark'>> {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
@@ -114,8 +130,7 @@ async function recover(
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
     newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
-    // All its contents have been in the log or in a message. Checking them would hold up the heartbeats.
-    newPersistentStructure('snapshot', store, emptySnapshot(numServers), { checksWrites: false }),
+    openingSnapshot,
     newPersistentValue('cluster', store, ''),
     // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
     newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),

@@ -50,12 +50,24 @@ it('the log is held for a follower only while it makes progress', () => {
   expect(policy.upTo(0, 201)).toBe(176);
 });
 
+it('a restart has at most 2,000 entries to apply again, unless sessions would end for that', () => {
+  const policy = new Policy(20_000, memoryBudget(2 ** 32), new ManualClock());
+  expect([policy.upTo(7, 5_000), policy.upTo(7, 6_999), policy.upTo(7, 7_000)]).toEqual([
+    undefined,
+    undefined,
+    2_007,
+  ]);
+  expect(policy.upTo(7, 7_100)).toBe(2_107);
+  policy.observeKeys(0, 10_001);
+  expect([policy.upTo(2_107, 5_000), policy.upTo(2_107, 19_999)]).toEqual([undefined, undefined]);
+});
+
 it('many new keys bring a snapshot forward, which keeps the log', () => {
   const policy = new Policy(100, memoryBudget(2 ** 32), new ManualClock());
   const upTo = (keys: number, index: number, length: number): Value | undefined => {
     policy.observeKeys(keys);
     return policy.upTo(index, length);
   };
-  expect([upTo(5_000, 0, 10), upTo(5_999, 0, 11), upTo(6_000, 0, 12)]).toEqual([undefined, undefined, 1]);
-  expect([upTo(6_000, 1, 11), upTo(6_001, 1, 12), upTo(7_001, 1, 30)]).toEqual([undefined, undefined, 6]);
+  expect([upTo(5_000, 0, 10), upTo(14_999, 0, 11), upTo(15_000, 0, 12)]).toEqual([undefined, undefined, 1]);
+  expect([upTo(15_000, 1, 11), upTo(15_001, 1, 12), upTo(25_001, 1, 30)]).toEqual([undefined, undefined, 6]);
 });
