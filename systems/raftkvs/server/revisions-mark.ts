@@ -30,13 +30,15 @@ export class RevisionsMark {
 
   /** Call when a section commits a log. The disk gets its entries only afterwards. */
   observeLog(log: Value, before: Value): void {
-    if (this.level >= firstMarkedLevel) return;
+    if (this.level > firstMarkedLevel) return;
     const [entries, earlier] = [asTuple(fieldOf(log, 'entries')), asTuple(fieldOf(before, 'entries'))];
     const shift = (fieldOf(log, 'index') as number) - (fieldOf(before, 'index') as number);
     for (let position = entries.length - 1; position >= 0; position -= 1) {
       const [entry, former] = [entries.valueAt(position), position + shift];
       if (former >= 0 && former < earlier.length && entry === earlier.valueAt(former)) return;
-      if (NeedsRevisions(fieldOf(entry, 'cmd')) === true) this.set();
+      const command = fieldOf(entry, 'cmd');
+      if (fieldOf(command, 'type') === 'skip') this.set(6);
+      else if (this.level < firstMarkedLevel && NeedsRevisions(command) === true) this.set();
     }
   }
 
