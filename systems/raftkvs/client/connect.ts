@@ -16,7 +16,7 @@ import { textOf } from '../protocol/bytes.ts';
 import { constantsOf, withoutSizes } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { list, listPage, notTextRemedy } from '../protocol/listing.ts';
+import { notTextRemedy } from '../protocol/listing.ts';
 import type { ListOptions, Page } from '../protocol/listing.ts';
 import { isReadOnly } from '../protocol/operations.ts';
 import type { Operations, Result } from '../protocol/operations.ts';
@@ -32,6 +32,9 @@ import { LongPolls } from './feed-polls.ts';
 import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
+import { list, listPage } from './lists.ts';
+import { Fallback } from './older-commands.ts';
+import type { Ask } from './older-commands.ts';
 import { checkConnect } from './options.ts';
 import { Packer } from './packer.ts';
 import { revokeAll } from './parting.ts';
@@ -207,10 +210,14 @@ export async function openConnection(
   };
   const gate = new UpgradeGate(lanes.servers);
   const submit = (request: Request): Promise<Answer | Failure> => gate.pass(request, send);
+  const ask: Ask = async (request) => {
+    checkRequest(request);
+    return requireAnswer(request, await submit(request));
+  };
   const waiters = new Set<string>();
   let closing: Promise<void> | undefined;
   const client: RaftkvsClient = {
-    ...methods(listed, submit),
+    ...methods(listed, ask),
     status: () => lanes.servers.status(ended.signal),
     backup: async (path, backupOptions) => {
       requireUpgrade(await lanes.servers.findOld());
@@ -225,12 +232,15 @@ export async function openConnection(
     },
   };
   const polls = new LongPolls(lanes, gate, environment, ended.signal);
+  const execute: Operations['execute'] = async (operation, once) => {
+    const type = once === undefined && isReadOnly(operation) ? 'query' : 'batch';
+    const request: Request = { type, key: '', ops: [operation], once };
+    return requireAnswer(request, await submit(request)).results[0] as Result;
+  };
+  const fallback = new Fallback(ask, environment.clock, () => lanes.servers.hasRevisions);
   const operations: Operations = {
-    execute: async (operation, once) => {
-      const type = once === undefined && isReadOnly(operation) ? 'query' : 'batch';
-      const request: Request = { type, key: '', ops: [operation], once };
-      return requireAnswer(request, await submit(request)).results[0] as Result;
-    },
+    execute: (operation, once, older) =>
+      older === undefined ? execute(operation, once) : fallback.run(() => execute(operation, once), older),
     changes: (...poll) => polls.changes(...poll),
   };
   const feed = new Feed(operations, ended.signal);
@@ -255,12 +265,8 @@ function requireUpgrade(old: number | undefined): void {
 /** Builds the client's methods on top of one function that sends requests. */
 function methods(
   listed: RaftkvsConfig['servers'],
-  submit: (request: Request) => Promise<Answer | Failure>,
+  ask: Ask,
 ): Omit<RaftkvsClient, 'status' | 'backup' | 'close'> {
-  const ask = async (request: Request): Promise<Answer> => {
-    checkRequest(request);
-    return requireAnswer(request, await submit(request));
-  };
   return {
     get: async (key) => {
       const { ok, value } = await ask({ type: 'get', key });

@@ -1,10 +1,10 @@
 import type { Environment } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import { sizeOfOperation } from '../protocol/operation-checks.ts';
-import { plainPut } from '../protocol/operations.ts';
 import type { Operation, Result } from '../protocol/operations.ts';
 import { charactersOf, isKeyed, isRenewal } from '../protocol/requests.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
+import { answerOf, operationOf } from './older-commands.ts';
 import { longestQueue } from './request-pool.ts';
 
 /** Several smaller packs are faster than one: the client handles one answer while the leader computes the next. */
@@ -73,10 +73,8 @@ export class Packer {
     if ('ops' in request)
       return request.once === undefined && request.ops.length === 1 ? request.ops[0] : undefined;
     if (isKeyed(request) || !this.options.hasRevisions()) return undefined;
-    const { type, key } = request;
-    if (type === 'put') return plainPut(key, request.value);
-    if (type === 'delete') return { op: 'delete', key, end: [], withPairs: false };
-    return type === 'get' ? { op: 'get', key } : undefined;
+    const { type } = request;
+    return type === 'put' || type === 'get' || type === 'delete' ? operationOf(request) : undefined;
   }
 
   private readonly sealAll = (): void => {
@@ -132,6 +130,5 @@ const none: readonly never[] = [];
 
 function answerTo({ type }: Request, result: Result): Answer {
   if (type === 'batch' || type === 'query') return { ok: true, value: '', found: none, results: [result] };
-  if (result.kind !== 'pairs') return { ok: true, value: '', found: none, results: none };
-  return { ok: result.count > 0, value: result.pairs[0]?.value ?? '', found: none, results: none };
+  return answerOf(result);
 }

@@ -1,9 +1,11 @@
 import { compare } from 'mpcal-ts/runtime';
-import { keyBehind, pairsPerAnswer } from '../protocol/listing.ts';
+import { RaftkvsError } from '../errors.ts';
+import { keyBehind } from '../protocol/listing.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
-import type { KeyRange, Operations } from '../protocol/operations.ts';
+import type { KeyRange, Operation, Operations, Result } from '../protocol/operations.ts';
 import { requireFields, checkLimit, checkRevision } from './options.ts';
+import { isRefusal, readPages } from './pager.ts';
 import { pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
@@ -27,6 +29,9 @@ export interface ReadResult {
   readonly more: boolean;
 }
 
+/** A leader keeps the revision of a read, but its successor may lack it. A read of the present then starts again. */
+const mostAttempts = 3;
+
 /** Reads pairs at one revision, in as many requests as their size needs. */
 export async function read(
   operations: Operations,
@@ -40,19 +45,24 @@ export async function read(
   let range = rangeOf(keys);
   if (from !== undefined) range = rangeFrom(range, storedOf('key `from`', from));
   if (after !== undefined) range = rangeFrom(range, keyBehind(storedOf('key `after`', after)));
-  let revision = options.revision ?? 0;
-  const pairs: Pair[] = [];
-  for (;;) {
-    const wanted = Math.min(pairsPerAnswer, limit - pairs.length);
-    const operation = { ...wholeRange(range), revision, limit: wanted, shows: 'page' } as const;
-    checkOperation(operation);
-    const page = requireResult(await operations.execute(operation), 'pairs');
-    revision ||= page.revision;
-    pairs.push(...page.pairs.map(pairOf));
-    const last = page.pairs.at(-1);
-    if (!page.more || last === undefined || pairs.length === limit)
-      return { pairs, revision, more: page.more };
-    range = rangeFrom(range, keyBehind(last.key));
+  const whole = { ...wholeRange(range), revision: options.revision ?? 0, limit };
+  const execute = (page: Operation): Promise<Result> => {
+    checkOperation(page);
+    return operations.execute(page);
+  };
+  for (let attempt = 1; ; attempt += 1) {
+    const pairs: Pair[] = [];
+    const result = await readPages(execute, whole, (page) => pairs.push(...page.map(pairOf)));
+    if (whole.revision !== 0 || !isRefusal(result, 'compacted')) {
+      const { revision, more } = requireResult(result, 'pairs');
+      return { pairs, revision: whole.revision || revision, more };
+    }
+    if (attempt < mostAttempts) continue;
+    const cause = `the history left the revision of this read behind, ${mostAttempts} times in a row`;
+    throw new RaftkvsError(
+      'RAFTKVS_COMPACTED',
+      `${cause}: read a smaller range, or enlarge the servers' history`,
+    );
   }
 }
 

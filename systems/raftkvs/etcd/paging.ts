@@ -1,6 +1,6 @@
-/** Reads a range of any size in pages at one revision, because a leader does nothing else while it reads. */
+/** Answers a Range call of any size, in any order. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { keyBehind } from '../protocol/listing.ts';
+import { firstPagePairs, isRefusal, mostPagePairs, readPages, sizeOfPairs } from '../client/pager.ts';
 import type { Result, ResultOf, StoredPair } from '../protocol/operations.ts';
 import { RangeResponse, sortTargets } from './messages.ts';
 import type { RangeRequest } from './messages.ts';
@@ -11,12 +11,6 @@ import type { Backend, Call, Reply } from './service.ts';
 import { checked, ownError, Status } from './statuses.ts';
 
 type Page = ResultOf<'pairs'>;
-
-/** The pairs of the first page and of any, and the memory that a page should take. */
-const [firstPagePairs, mostPagePairs, pageBytes] = [1_024, 4_096, 1024 * 1024];
-
-/** The memory of a pair without its characters. */
-const pairBytes = 150;
 
 export async function readRange(
   backend: Backend,
@@ -33,13 +27,13 @@ export async function readRange(
   // The leader sorts a small range, so that the waiters of a lock do not each fetch all the others.
   const { count } = accepted<'pairs'>(await backend.execute({ ...operation, shows: 'count' }));
   const result = count <= mostPagePairs ? await backend.execute(operation) : undefined;
-  if (result !== undefined && !isTooLarge(result)) return respond(result);
+  if (result !== undefined && !isRefusal(result, 'too large')) return respond(result);
   return await readAndSort(backend, request, operation, call);
 }
 
 async function readInKeyOrder(backend: Backend, range: Range, call: Call): Promise<Buffer[]> {
   const parts: Buffer[] = [];
-  const { revision, count, more } = await readPages(backend, range, call, (kvs) =>
+  const { revision, count, more } = await readAll(backend, range, call, (kvs) =>
     parts.push(encoded(kvs, call)),
   );
   return [
@@ -66,7 +60,7 @@ async function readAndSort(
   const runs: StoredPair[][] = [];
   const best = (pairs: StoredPair[]): StoredPair[] => {
     const dropped = pairs.sort(orderOf(order, range.isDescending)).splice(limit);
-    call.reserve(-sizeOf(dropped));
+    call.reserve(-sizeOfPairs(dropped));
     return pairs;
   };
   let passed = 0;
@@ -79,10 +73,10 @@ async function readAndSort(
     shows,
     limit: isLate ? range.limit : 0,
   };
-  const { revision, count } = await readPages(backend, plain, call, (pairs) => {
+  const { revision, count } = await readAll(backend, plain, call, (pairs) => {
     let run = pairs.filter(passes);
     passed += run.length;
-    call.reserve(sizeOf(run));
+    call.reserve(sizeOfPairs(run));
     run = best(run);
     while ((runs.at(-1)?.length ?? Infinity) <= run.length)
       run = best((runs.pop() as StoredPair[]).concat(run));
@@ -92,7 +86,7 @@ async function readAndSort(
   const parts = [RangeResponse.encode({ header: backend.header(revision) })];
   for (let start = 0; start < sorted.length; start += firstPagePairs) {
     const pairs = sorted.slice(start, start + firstPagePairs);
-    call.reserve(-sizeOf(pairs));
+    call.reserve(-sizeOfPairs(pairs));
     parts.push(encoded(shown(request, pairs), call));
     await nextTurn();
   }
@@ -100,52 +94,25 @@ async function readAndSort(
 }
 
 /** Reads a range that is in key order and has no filters. Returns the first page's revision and count. */
-async function readPages(
+async function readAll(
   backend: Backend,
   range: Range,
   call: Call,
   take: (pairs: readonly StoredPair[]) => void,
 ): Promise<Omit<Page, 'pairs'>> {
-  let [rest, size, wanted] = [range, firstPagePairs, range.limit === 0 ? Infinity : range.limit];
-  let first: Page | undefined;
-  for (;;) {
+  const execute = (page: Range): Promise<Result> => {
     if (call.isOver) throw new Status('CANCELLED', 'context canceled');
-    const limit = Math.min(size, wanted);
-    const result = await backend.execute({
-      ...rest,
-      limit,
-      shows: range.shows === 'pairs' ? 'page' : range.shows,
-    });
-    // A page of pairs ends early by itself, but one of long keys does not.
-    if (isTooLarge(result) && limit > 1) {
-      size = Math.ceil(limit / 16);
-      continue;
-    }
-    // The caller has named no revision, so etcd's error about one would mislead it.
-    if (result.kind === 'error' && result.error === 'compacted' && range.revision === 0)
-      throw ownError('UNAVAILABLE', 'the history was compacted while this range was read; try again');
-    const page = accepted<'pairs'>(result);
-    first ??= page;
-    take(page.pairs);
-    wanted -= page.pairs.length;
-    if (!page.more || wanted === 0) return { ...first, more: page.more };
-    size = Math.min(mostPagePairs, Math.ceil((page.pairs.length * pageBytes) / sizeOf(page.pairs)));
-    const { key } = page.pairs.at(-1) as StoredPair;
-    const bound = range.isDescending ? { end: [key] } : { key: keyBehind(key) };
-    rest = { ...rest, ...bound, revision: range.revision === 0 ? first.revision : range.revision };
-  }
+    return backend.execute(page);
+  };
+  const result = await readPages(execute, range, take);
+  // The caller has named no revision, so etcd's error about one would mislead it.
+  if (isRefusal(result, 'compacted') && range.revision === 0)
+    throw ownError('UNAVAILABLE', 'the history was compacted while this range was read; try again');
+  return accepted<'pairs'>(result);
 }
 
 function encoded(kvs: readonly StoredPair[], call: Call): Buffer {
   const part = RangeResponse.encode({ kvs });
   call.reserve(part.length);
   return part;
-}
-
-function isTooLarge(result: Result): boolean {
-  return result.kind === 'error' && result.error === 'too large';
-}
-
-function sizeOf(pairs: readonly StoredPair[]): number {
-  return pairs.reduce((sum, { key, value }) => sum + pairBytes + key.length + value.length, 0);
 }

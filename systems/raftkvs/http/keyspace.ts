@@ -1,14 +1,11 @@
-import { compare } from 'mpcal-ts/runtime';
-import { showValue } from '../../shared/text.ts';
-import type { RaftkvsClient } from '../client/connect.ts';
-import { prefixRange, requireResult } from '../client/pairs.ts';
-import { RaftkvsError } from '../errors.ts';
+import { codeOf, messageOf, showValue } from '../../shared/text.ts';
+import { answerOf, operationOf } from '../client/older-commands.ts';
+import { requireResult } from '../client/pairs.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import { Problem } from '../gateway/problems.ts';
 import { firstKey } from '../protocol/listing.ts';
 import type { ListOptions } from '../protocol/listing.ts';
-import { plainPut, wholeRange } from '../protocol/operations.ts';
-import type { KeyOperation, Operations } from '../protocol/operations.ts';
+import type { OlderCommand, Operations } from '../protocol/operations.ts';
 import { checkRequest, isKeyed, onceOf } from '../protocol/requests.ts';
 import type { Write, WriteOptions } from '../protocol/requests.ts';
 import { absent, passes } from './preconditions.ts';
@@ -34,103 +31,65 @@ export interface Written {
   readonly revision?: number | undefined;
 }
 
-/** A refusal waits for members that are down. The pause after it keeps that wait a small part of the time. */
-const [pauseFactor, longestPauseMilliseconds] = [10, 2_000];
-
 /**
  * Reads and writes keys with their revisions. Until a cluster is upgraded, requests that can do without revisions use the
  * older commands. All methods reject like those of a client.
  */
 export class Keyspace {
   private readonly withStore: Gateway['run'];
-  private pausedUntil = 0;
 
   constructor(withStore: Gateway['run']) {
     this.withStore = withStore;
   }
 
-  get(key: string, needsRevisions: boolean): Promise<FoundPair | undefined> {
-    return this.run<FoundPair | undefined>(
-      needsRevisions,
-      async (operations) => requireResult(await operations.execute({ op: 'get', key }), 'pairs').pairs[0],
-      (store) => store.get(key).then((value) => (value === undefined ? undefined : { key, value })),
-    );
+  async get(key: string, needsRevisions: boolean): Promise<FoundPair | undefined> {
+    return (await this.read({ type: 'get', key }, needsRevisions)).pairs[0];
   }
 
   /** Reads one page atomically. `after` may be any stored key. */
   page(options: ListOptions & { readonly limit: number }, needsRevisions: boolean): Promise<FoundPage> {
-    const [{ key: prefix, end }, first] = [prefixRange(options.prefix ?? ''), firstKey(options)];
-    const range = wholeRange({ key: compare(first, prefix) > 0 ? first : prefix, end });
-    return this.run<FoundPage>(
-      needsRevisions,
-      async (operations) =>
-        requireResult(await operations.execute({ ...range, shows: 'page', limit: options.limit }), 'pairs'),
-      async (store) => {
-        const { from, after, limit } = options;
-        const { pairs, next } = await store.listPage({ prefix, from, after, limit });
-        return { pairs: pairs.map(([key, value]) => ({ key, value })), more: next !== undefined };
-      },
-    );
+    const { prefix = '', limit } = options;
+    return this.read({ type: 'list', key: prefix, from: firstKey(options), limit }, needsRevisions);
   }
 
   /** A put or a delete may have a condition, and rejects with RAFTKVS_PRECONDITION_FAILED if that fails. */
   write(write: Write & WriteOptions, condition?: Condition): Promise<Written> {
     checkRequest(write);
-    return this.run(
-      condition !== undefined,
-      (operations) =>
-        condition === undefined ? perform(operations, write) : performIf(operations, write, condition),
-      (store) => performWithoutRevisions(store, write).then((ok) => ({ ok })),
+    return this.withStore((_store, operations) =>
+      condition === undefined
+        ? perform(operations, write)
+        : performIf(operations, write, condition).catch(explainNeed),
     );
   }
 
-  /** A request that is refused with RAFTKVS_NOT_UPGRADED never takes effect, so it is safe to send the older one. */
-  private run<T>(
-    needsRevisions: boolean,
-    current: (operations: Operations) => Promise<T>,
-    older: (store: RaftkvsClient) => Promise<T>,
-  ): Promise<T> {
-    return this.withStore(async (store, operations) => {
-      const start = performance.now();
-      if (start < this.pausedUntil && !needsRevisions) return older(store);
-      try {
-        const result = await current(operations);
-        this.pausedUntil = 0;
-        return result;
-      } catch (error) {
-        if (!(error instanceof RaftkvsError && error.code === 'RAFTKVS_NOT_UPGRADED')) throw error;
-        if (needsRevisions)
-          throw new Problem(
-            error.code,
-            `If-Match, If-None-Match and revisions=true need revisions: ${error.message}`,
-          );
-        const now = performance.now();
-        this.pausedUntil = now + Math.min(pauseFactor * (now - start), longestPauseMilliseconds);
-        return older(store);
-      }
+  private read(command: OlderCommand, needsRevisions: boolean): Promise<FoundPage> {
+    return this.withStore(async (_store, operations) => {
+      const answer = operations.execute(
+        operationOf(command),
+        undefined,
+        needsRevisions ? undefined : command,
+      );
+      const { pairs, more, revision } = requireResult(await answer.catch(explainNeed), 'pairs');
+      return { pairs: revision > 0 ? pairs : pairs.map(({ key, value }) => ({ key, value })), more };
     });
   }
 }
 
-function operationOf(write: Write): KeyOperation {
-  const { key } = write;
-  if (write.type === 'delete') return { op: 'delete', key, end: [], withPairs: false };
-  const put = plainPut(key, write.value);
-  if (write.type === 'put') return put;
-  const test =
-    write.expected === undefined
-      ? ({ field: 'modified', operand: absent } as const)
-      : ({ field: 'value', operand: write.expected } as const);
-  return { op: 'txn', compare: [{ key, end: [], relation: '=', ...test }], success: [put], failure: [] };
+function explainNeed(error: unknown): never {
+  if (codeOf(error) !== 'RAFTKVS_NOT_UPGRADED') throw error;
+  const message = `If-Match, If-None-Match and revisions=true need revisions: ${messageOf(error)}`;
+  throw new Problem('RAFTKVS_NOT_UPGRADED', message);
 }
 
-/** The receipt of an operation equals that of the older command, so either can repeat the other. */
 async function perform(operations: Operations, write: Write & WriteOptions): Promise<Written> {
-  const answer = await operations.execute(operationOf(write), isKeyed(write) ? onceOf(write) : undefined);
+  const answer = await operations.execute(
+    operationOf(write),
+    isKeyed(write) ? onceOf(write) : undefined,
+    write,
+  );
   const result = requireResult(answer, 'done', 'pairs', 'txn', 'repeated');
-  const ok = result.kind === 'pairs' ? result.count > 0 : result.kind === 'done' || result.ok;
-  // A write from the time before revisions is repeated with revision 0.
-  return { ok, revision: result.revision || undefined };
+  // A write from the time before revisions is also repeated with revision 0.
+  return { ok: answerOf(result).ok, revision: result.revision || undefined };
 }
 
 async function performIf(
@@ -161,11 +120,4 @@ async function performIf(
   const [inner] = result.kind === 'txn' ? result.results : [];
   const hadValue = inner?.kind === 'pairs' ? inner.count > 0 : !mayBeAbsent;
   return { ok: type !== 'delete' || hadValue, revision: result.revision };
-}
-
-function performWithoutRevisions(store: RaftkvsClient, write: Write & WriteOptions): Promise<boolean> {
-  const { key, idempotencyKey } = write;
-  if (write.type === 'delete') return store.delete(key, { idempotencyKey });
-  if (write.type === 'cas') return store.compareAndSet(key, write.expected, write.value, { idempotencyKey });
-  return store.put(key, write.value, { idempotencyKey }).then(() => true);
 }

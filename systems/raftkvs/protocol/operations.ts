@@ -40,10 +40,31 @@ export type ResultOf<Kind extends Result['kind']> = Extract<Result, { kind: Kind
 /** The hashes of an idempotency key and of its request. */
 export type Once = spec.Once;
 
+export type Write =
+  | { readonly type: 'put'; readonly key: string; readonly value: string }
+  | { readonly type: 'delete'; readonly key: string }
+  /** Stores `value` if the current value is `expected`, where undefined means absent. */
+  | {
+      readonly type: 'cas';
+      readonly key: string;
+      readonly expected: string | undefined;
+      readonly value: string;
+    };
+
+/** A request from before revisions, for which there is an operation too. */
+export type OlderCommand =
+  | { readonly type: 'get'; readonly key: string }
+  | Write
+  /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
+  | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number };
+
 /** A connection's access to revisions. Both methods reject like the methods of a client. */
 export interface Operations {
-  /** An operation that the store refuses resolves to a result of the kind `error`. */
-  execute(operation: Operation, once?: Once): Promise<Result>;
+  /**
+   * An operation that the store refuses resolves to a result of the kind `error`.
+   * @param older Sent instead while the cluster is not upgraded. The revisions in its result are 0.
+   */
+  execute(operation: Operation, once?: Once, older?: OlderCommand): Promise<Result>;
   /**
    * Waits for the changes of a range from the revision `start` on. The result has all of them up to its own revision,
    * and may have none. It is of the kind `history` if the first ones are gone. Rejects with the reason of `signal`.

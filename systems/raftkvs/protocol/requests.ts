@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { asFunction, asTuple, fieldOf, fromValue, makeTuple, recordMaker, toValue } from 'mpcal-ts/runtime';
 import type { Plain, Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
-import type { Comparison, KeyRange, Once, Operation, Result } from './operations.ts';
+import type { Comparison, KeyRange, OlderCommand, Once, Operation, Result, Write } from './operations.ts';
 import { commandsByType } from './request-kinds.ts';
 import type { Start } from './sessions.ts';
 
@@ -14,22 +14,11 @@ export interface WriteOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-export type Write =
-  | { readonly type: 'put'; readonly key: string; readonly value: string }
-  | { readonly type: 'delete'; readonly key: string }
-  /** Stores `value` if the current value is `expected`, where undefined means absent. */
-  | {
-      readonly type: 'cas';
-      readonly key: string;
-      readonly expected: string | undefined;
-      readonly value: string;
-    };
+export type { OlderCommand, Write } from './operations.ts';
 
 export type Request =
-  | { readonly type: 'get'; readonly key: string }
+  | Exclude<OlderCommand, Write>
   | (Write & WriteOptions)
-  /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
-  | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number }
   /** Adds server `server` at `value`, or removes it if `value` is `removedServer`. */
   | { readonly type: 'server'; readonly key: ''; readonly server: number; readonly value: string }
   /** A query only reads. A batch with `once` has one operation. */

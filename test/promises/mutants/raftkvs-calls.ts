@@ -4,15 +4,15 @@ export const raftkvsCallMutants: readonly CodeMutant[] = [
   {
     name: 'pages-of-many-revisions',
     promise: 'All requests of a read have one revision.',
-    file: 'systems/raftkvs/client/reading.ts',
-    edit: ['wholeRange(range), revision,', 'wholeRange(range), revision: options.revision ?? 0,'],
+    file: 'systems/raftkvs/client/pager.ts',
+    edit: ['range.revision === 0 ? first.revision : range.revision', 'range.revision'],
     caughtBy: [['systems/raftkvs/ranges.test.ts', 'all pages of a read have the revision of the first']],
   },
   {
     name: 'limit-for-each-page',
     promise: 'A read returns at most its limit.',
-    file: 'systems/raftkvs/client/reading.ts',
-    edit: ['limit - pairs.length', 'limit'],
+    file: 'systems/raftkvs/client/pager.ts',
+    edit: ['Math.min(size, wanted)', 'size'],
     caughtBy: [['systems/raftkvs/ranges.test.ts', 'a read of %j with %j gives %s']],
   },
   {

@@ -103,7 +103,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
   {
     name: 'etcd-pages-change-revision',
     promise: 'Range reads its pages at one revision.',
-    file: 'systems/raftkvs/etcd/paging.ts',
+    file: 'systems/raftkvs/client/pager.ts',
     edit: ['revision: range.revision === 0 ?', 'revision: true ?'],
     caughtBy: [
       [

@@ -29,6 +29,22 @@ it('all pages of a read have the revision of the first', async () => {
   expect(await read(busyStore(), { prefix: '' })).toMatchObject({ pairs, revision: 6, more: false });
 });
 
+it('a read of the present starts again if its revision is lost, but not for ever', async () => {
+  const losing = (times: number, store = busyStore()): Operations => {
+    let losses = 0;
+    return {
+      ...store,
+      execute: (operation) =>
+        operation.op === 'range' && operation.revision > 0 && losses++ < times
+          ? Promise.resolve({ kind: 'error', error: 'compacted', revision: 9 })
+          : store.execute(operation),
+    };
+  };
+  expect(await read(losing(2), { prefix: '' })).toMatchObject({ pairs: { length: 5 }, revision: 8 });
+  await expect(read(losing(3), { prefix: '' })).rejects.toThrow('read a smaller range');
+  await expect(read(losing(1), { prefix: '' }, { revision: 6 })).rejects.toThrow('read the present');
+});
+
 it.each<[Keys, ReadOptions, string, boolean]>([
   [{ from: 'b' }, {}, 'bcde', false],
   [{ before: 'd' }, {}, 'abc', false],
