@@ -47,7 +47,7 @@ A COMMAND prints only what you asked for: get prints the value. A VALUE or NEW
 of - comes from standard input. Words after -- are taken as they are.
 Without a COMMAND, the client reads one per line, and answers each.
 
-Exit codes: 0 done, 1 refused, or a line failed, 2 wrong usage, 3 key not found,
+Exit codes: 0 done, 1 refused, or a line failed, 2 wrong usage, 3 not found,
 4 value not as expected, or lock taken, 5 no answer (a write may still take
 effect), 6 access denied, 7 lock lost, 70 internal error. lock passes on the
 code of its program.

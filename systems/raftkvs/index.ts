@@ -9,7 +9,7 @@ export type { PutOptions, RaftkvsStore } from './client/store.ts';
 export type { Bytes, Keys, Pair } from './client/pairs.ts';
 export type { ReadOptions, ReadResult } from './client/reading.ts';
 export type { Condition, Step, StepResult, Transaction, TransactionResult } from './client/transactions.ts';
-export type { Lease } from './client/leases.ts';
+export type { Lease, ListedLease } from './client/leases.ts';
 export type { Lock, LockOptions } from './client/locks.ts';
 export type { ClusterStatus, MemberStatus } from './client/cluster-status.ts';
 export type { Watch, WatchedRevision, WatchEvent, WatchOptions } from './client/watch.ts';

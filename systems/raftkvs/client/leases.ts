@@ -4,7 +4,7 @@
  */
 import type { Clock, Environment, Timer } from 'mpcal-ts/runtime';
 import { pause } from '../../shared/pause.ts';
-import { codeOf, messageOf } from '../../shared/text.ts';
+import { codeOf, messageOf, showValue } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import type { Operations, Result } from '../protocol/operations.ts';
@@ -23,6 +23,14 @@ export interface Lease {
   readonly signal: AbortSignal;
   /** Aborts `signal`, ends the lease and deletes its keys. Idempotent. */
   revoke(): Promise<void>;
+}
+
+/** A lease of any client. */
+export interface ListedLease {
+  readonly id: string;
+  readonly ttlSeconds: number;
+  /** An estimate from the clocks of this client and of the holder. A lease may end later. */
+  readonly remainingSeconds: number;
 }
 
 /** The parts of a connection that leases use. */
@@ -63,6 +71,42 @@ export async function grantLease(host: LeaseHost, ttlSeconds: number): Promise<R
     const message = `the cluster answers too slowly for a lease of ${ttlSeconds} s: choose a longer time to live`;
     throw new RaftkvsError('RAFTKVS_LEASE_ENDED', message);
   }
+}
+
+/** So many requests fill a few packs, and leave room for other calls. */
+const leasesPerRound = 256;
+
+/** Omits the leases that end while it reads. */
+export async function listLeases({ operations, environment }: LeaseHost): Promise<ListedLease[]> {
+  const { ids } = requireResult(await operations.execute({ op: 'leases' }), 'leases');
+  const describe = async (id: string): Promise<ListedLease[]> => {
+    const result = await operations.execute({ op: 'lease', id, withKeys: false });
+    if (isGone(result)) return [];
+    const { ttl, at } = requireResult(result, 'lease');
+    const elapsedSeconds = Math.max(0, Math.ceil((timeOfDay(environment.clock) - at) / 1000));
+    return [{ id, ttlSeconds: ttl, remainingSeconds: Math.max(0, ttl - elapsedSeconds) }];
+  };
+  const leases: ListedLease[] = [];
+  for (let start = 0; start < ids.length; start += leasesPerRound)
+    leases.push(...(await Promise.all(ids.slice(start, start + leasesPerRound).map(describe))).flat());
+  return leases;
+}
+
+/** Says what is wrong with a user's id of a lease, if anything. */
+export function faultOfLeaseId(id: unknown): string | undefined {
+  if (typeof id === 'string' && /^[\da-f]{16}$/u.test(id)) return undefined;
+  return `expected the id of a lease, 16 lower-case hexadecimal digits, but got ${showValue(id)}`;
+}
+
+/** Returns false if there is no such lease. */
+export async function revokeLease(operations: Operations, id: string): Promise<boolean> {
+  const fault = faultOfLeaseId(id);
+  if (fault !== undefined) throw badRequest(fault);
+  // No lease has the id 0, and servers may drop a request that names it.
+  if (/^0+$/u.test(id)) return false;
+  const result = await operations.execute({ op: 'revoke', id });
+  if (!isGone(result)) requireResult(result, 'done');
+  return !isGone(result);
 }
 
 /** A positive 64-bit number without leading zeros, so that etcd's clients spell it alike. */
@@ -128,8 +172,7 @@ export class RenewedLease implements Lease {
 
   async revoke(): Promise<void> {
     this.#end('was revoked');
-    const result = await this.#operations.execute({ op: 'revoke', id: this.id });
-    if (!isGone(result)) requireResult(result, 'done');
+    await revokeLease(this.#operations, this.id);
   }
 
   async #keepRenewing(): Promise<void> {

@@ -3,8 +3,8 @@ import { setMaxListeners } from 'node:events';
 import { checkRequest } from '../protocol/requests.ts';
 import type { Write, WriteOptions } from '../protocol/requests.ts';
 import type { RaftkvsClient } from './connect.ts';
-import { grantLease, RenewedLease } from './leases.ts';
-import type { Lease } from './leases.ts';
+import { grantLease, listLeases, RenewedLease, revokeLease } from './leases.ts';
+import type { Lease, ListedLease } from './leases.ts';
 import { acquireLock } from './locks.ts';
 import type { Lock, LockHost, LockOptions } from './locks.ts';
 import { methodCheck } from './options.ts';
@@ -50,6 +50,10 @@ export interface RaftkvsStore extends RaftkvsClient {
   watch(keys: Keys, options?: WatchOptions): Promise<Watch>;
   /** Grants a lease, and renews it until it is revoked or the connection closes. The time is in whole seconds. */
   lease(ttlSeconds: number): Promise<Lease>;
+  /** Lists the leases of all clients, the one that ends first at the start. */
+  leases(): Promise<ListedLease[]>;
+  /** Ends a lease of any client, and deletes its keys. Returns false if there is no such lease. */
+  revoke(id: string): Promise<boolean>;
   /**
    * Waits for a lock, which contenders get in the order of their arrival. Rejects with the reason of `options.signal`,
    * with RAFTKVS_LOCK_TAKEN after `options.waitMilliseconds`, or with RAFTKVS_LOCK_LOST if it loses its place in the queue.
@@ -115,6 +119,8 @@ export function storeOf(client: RaftkvsClient, host: LockHost): RaftkvsStore {
       typeof options === 'object' && options !== null
         ? Promise.reject(badRequest('lease takes no options: it renews the lease until revoke() or close()'))
         : grantLease(host, ttlSeconds),
+    leases: () => listLeases(host),
+    revoke: (id) => revokeLease(operations, id),
     lock: (name, options) => acquireLock(host, name, options),
   };
 }

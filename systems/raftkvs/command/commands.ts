@@ -4,6 +4,7 @@ import { showSize } from '../../shared/size.ts';
 import { codeOf, showValue } from '../../shared/text.ts';
 import type { BackupOptions } from '../backup/transfer.ts';
 import type { RaftkvsClient } from '../client/connect.ts';
+import { faultOfLeaseId } from '../client/leases.ts';
 import type { RaftkvsStore } from '../client/store.ts';
 import type { CommandName } from '../protocol/request-kinds.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
@@ -13,7 +14,8 @@ import { statusTable } from './status-table.ts';
 import { shorten } from './words.ts';
 
 /** The operations that the commands need. */
-export type KeyValueStore = Omit<RaftkvsClient, 'listPage' | 'close'> & Pick<RaftkvsStore, 'read'>;
+export type KeyValueStore = Omit<RaftkvsClient, 'listPage' | 'close'> &
+  Pick<RaftkvsStore, 'read' | 'leases' | 'revoke'>;
 
 export interface Command<Args extends object = object> {
   /** Its arguments in raftkvs-client. Optional ones are in brackets. */
@@ -86,6 +88,31 @@ export const commands = {
       const data = { pairs: pairs.map((pair) => pair.data) };
       if (pairs.length === 0) return { text: 'no keys found', bare: '', data };
       return report(pairs.map(({ text }) => text).join('\n'), data);
+    },
+  }),
+  leases: command({
+    words: [],
+    help: 'prints each lease: id, seconds left, time to live',
+    read: () => ({}),
+    run: async (store) => {
+      const data = { leases: await store.leases() };
+      const lines = data.leases.map(
+        ({ id, remainingSeconds, ttlSeconds }) => `${id} ${remainingSeconds} ${ttlSeconds}`,
+      );
+      return lines.length === 0
+        ? { text: 'no leases found', bare: '', data }
+        : report(lines.join('\n'), data);
+    },
+  }),
+  revoke: command({
+    words: ['LEASE'],
+    help: 'ends a lease, and removes its keys',
+    read: ([id = '']) => faultOfLeaseId(id) ?? { id },
+    run: async (store, { id }) => {
+      const data = { id, revoked: await store.revoke(id) };
+      return data.revoked
+        ? { text: 'lease revoked', bare: '', data }
+        : { ...notFound, text: 'lease not found', data };
     },
   }),
   status: command({

@@ -34,6 +34,8 @@ const table = {
     applies: (request, before) => asTuple(fieldOf(request, 'expected')).at(0) === before,
   },
   list: { role: 'read', fields: ['from', 'limit'] },
+  leases: { role: 'read', type: 'query', fields: ['ops'] },
+  revoke: { role: 'write', type: 'batch', fields: ['ops'], effect: 'operates' },
   status: { role: 'read' },
   backup: { role: 'admin' },
   'add-server': changeOfMembers,
@@ -47,8 +49,6 @@ export const requestKinds: Readonly<Record<CommandName, RequestKind>> = table;
 /** The commands by the `type` of their requests. */
 export const commandsByType: ReadonlyMap<Value, RequestKind> = new Map<Value, RequestKind>([
   ...Object.entries(requestKinds).map(([name, entry]) => [entry.type ?? name, entry] as const),
-  ['batch', { role: 'write', fields: ['ops'], effect: 'operates' }],
-  ['query', { role: 'read', fields: ['ops'] }],
   ['watch', { role: 'read', fields: ['end', 'start'] }],
 ]);
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { expect } from 'vitest';
+import { runCommand } from '../../../systems/raftkvs/command/commands.ts';
+import { readCommand } from '../../../systems/raftkvs/command/lines.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
 import { coded, intercept, scenario } from './client-scene.ts';
 
@@ -119,3 +121,20 @@ scenario(
     expect(value?.events.map(({ type, pair }) => `${type} ${pair.key}`)).toEqual(['delete a', 'delete b']);
   },
 );
+
+scenario('another client lists the leases, and revokes one by its id', async (scene, world) => {
+  const owner = scene.client('owner');
+  const lock = await owner.call(({ store }) => store.lock('job', { ttlSeconds: 600 }));
+  const [{ id }, short] = [lock.lease, await owner.call(({ store }) => store.lease(60))];
+  await world.sleep(1_100);
+  const listed = await scene.look((store) => runCommand({ kind: 'leases' }, store, {}));
+  expect(listed.text).toBe(`${short.id} 58 60\n${id} 598 600`);
+  const revoke = () => scene.look((store) => runCommand({ kind: 'revoke', id }, store, {}));
+  expect([await revoke(), await revoke()]).toMatchObject([{ data: { revoked: true } }, { miss: 'notFound' }]);
+  await world.until(() => lock.signal.aborted);
+  expect(await scene.look((store) => store.leases())).toMatchObject([{ id: short.id, ttlSeconds: 60 }]);
+  expect(await scene.look((store) => store.revoke('0'.repeat(16)))).toBe(false);
+  for (const wrong of ['', 'ab', undefined as never])
+    await expect(scene.look((store) => store.revoke(wrong))).rejects.toMatchObject(coded('BAD_REQUEST'));
+  expect(readCommand(['revoke', 'job'])).toContain('16 lower-case hexadecimal digits');
+});

@@ -36,6 +36,14 @@ export class MapStore implements KeyValueStore {
     return Promise.reject(new Error('the commands need revisions only for bytes that are not text'));
   }
 
+  leases(): ReturnType<KeyValueStore['leases']> {
+    return Promise.resolve([]);
+  }
+
+  revoke(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
   status(): ReturnType<KeyValueStore['status']> {
     return Promise.resolve({ cluster: 'map', leader: null, members: [] });
   }
