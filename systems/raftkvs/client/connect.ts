@@ -33,6 +33,7 @@ import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
 import { list, listPage } from './lists.ts';
+import { LockLines } from './lock-lines.ts';
 import { Fallback } from './older-commands.ts';
 import type { Ask } from './older-commands.ts';
 import { checkConnect } from './options.ts';
@@ -244,7 +245,14 @@ export async function openConnection(
     changes: (...poll) => polls.changes(...poll),
   };
   const feed = new Feed(operations, ended.signal);
-  const store = storeOf(client, { operations, feed, environment, waiters, ended: ended.signal });
+  const store = storeOf(client, {
+    operations,
+    feed,
+    environment,
+    waiters,
+    lines: new LockLines(),
+    ended: ended.signal,
+  });
   return {
     store,
     operations,

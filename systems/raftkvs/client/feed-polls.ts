@@ -33,8 +33,10 @@ export class LongPolls {
     start: number,
     signal: AbortSignal,
     isUrgent = false,
+    isLean = false,
   ): Promise<ResultOf<'changes' | 'history'>> {
-    const request = { type: 'watch', key, end, start, value: isUrgent ? 'urgent' : '' } as const;
+    const held = isLean ? 'lean' : '';
+    const request = { type: 'watch', key, end, start, value: isUrgent ? 'urgent' : held } as const;
     const answer = await this.gate.pass(request, (sent) => this.pool.submit(sent, signal));
     return requireAnswer(request, answer).results[0] as ResultOf<'changes' | 'history'>;
   }

@@ -5,6 +5,7 @@
  * Watchers that are up to date share long polls. The others are behind: they started in the past, or lost their queue
  * because memory was short. When their consumers ask for more, they read the history together, and then join a poll.
  */
+import { compare } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import type { Change, KeyRange, Operations, ResultOf } from '../protocol/operations.ts';
 import { allKeys, covers, hullOf, RangeIndex, shortened, widened } from './feed-index.ts';
@@ -56,6 +57,9 @@ interface Member {
   readonly range: KeyRange;
   readonly queue: ChangeQueue;
   readonly onNews: () => void;
+  readonly needsPrevious: boolean;
+  /** Set if it may share a request for the history only with these members. */
+  party: readonly Member[] | undefined;
   /** Earlier revisions are queued or taken. Its poll may be further, since quiet members are not updated. */
   next: number;
   poll: Poll | undefined;
@@ -71,8 +75,10 @@ class Poll {
   /** The range shrinks to fit when no more than this many topics are left. */
   refitAt = Infinity;
   isHurried = false;
+  readonly needsPrevious: boolean;
 
-  constructor(range: KeyRange, next: number) {
+  constructor(range: KeyRange, next: number, needsPrevious = true) {
+    this.needsPrevious = needsPrevious;
     this.range = range;
     this.next = next;
   }
@@ -118,18 +124,29 @@ export class Feed {
    * Adds a watcher of the changes from the revision `start` on.
    * @param known A recent revision of the store, at which a new poll can begin, and the start of its history.
    * @param onNews Called when `take` or `position` may have news, but never from within a method of the watcher.
+   * @param needsPrevious If false, a change may lack its previous pair.
    */
   watch(
     range: KeyRange,
     start: number,
     known: Omit<ResultOf<'history'>, 'kind'>,
     onNews: () => void,
+    needsPrevious = true,
   ): Watcher {
     this.ended.throwIfAborted();
     if (start < known.first) throw new CompactedError(start, known.first);
     this.latest = Math.max(this.latest, known.revision);
     const queue = new ChangeQueue(this.load);
-    const member: Member = { range, queue, onNews, next: start, poll: undefined, failure: undefined };
+    const member: Member = {
+      range,
+      queue,
+      onNews,
+      needsPrevious,
+      next: start,
+      party: undefined,
+      poll: undefined,
+      failure: undefined,
+    };
     this.members.add(member);
     this.place(member);
     return {
@@ -168,14 +185,18 @@ export class Feed {
 
   /** Adds a member to a long poll. Returns false if it is behind. */
   private place(member: Member): boolean {
-    const poll = this.covering(member.range, member.next) ?? (member.next > this.latest && this.open(member));
-    if (poll !== false) this.join(member, poll);
-    return poll !== false;
+    const poll = this.covering(member) ?? (member.next > this.latest && this.open(member));
+    if (poll === false) return false;
+    member.party = undefined;
+    this.join(member, poll);
+    return true;
   }
 
-  private covering(range: KeyRange, next: number, except?: Poll): Poll | undefined {
-    for (const poll of this.polls)
-      if (poll !== except && poll.next <= next && covers(poll.range, range)) return poll;
+  private covering(inner: Member | Poll): Poll | undefined {
+    for (const poll of this.polls) {
+      const suits = poll !== inner && (poll.needsPrevious || !inner.needsPrevious);
+      if (suits && poll.next <= inner.next && covers(poll.range, inner.range)) return poll;
+    }
     return undefined;
   }
 
@@ -183,10 +204,11 @@ export class Feed {
    * A poll is never restarted with a wider range. Only the leader knows how far it has been quiet, and the history may
    * have left its start behind.
    */
-  private open({ range }: Member): Poll {
+  private open({ range, needsPrevious }: Member): Poll {
     const others = [...this.polls].map((poll) => poll.range);
     const wide = others.length < mostExactPolls ? range : widened(range, others);
-    const poll = new Poll(others.length < mostPolls - 1 ? wide : allKeys, this.latest + 1);
+    const isLast = others.length >= mostPolls - 1;
+    const poll = new Poll(isLast ? allKeys : wide, this.latest + 1, isLast || needsPrevious);
     this.polls.add(poll);
     void this.follow(poll);
     return poll;
@@ -235,7 +257,7 @@ export class Feed {
         poll.range = hullOf(poll.members.topics().map(({ range }) => range));
         poll.refitAt = poll.members.size / 2;
       }
-      const wider = this.covering(poll.range, poll.next, poll);
+      const wider = this.covering(poll);
       if (wider === undefined) continue;
       for (const member of poll.members.items()) this.join(member, wider);
       void this.hurryUp(wider);
@@ -257,7 +279,8 @@ export class Feed {
     // Consumers that ask in the same turn share the first request.
     await Promise.resolve();
     while (this.hungry.size > 0) {
-      const hungry = [...this.hungry];
+      const party = this.hungry.values().next().value?.party;
+      const hungry = (party ?? [...this.hungry]).filter((one) => one.party === party && this.hungry.has(one));
       const candidates = this.turns++ % 2 === 0 ? hungry : hungry.slice(0, 1);
       const start = candidates.reduce((least, { next }) => Math.min(least, next), Infinity);
       const riders = hungry.filter(({ next }) => next >= start);
@@ -279,7 +302,13 @@ export class Feed {
     const { range, next: start, stop } = poll;
     let answer: ResultOf<'changes' | 'history'>;
     try {
-      answer = await this.operations.changes(shortened(range), start, stop.signal, manner !== 'held');
+      answer = await this.operations.changes(
+        shortened(range),
+        start,
+        stop.signal,
+        manner !== 'held',
+        !poll.needsPrevious,
+      );
     } catch (cause) {
       this.fail(poll.members.items(), () => cause);
       return false;
@@ -322,12 +351,25 @@ export class Feed {
       });
   }
 
-  /** Ends the members that need a revision before `first`. See `FoundGap` in the spec for a recovery. */
+  /**
+   * Ends the members that need a revision before `first`. After a large delete, the leader still serves the ranges that
+   * it left alone. So those that shared a wider range ask again, in two parties.
+   */
   private skipTo(poll: Poll, { first, revision }: ResultOf<'history'>): void {
     const lost = poll.members.items().filter((member) => nextOf(member) < first);
     for (const member of lost) this.leave(member);
     poll.next = Math.max(poll.next, first);
-    this.fail(lost, ({ next }) => new CompactedError(next, first, first > revision + 1));
+    // See `FoundGap` in the spec.
+    const isRecovery = first > revision + 1;
+    const isJudged = ({ range }: Member): boolean => isRecovery || covers(range, poll.range);
+    const doubtful = lost
+      .filter((member) => !isJudged(member))
+      .sort((a, b) => compare(a.range.key, b.range.key));
+    const middle = doubtful.length >> 1;
+    for (const party of [doubtful.slice(0, middle), doubtful.slice(middle)])
+      for (const member of party) member.party = party;
+    this.fail(lost.filter(isJudged), ({ next }) => new CompactedError(next, first, isRecovery));
+    for (const member of doubtful) member.onNews();
   }
 }
 

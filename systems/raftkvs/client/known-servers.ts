@@ -26,6 +26,8 @@ type KnownServer = ServerAddresses & { readonly id: number };
 
 export interface ServerEvents {
   readonly onMoved: (server: number) => void;
+  /** Gives the latest descriptions of the chosen cluster's running servers. */
+  readonly onNews: (descriptions: readonly Description[]) => void;
   /** The servers' verdict on the client's credentials has changed. */
   readonly onStanding: () => void;
   /** The client cannot continue without mixing two clusters. */
@@ -215,6 +217,7 @@ export class KnownServers extends Gauge {
       best,
     );
     this.publish([...best.values()].filter((contact) => this.mayAsk(contact)));
+    if (this.cluster !== '') this.events.onNews(this.members.flatMap(({ description }) => description ?? []));
   }
 
   /** Returns the most likely cluster, and settles on it if that is safe. */

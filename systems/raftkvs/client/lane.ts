@@ -6,7 +6,7 @@ import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
 import { interposed } from '../protocol/interpose.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { charactersOf, decodeAnswer, encodeRequest } from '../protocol/requests.ts';
+import { charactersOf, decodeAnswer, encodeRequest, isRenewal } from '../protocol/requests.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import type { Start } from '../protocol/sessions.ts';
 import type { Lane } from './request-pool.ts';
@@ -64,7 +64,7 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
         reqCh: this.requests,
       },
       respCh: newOutputChannel({ consumer: (value) => this.answer(value) }),
-      timeout: new RequestTimer(config.clientRequestTimeout, backlog, environment),
+      timeout: new RequestTimer(config.clientRequestTimeout, () => this.bytesAhead(), environment),
     };
     this.params = interposed(params, interpose);
   }
@@ -85,6 +85,12 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
     if (this.pending === undefined) return;
     this.pending.denial ??= this.standing.errorFor(this.pending.request.type);
     if (this.pending.denial !== undefined) this.abandon();
+  }
+
+  /** A renewal or a watch is cheap to repeat, and would lose its lease or its position while it waits. */
+  private bytesAhead(): number {
+    const request = this.pending?.request;
+    return request === undefined || request.type === 'watch' || isRenewal(request) ? 0 : this.backlog.bytes;
   }
 
   private ask(pending: Pending): void {

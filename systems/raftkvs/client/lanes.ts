@@ -21,13 +21,13 @@ import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { clientMessageSchema, senderOf } from '../protocol/messages.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
-import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { nil } from '../protocol/server-variables.ts';
 import { guestStart } from '../protocol/sessions.ts';
 import { startFailure } from '../start-failure.ts';
 import { KnownServers } from './known-servers.ts';
 import { ClientLane } from './lane.ts';
 import type { ClientIdentity } from './lane.ts';
+import { LeaderDetectors } from './leader-detectors.ts';
 
 /** The address and identities of the configured clients that this process acts as. */
 export interface OwnClients {
@@ -52,7 +52,7 @@ export class ClientLanes {
   private readonly config: RaftkvsConfig;
   private readonly options: ClientLanesOptions;
   private readonly node: SystemNode<number>;
-  private readonly failureDetector: ServerDetectors;
+  private readonly failureDetector: LeaderDetectors;
   private readonly backlog = { bytes: 0 };
   private readonly schema: Schema<MessageToClient>;
   private readonly lanes: ClientLane[] = [];
@@ -71,8 +71,13 @@ export class ClientLanes {
       this.failureDetector.readdress(server);
     };
     const onStanding = (): void => this.lanes.forEach((lane) => lane.review());
-    this.servers = new KnownServers(config, node.hub, node.self, { onMoved, onStanding, onFailure });
-    this.failureDetector = new ServerDetectors(config, this.servers, node.hub);
+    this.servers = new KnownServers(config, node.hub, node.self, {
+      onMoved,
+      onStanding,
+      onFailure,
+      onNews: (descriptions) => this.failureDetector.observe(descriptions),
+    });
+    this.failureDetector = new LeaderDetectors(config, this.servers, node.hub);
     // The node owns these only once it has run a client.
     node.hub.onClose(() => void Promise.all([this.servers.close(), this.failureDetector.close()]));
   }

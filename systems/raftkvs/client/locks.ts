@@ -9,11 +9,19 @@ import { RaftkvsError } from '../errors.ts';
 import { showStored } from '../protocol/bytes.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { plainPut, wholeRange } from '../protocol/operations.ts';
-import type { Comparison, KeyOperation, Operation, Result, ResultOf } from '../protocol/operations.ts';
+import type {
+  Comparison,
+  KeyOperation,
+  Operation,
+  OperationOf,
+  Result,
+  ResultOf,
+} from '../protocol/operations.ts';
 import { CompactedError } from './feed.ts';
 import type { Feed } from './feed.ts';
 import { grantLease } from './leases.ts';
 import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
+import type { LockLines } from './lock-lines.ts';
 import { requireFields, checkOption, checkSignal } from './options.ts';
 import { badRequest, prefixRange, requireResult, storedOf } from './pairs.ts';
 import type { Bytes } from './pairs.ts';
@@ -53,6 +61,7 @@ export interface Lock {
 
 export interface LockHost extends LeaseHost {
   readonly feed: Feed;
+  readonly lines: LockLines;
   /** The leases of the calls that have no lock yet. A connection revokes them when it closes. */
   readonly waiters: Set<string>;
 }
@@ -166,6 +175,21 @@ class Contender implements Lock {
     this.revision = entry.ok ? entry.revision : (found.pairs[0]?.created as number);
     void this.#watchOwnKey(entry.revision);
     if (entry.ok && found.count === 1) return;
+    const { turn, leave } = this.#host.lines.join(this.#name, this.revision);
+    try {
+      if (turn !== undefined) await unlessAborted(patience, turn).catch(() => undefined);
+      await this.#awaitFront(queue, turn !== undefined, patience, overdue);
+    } finally {
+      leave();
+    }
+  }
+
+  async #awaitFront(
+    queue: OperationOf<'range'>,
+    wasBehind: boolean,
+    patience: AbortSignal,
+    overdue: AbortSignal,
+  ): Promise<void> {
     const filters = [{ field: 'created', relation: '<', operand: this.revision }] as const;
     const justAhead = {
       ...queue,
@@ -175,7 +199,7 @@ class Contender implements Lock {
       limit: 1,
       shows: 'keys',
     } as const;
-    for (let wasTaken = false; ; wasTaken = true) {
+    for (let wasTaken = wasBehind; ; wasTaken = true) {
       // An event may be late, so only a read that begins after the wait can show that the lock is taken.
       const isLastLook = patience.aborted;
       // Nobody may be ahead because this key is gone too, so one transaction looks at both.
@@ -257,7 +281,7 @@ class Contender implements Lock {
 /** Resolves when a key is deleted at the revision `start` or later. */
 async function nextDeletion(feed: Feed, key: string, start: number, signal: AbortSignal): Promise<void> {
   let wake = (): void => undefined;
-  const watcher = feed.watch({ key, end: [] }, start, { revision: start - 1, first: 0 }, () => wake());
+  const watcher = feed.watch({ key, end: [] }, start, { revision: start - 1, first: 0 }, () => wake(), false);
   try {
     for (;;) {
       const changes = watcher.take();

@@ -58,7 +58,8 @@ export class Packer {
     const operation = this.operationOf(request);
     // A transaction may have thousands of parts without any text.
     const characters = operation?.op === 'txn' ? sizeOfOperation(operation) : charactersOf(request);
-    if (operation === undefined || characters > mostCharacters) return this.options.send(request);
+    if (operation === undefined || characters > mostCharacters || maySweep(operation))
+      return this.options.send(request);
     const isRead = request.type === 'get' || request.type === 'query';
     const pack = isRead ? this.reads : isUrgent ? this.renewals : this.writes;
     if (pack.callers.length >= mostOperations || pack.characters >= mostCharacters) this.seal(pack);
@@ -115,6 +116,12 @@ export class Packer {
     for (const { request, resolve, reject } of callers)
       this.options.send(request, sinceMilliseconds).then(resolve, reject);
   }
+}
+
+/** Such a delete may outweigh the history. Watchers would then miss the other callers' writes in the same entry. */
+function maySweep(operation: Operation): boolean {
+  if (operation.op === 'txn') return operation.success.some(maySweep) || operation.failure.some(maySweep);
+  return operation.op === 'revoke' || (operation.op === 'delete' && operation.end.length > 0);
 }
 
 /** Gives the first callers their results, and returns the others. */

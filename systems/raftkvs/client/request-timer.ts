@@ -15,15 +15,15 @@ export interface Backlog {
 /** A client's request timeout. It grows with the backlog, because retransmitting large values would clog a slow link. */
 export class RequestTimer extends TimerResource {
   /** Undefined while the constructor of the base class runs. */
-  private readonly backlog: Backlog | undefined;
+  private readonly bytesAhead: (() => number) | undefined;
 
-  constructor(timeoutMilliseconds: number, backlog: Backlog, environment: Environment) {
+  constructor(timeoutMilliseconds: number, bytesAhead: () => number, environment: Environment) {
     super(timeoutMilliseconds, timeoutMilliseconds * timeoutJitter, environment);
-    this.backlog = backlog;
+    this.bytesAhead = bytesAhead;
   }
 
   protected override drawMilliseconds(): number {
-    const allowance = (this.backlog?.bytes ?? 0) / slowestBytesPerMillisecond;
+    const allowance = (this.bytesAhead?.() ?? 0) / slowestBytesPerMillisecond;
     return super.drawMilliseconds() + Math.min(allowance, longestAllowanceMilliseconds);
   }
 }

@@ -54,7 +54,7 @@ export async function startWatch(feed: Feed, keys: Keys, options: WatchOptions =
   const known = await unlessAborted(signal, feed.history());
   signal?.throwIfAborted();
   return new WatchIterator(
-    (onNews) => feed.watch(range, start ?? known.revision + 1, known, onNews),
+    (onNews) => feed.watch(range, start ?? known.revision + 1, known, onNews, previous),
     previous,
     signal,
   );

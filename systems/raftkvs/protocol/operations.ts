@@ -70,12 +70,14 @@ export interface Operations {
    * and may have none. It is of the kind `history` if the first ones are gone. Rejects with the reason of `signal`.
    * Each call occupies a client of the cluster, so watchers should use the connection's feed.
    * @param isUrgent Waits only until the store has reached `start`.
+   * @param isLean The changes need not have their previous pairs.
    */
   changes(
     range: KeyRange,
     start: number,
     signal: AbortSignal,
     isUrgent?: boolean,
+    isLean?: boolean,
   ): Promise<ResultOf<'changes' | 'history'>>;
 }
 

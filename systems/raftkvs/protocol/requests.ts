@@ -28,7 +28,7 @@ export type Request =
       readonly ops: readonly Operation[];
       readonly once?: Once | undefined;
     }
-  | ({ readonly type: 'watch'; readonly start: number; readonly value: '' | 'urgent' } & KeyRange);
+  | ({ readonly type: 'watch'; readonly start: number; readonly value: '' | 'urgent' | 'lean' } & KeyRange);
 
 /** Replaces the address in a request to remove a server. */
 export const removedServer = 'removed';

@@ -150,6 +150,29 @@ describe('a feed', () => {
     expect(quiet).toMatchObject({ seen: ['11 quiet'], error: undefined });
   });
 
+  it('ends only the watchers whose own keys a large delete has touched', async () => {
+    const [stub, keys] = [new HistoryStub(), numbered(200)];
+    const readers = await readersOf(stub, keys);
+    [stub.oldest, stub.swept] = [3, 'key/77'];
+    stub.write(['key/77']);
+    await stub.settle();
+    stub.write(keys);
+    await stub.settle();
+    expect(readers.flatMap(({ range, error }) => (error === undefined ? [] : range.key))).toEqual(['key/77']);
+    expect(readers.filter(({ seen }) => seen.length === 1)).toHaveLength(199);
+    expect(stub.sent).toBeLessThan(60);
+  });
+
+  it('asks for previous pairs only once a watcher needs them', async () => {
+    const stub = new HistoryStub();
+    const leanAfter = async (needsPrevious: boolean): Promise<boolean[]> => {
+      stub.feed.watch(only('a'), 2, { revision: 1, first: 1 }, () => undefined, needsPrevious);
+      await stub.settle();
+      return [...stub.requests].map(({ isLean }) => isLean);
+    };
+    expect([await leanAfter(false), await leanAfter(true)]).toEqual([[true], [true, false]]);
+  });
+
   it('bounds the memory of thousands of slow watchers, which catch up or fall off later', async () => {
     const [stub, keys] = [new HistoryStub(), numbered(100)];
     [stub.span, stub.receive] = [1, (value) => Buffer.from(value).toString()];

@@ -11,6 +11,7 @@ export function isInRange(key: string, range: KeyRange): boolean {
 interface Request {
   readonly range: KeyRange;
   readonly isUrgent: boolean;
+  readonly isLean: boolean;
   start: number;
   isHeld: boolean;
   /** Set while the answer is on its way. */
@@ -28,6 +29,8 @@ export class HistoryStub implements Operations {
   revision = 1;
   oldest = 1;
   sent = 0;
+  /** If set, the history lacks only the changes of this key. */
+  swept: string | undefined = undefined;
   /** An answer covers at most this many revisions. */
   span = Infinity;
   /** Gives each answer its own copy of a value. */
@@ -52,11 +55,12 @@ export class HistoryStub implements Operations {
     start: number,
     signal: AbortSignal,
     isUrgent = false,
+    isLean = false,
   ): ReturnType<Operations['changes']> {
     this.sent += 1;
     let abort: () => void;
     return new Promise<ResultOf<'changes' | 'history'>>((resolve, reject) => {
-      const request = { range, start, isUrgent, isHeld: false, answer: undefined, resolve };
+      const request = { range, start, isUrgent, isLean, isHeld: false, answer: undefined, resolve };
       this.requests.add(request);
       abort = () => {
         this.requests.delete(request);
@@ -92,7 +96,7 @@ export class HistoryStub implements Operations {
       .map((change) => ({ ...change, pair: { ...change.pair, value: this.receive(change.pair.value) } }));
     const isDue =
       isReleased || changes.length > 0 || revision < this.revision || (request.isUrgent && start <= revision);
-    if (start < this.oldest)
+    if (start < this.oldest && (this.swept === undefined || isInRange(this.swept, range)))
       request.answer = { kind: 'history', revision: this.revision, first: this.oldest };
     else if (isDue) request.answer = { kind: 'changes', revision, changes };
     else request.start = Math.max(start, revision + 1);

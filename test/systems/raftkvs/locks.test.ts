@@ -1,10 +1,11 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import { CompactedError } from '../../../systems/raftkvs/client/feed.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
 import { coded, guest, intercept, scenario } from './client-scene.ts';
 import type { Client } from './client-scene.ts';
+import { withSite } from './simulated-site.ts';
 
 scenario('a signal is aborted as soon as it is read too late, before any timer', async (scene, world) => {
   let skipped = 0;
@@ -310,3 +311,40 @@ scenario('a holder whose watch fails looks at its key, or leaves it to expire', 
   await world.sleep(1_200);
   expect(await scene.keys()).toEqual([lock.key]);
 });
+
+scenario('of the waiters of one connection, only the first reads the queue', async (scene, world) => {
+  const lock = await scene.look((store) => store.lock('job'));
+  const client = scene.client('client');
+  let transactions = 0;
+  await intercept(client, ({ op }, send) => {
+    if (op === 'txn') transactions += 1;
+    return send();
+  });
+  const all = client.call(({ store }) =>
+    Promise.all(Array.from({ length: 10 }, async () => (await store.lock('job')).release())),
+  );
+  await world.sleep(1_000);
+  expect(transactions).toBe(10 + 1);
+  await scene.look(() => lock.release());
+  await all;
+});
+
+it('large writes and a lock move on from a leader that is cut off', () =>
+  withSite({}, async (site) => {
+    const { world } = site;
+    const client = world.start('writer', () => openConnection(site.config, guest));
+    const write = (size: number) =>
+      client.call(({ store }) => Promise.all([...'abc'].map((key) => store.put(key, 'x'.repeat(size)))));
+    await write(70_000);
+    const lock = await client.call(({ store }) => store.lock('job', { ttlSeconds: 4 }));
+    const [old, start] = [site.server((await site.leader()).id), world.nowMilliseconds];
+    world.partition(
+      [old],
+      [...site.servers.values()].filter((one) => one !== old),
+      { milliseconds: Infinity },
+    );
+    await write(500_000);
+    expect(world.nowMilliseconds - start).toBeLessThan(2_000);
+    await world.sleep(4_000);
+    expect(lock.signal.aborted).toBe(false);
+  }));

@@ -58,6 +58,15 @@ describe('a packer', () => {
     expect((await packed([...three, renewal, renewal])).sent.join()).toBe('batch2,batch3');
   });
 
+  it('sends a delete that may outweigh the history alone', async () => {
+    const sweep = {
+      type: 'batch',
+      key: '',
+      ops: [{ op: 'delete', key: '', end: [''], withPairs: false }],
+    } as const;
+    expect((await packed([...three, sweep])).sent.join()).toBe('batch1,batch3');
+  });
+
   it('does not start the revisions of an upgraded cluster', async () => {
     expect((await packed(three, undefined, false)).sent.join()).toBe('put,put,put');
   });
