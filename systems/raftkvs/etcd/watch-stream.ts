@@ -111,7 +111,7 @@ export class WatchStream {
       this.ticker ??= setInterval(() => this.tick(), this.host.progressMilliseconds);
     try {
       const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
-      watch.watcher = feed.watch(range, start, { revision, first }, () => this.wake(watch));
+      watch.watcher = feed.watch(range, start, { revision, first }, () => this.wake(watch), request.prevKv);
       this.wake(watch);
     } catch (cause) {
       this.end(watch, cause);

@@ -123,6 +123,7 @@ scenario(
 );
 
 scenario('another client lists the leases, and revokes one by its id', async (scene, world) => {
+  await scene.keys();
   const owner = scene.client('owner');
   const lock = await owner.call(({ store }) => store.lock('job', { ttlSeconds: 600 }));
   const [{ id }, short] = [lock.lease, await owner.call(({ store }) => store.lease(60))];
