@@ -42,6 +42,7 @@ const beyondCi = [
   'promises/runner',
   'simulation/resource-crashes',
   'specs/mutants/mutants',
+  'systems/raftkvs/neighbours',
   'systems/raftkvs/client-scripts',
   'systems/raftkvs/etcd-fuzz',
   'systems/raftkvs/http-limits',
