@@ -76,6 +76,11 @@ Wake(c) ==
   /\ Go(c, "look") /\ awaited' = [awaited EXCEPT ![c] = <<c, 0>>]
   /\ UNCHANGED <<store, late, losses, token, fence, highest>>
 
+\* A wait with a time limit ends with one more look.
+TimeOut(c) ==
+  /\ pc[c] = "wait" /\ awaited' = [awaited EXCEPT ![c] = <<c, 0>>] /\ Go(c, "look")
+  /\ UNCHANGED <<store, late, losses, token, fence, highest>>
+
 Guard(c) == created[c] = token[c]
 
 Write(c) ==
@@ -91,7 +96,7 @@ Step(c) == Enter(c) \/ Look(c) \/ Wake(c) \/ (pc[c] = "hold" /\ Leave(c)) \/ (pc
 
 Next == \E c \in Contenders :
   \/ Step(c) \/ Write(c) \/ LoseAnswer(c) \/ ArriveLate(c)
-  \/ c \notin Reliable /\ (Leave(c) \/ EndLease(c))
+  \/ c \notin Reliable /\ (TimeOut(c) \/ Leave(c) \/ EndLease(c))
 
 Spec == Init /\ [][Next]_vars /\ \A c \in Contenders : WF_vars(Step(c))
 

@@ -29,6 +29,8 @@ const named: readonly Campaign[] = [
     files: [`${raftkvs}/simulation.long.ts`, `${raftkvs}/workload.long.ts`],
     count: 4,
   },
+  { name: 'raftkvs-neighbours', files: [`${raftkvs}/neighbours.long.ts`], count: 1 },
+  { name: 'raftkvs-locks', files: [`${raftkvs}/lock-conformance.test.ts`], count: 300 },
   {
     name: 'crdt-faults',
     files: [

@@ -65,4 +65,64 @@ export const raftkvsClientMutants: readonly CodeMutant[] = [
     edit: ['environment: withoutTimeOfDay(environment)', 'environment'],
     caughtBy: [['systems/raftkvs/leases.test.ts', 'a change of the time of day ends no lease']],
   },
+  {
+    name: 'restore-repeats-jump',
+    promise: 'A backup that is restored twice repeats no revision.',
+    file: 'systems/raftkvs/server/parameters.ts',
+    edit: ['timeOfDay: newClock({ environment })', 'timeOfDay: newImmutableResource(0)'],
+    caughtBy: [
+      [
+        'systems/raftkvs/recovery.test.ts',
+        'a backup that is restored twice repeats no revision, and the server says why it jumps',
+      ],
+    ],
+  },
+  {
+    name: 'lock-outlasts-recovery',
+    promise: 'Lock holders hear of a recovery.',
+    file: 'systems/raftkvs/client/feed.ts',
+    edit: ['first > revision + 1', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/recovery.test.ts',
+        'a recovery from %s repeats no revision, and ends watches, leases and locks',
+      ],
+    ],
+  },
+  {
+    name: 'lock-awaits-holder',
+    promise: 'The lock follows its spec.',
+    file: 'systems/raftkvs/client/locks.ts',
+    edit: ['isDescending: true', 'isDescending: false'],
+    caughtBy: [
+      ['systems/raftkvs/lock-conformance.test.ts', 'each run of the lock is a behaviour of its spec'],
+    ],
+  },
+  {
+    name: 'lock-watch-starts-late',
+    promise: 'The lock follows its spec.',
+    file: 'systems/raftkvs/client/locks.ts',
+    edit: ['key, known + 1, signal', 'key, known + 2, signal'],
+    caughtBy: [
+      ['systems/raftkvs/lock-conformance.test.ts', 'each run of the lock is a behaviour of its spec'],
+    ],
+  },
+  {
+    name: 'shared-poll-ends-all',
+    promise: 'A large delete ends no watch of other keys.',
+    file: 'systems/raftkvs/client/feed.ts',
+    edit: ['isRecovery || covers(range, poll.range)', 'true'],
+    caughtBy: [
+      ['systems/raftkvs/feed.test.ts', 'ends only the watchers whose own keys a large delete has touched'],
+    ],
+  },
+  {
+    name: 'deposed-leader-trusted',
+    promise: 'A lock outlasts an election beside large writes.',
+    file: 'systems/raftkvs/client/leader-detectors.ts',
+    edit: ['show(true)', 'show(false)'],
+    caughtBy: [
+      ['systems/raftkvs/locks.test.ts', 'large writes and a lock move on from a leader that is cut off'],
+    ],
+  },
 ];

@@ -17,7 +17,10 @@ export interface Request {
 
 export const newHistory = (): History<Request, unknown> => new History();
 
-export function ask(store: Omit<KeyValueStore, 'read'>, request: Request): Promise<unknown> {
+export function ask(
+  store: Omit<KeyValueStore, 'read' | 'leases' | 'revoke'>,
+  request: Request,
+): Promise<unknown> {
   const { kind, key, value, expected, idempotencyKey } = request;
   const options = { idempotencyKey };
   if (kind === 'get') return store.get(key);
@@ -39,7 +42,7 @@ export function randomRequest(random: Random, serial: string): Request {
 
 /** Sends random requests one after another, as long as `continues` holds for the number of those answered. */
 export async function randomRequests(
-  store: Omit<KeyValueStore, 'read'>,
+  store: Omit<KeyValueStore, 'read' | 'leases' | 'revoke'>,
   history: History<Request, unknown>,
   seed: number,
   continues: (count: number) => boolean | Promise<boolean>,

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeEnvironment } from 'mpcal-ts/runtime';
 import type { RaftkvsClient } from '../../../../systems/raftkvs/client/connect.ts';
 import { Feed } from '../../../../systems/raftkvs/client/feed.ts';
+import { LockLines } from '../../../../systems/raftkvs/client/lock-lines.ts';
 import { storeOf } from '../../../../systems/raftkvs/client/store.ts';
 import { unlessAborted } from '../../../../systems/raftkvs/client/waiting.ts';
 import { RaftkvsError } from '../../../../systems/raftkvs/errors.ts';
@@ -225,5 +226,8 @@ export function connectOverEtcd(addresses: readonly string[]): Access {
   const close = (): Promise<void> =>
     Promise.resolve(ending.abort(new RaftkvsError('RAFTKVS_CLOSED', 'closed')));
   const host = { operations, feed: new Feed(operations, ended), environment: nodeEnvironment(), ended };
-  return { operations, store: storeOf({ close } as RaftkvsClient, { ...host, waiters: new Set() }) };
+  return {
+    operations,
+    store: storeOf({ close } as RaftkvsClient, { ...host, lines: new LockLines(), waiters: new Set() }),
+  };
 }
