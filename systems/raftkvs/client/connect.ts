@@ -20,7 +20,7 @@ import { notTextRemedy } from '../protocol/listing.ts';
 import type { ListOptions, Page } from '../protocol/listing.ts';
 import { isReadOnly } from '../protocol/operations.ts';
 import type { Operations, Result } from '../protocol/operations.ts';
-import { checkRequest, isRead, isRenewal } from '../protocol/requests.ts';
+import { checkRequest, isRead, isRenewal, isUnwanted } from '../protocol/requests.ts';
 import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
 import { backUp } from './backup.ts';
@@ -131,6 +131,8 @@ export interface Connection {
   readonly ended: AbortSignal;
   /** Says why a request would get no answer now, if that is known. */
   obstacle(): string | undefined;
+  /** Call when the caller of an operation with an `Interest` has gone. */
+  withdraw(): void;
   descriptions(): readonly Description[];
 }
 
@@ -189,7 +191,7 @@ export async function openConnection(
   };
   const pool = new RequestPool<Request, Answer | Failure>(
     own === undefined ? [] : lanes.start(own.identities),
-    { ...poolOptions, isUrgent: isRenewal },
+    { ...poolOptions, isUrgent: isRenewal, isUnwanted },
     own === undefined ? newLane : undefined,
   );
   const packer = new Packer({
@@ -233,15 +235,16 @@ export async function openConnection(
     },
   };
   const polls = new LongPolls(lanes, gate, environment, ended.signal);
-  const execute: Operations['execute'] = async (operation, once) => {
+  const execute: Operations['execute'] = async (operation, once, older, interest) => {
+    if (older !== undefined)
+      return await fallback.run(() => execute(operation, once, undefined, interest), older);
     const type = once === undefined && isReadOnly(operation) ? 'query' : 'batch';
-    const request: Request = { type, key: '', ops: [operation], once };
+    const request: Request = { type, key: '', ops: [operation], once, interest };
     return requireAnswer(request, await submit(request)).results[0] as Result;
   };
   const fallback = new Fallback(ask, environment.clock, () => lanes.servers.hasRevisions);
   const operations: Operations = {
-    execute: (operation, once, older) =>
-      older === undefined ? execute(operation, once) : fallback.run(() => execute(operation, once), older),
+    execute,
     changes: (...poll) => polls.changes(...poll),
   };
   const feed = new Feed(operations, ended.signal);
@@ -259,6 +262,7 @@ export async function openConnection(
     feed,
     ended: ended.signal,
     obstacle: () => lanes.servers.obstacle(),
+    withdraw: () => pool.withdraw(),
     descriptions: () => lanes.servers.descriptions(),
   };
 }

@@ -1,8 +1,8 @@
 import type { Environment } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import { sizeOfOperation } from '../protocol/operation-checks.ts';
-import type { Operation, Result } from '../protocol/operations.ts';
-import { charactersOf, isKeyed, isRenewal } from '../protocol/requests.ts';
+import type { Interest, Operation, Result } from '../protocol/operations.ts';
+import { charactersOf, isKeyed, isRenewal, isUnwanted } from '../protocol/requests.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import { answerOf, operationOf } from './older-commands.ts';
 import { longestQueue } from './request-pool.ts';
@@ -31,6 +31,20 @@ interface Pack {
   readonly type: 'batch' | 'query';
   callers: Caller[];
   characters: number;
+}
+
+class JointInterest implements Interest {
+  readonly caller = this;
+  readonly goesAlone = false;
+  private readonly callers: readonly Caller[];
+
+  constructor(callers: readonly Caller[]) {
+    this.callers = callers;
+  }
+
+  get isOver(): boolean {
+    return this.callers.every(({ request }) => isUnwanted(request));
+  }
 }
 
 /**
@@ -72,7 +86,9 @@ export class Packer {
   /** Undefined if the request must go alone. */
   private operationOf(request: Request): Operation | undefined {
     if ('ops' in request)
-      return request.once === undefined && request.ops.length === 1 ? request.ops[0] : undefined;
+      return request.once === undefined && request.ops.length === 1 && request.interest?.goesAlone !== true
+        ? request.ops[0]
+        : undefined;
     if (isKeyed(request) || !this.options.hasRevisions()) return undefined;
     const { type } = request;
     return type === 'put' || type === 'get' || type === 'delete' ? operationOf(request) : undefined;
@@ -95,7 +111,15 @@ export class Packer {
     if (callers.length <= 1) return this.sendEach(callers, sinceMilliseconds);
     this.unanswered += callers.length;
     this.options
-      .send({ type, key: '', ops: callers.map(({ operation }) => operation) }, sinceMilliseconds)
+      .send(
+        {
+          type,
+          key: '',
+          ops: callers.map(({ operation }) => operation),
+          interest: new JointInterest(callers),
+        },
+        sinceMilliseconds,
+      )
       .then(
         (answer) => {
           this.unanswered -= callers.length;

@@ -17,6 +17,8 @@ export interface RequestPoolOptions<Request = unknown> {
   readonly isRead?: (request: Request) => boolean;
   /** True if the request must overtake the queue, however long that is. */
   readonly isUrgent?: (request: Request) => boolean;
+  /** True once the request's caller has gone. It is then not sent, and `withdraw` ends it. */
+  readonly isUnwanted?: (request: Request) => boolean;
   /** Returns possible causes of a timeout. */
   readonly troubles?: () => readonly string[];
   /** The maximum number of requests waiting for a free lane. Further ones are rejected. */
@@ -74,6 +76,7 @@ export class RequestPool<Request, Answer> {
         return;
       }
       const waiting = { request, resolve, reject, timer: undefined, lane: undefined, settled: false };
+      if (this.dropIfUnwanted(waiting)) return;
       const lane = this.free.pop() ?? this.newLane();
       const isUrgent = lane === undefined && this.options.isUrgent?.(request) === true;
       if (lane === undefined && (isUrgent ? this.urgent.size : this.queueLength) >= this.longestQueue) {
@@ -101,6 +104,18 @@ export class RequestPool<Request, Answer> {
     this.queue = [];
     this.queueHead = 0;
     this.underWay.clear();
+  }
+
+  /** Abandons the unwanted requests that are under way. */
+  withdraw(): void {
+    for (const waiting of this.underWay.values()) if (waiting !== undefined) this.dropIfUnwanted(waiting);
+  }
+
+  /** Returns true if the request has ended, now or earlier. */
+  private dropIfUnwanted(waiting: Waiting<Request, Answer>): boolean {
+    if (!waiting.settled && this.options.isUnwanted?.(waiting.request) === true)
+      this.fail(waiting, new RaftkvsError('RAFTKVS_NO_ANSWER', 'the caller has gone'));
+    return waiting.settled;
   }
 
   private get queueLength(): number {
@@ -146,7 +161,7 @@ export class RequestPool<Request, Answer> {
 
   private serveNext(lane: Lane<Request, Answer>): void {
     for (let next = this.takeFromQueue(); next !== undefined; next = this.takeFromQueue()) {
-      if (next.settled) continue;
+      if (this.dropIfUnwanted(next)) continue;
       this.start(lane, next);
       return;
     }

@@ -58,13 +58,20 @@ export type OlderCommand =
   /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
   | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number };
 
+/** Lets a connection withdraw an operation whose caller has gone. A leader that has it already still executes it. */
+export interface Interest {
+  readonly caller: { readonly isOver: boolean };
+  /** Keeps the operation out of packs, which are withdrawn only when all their callers have gone. */
+  readonly goesAlone: boolean;
+}
+
 /** A connection's access to revisions. Both methods reject like the methods of a client. */
 export interface Operations {
   /**
    * An operation that the store refuses resolves to a result of the kind `error`.
    * @param older Sent instead while the cluster is not upgraded. The revisions in its result are 0.
    */
-  execute(operation: Operation, once?: Once, older?: OlderCommand): Promise<Result>;
+  execute(operation: Operation, once?: Once, older?: OlderCommand, interest?: Interest): Promise<Result>;
   /**
    * Waits for the changes of a range from the revision `start` on. The result has all of them up to its own revision,
    * and may have none. It is of the kind `history` if the first ones are gone. Rejects with the reason of `signal`.

@@ -2,7 +2,16 @@ import { createHash } from 'node:crypto';
 import { asFunction, asTuple, fieldOf, fromValue, makeTuple, recordMaker, toValue } from 'mpcal-ts/runtime';
 import type { Plain, Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
-import type { Comparison, KeyRange, OlderCommand, Once, Operation, Result, Write } from './operations.ts';
+import type {
+  Comparison,
+  Interest,
+  KeyRange,
+  OlderCommand,
+  Once,
+  Operation,
+  Result,
+  Write,
+} from './operations.ts';
 import { commandsByType } from './request-kinds.ts';
 import type { Start } from './sessions.ts';
 
@@ -27,6 +36,7 @@ export type Request =
       readonly key: '';
       readonly ops: readonly Operation[];
       readonly once?: Once | undefined;
+      readonly interest?: Interest | undefined;
     }
   | ({ readonly type: 'watch'; readonly start: number; readonly value: '' | 'urgent' | 'lean' } & KeyRange);
 
@@ -125,6 +135,10 @@ export function isRead({ type }: Request): boolean {
 
 export function needsRevisions({ type }: Request): boolean {
   return type === 'batch' || type === 'query' || type === 'watch';
+}
+
+export function isUnwanted(request: Request): boolean {
+  return 'interest' in request && request.interest?.caller.isOver === true;
 }
 
 /** True if the request only renews leases. */

@@ -14,6 +14,7 @@ import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import {
+  historyExtentOf,
   lastIndexOf,
   lastTermOf,
   leasesOf,
@@ -21,7 +22,7 @@ import {
   nil,
   revisionOf,
 } from '../protocol/server-variables.ts';
-import type { ServerVariables } from '../protocol/server-variables.ts';
+import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
@@ -56,12 +57,13 @@ export interface RunningServer extends Observable {
   requireForReadiness(condition: () => string | undefined): void;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
-  /** For the etcd API, like the next three. They may change in any release. */
+  /** For the etcd API, like the next four. They may change in any release. */
   recordEtcdCall(method: string, code: string, seconds: number): void;
   /** Tells the other servers where this one serves the etcd API. */
   advertiseEtcd(url: string): void;
   /** The part of the status that costs nothing to read. `cluster` is empty until the cluster has a name. */
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
+  historyExtent(): HistoryExtent | undefined;
   description(): Description;
   /**
    * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
@@ -236,6 +238,10 @@ export class Server implements RunningServer {
   advertiseEtcd(url: string): void {
     this.etcdUrl = url;
     this.network.describer.announce();
+  }
+
+  historyExtent(): HistoryExtent | undefined {
+    return historyExtentOf(this.variables.sm.value);
   }
 
   glance(): ReturnType<RunningServer['glance']> {
