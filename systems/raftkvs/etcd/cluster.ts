@@ -1,16 +1,53 @@
-import { alarmActions, alarmTypes } from './messages.ts';
+import type { Route } from './dialect.ts';
+import { alarmActions, alarmTypes, Empty } from './messages.ts';
+import type { ResponseHeader } from './messages.ts';
+import { message, text } from './protobuf.ts';
 import type { Backend, Service } from './service.ts';
 import { etcdError, ownError } from './statuses.ts';
 
-/** Clients choose features by this. It is the release of etcd whose answers raftkvs gives. */
-const etcdVersion = '3.4.23';
+/**
+ * Clients choose features by this. Kubernetes serves lists from its cache from 3.5.13 on, because progress then follows
+ * all earlier events. kubeadm refuses an etcd before 3.5.24.
+ */
+const versions = { etcdserver: '3.5.24', etcdcluster: '3.5.0' };
+
+/** The pages that etcd serves beside its gateway, each at `/NAME`. */
+export function pagesOf({ server }: Backend): readonly Route[] {
+  const health = (): Promise<object> =>
+    server.health().isReady
+      ? Promise.resolve({ health: 'true' })
+      : Promise.reject(
+          ownError('UNAVAILABLE', 'this server is not ready; /ready on its status port has the cause'),
+        );
+  return [
+    {
+      name: 'version',
+      request: Empty,
+      response: message({ etcdserver: [1, text], etcdcluster: [2, text] }),
+      handler: { role: 'read', unary: () => Promise.resolve(versions) },
+    },
+    {
+      name: 'health',
+      request: Empty,
+      response: message({ health: [1, text] }),
+      handler: { role: 'read', unary: health },
+    },
+  ] as Route[];
+}
 
 /** A server answers these from its own knowledge, also without a leader. */
 export function clusterService(backend: Backend): Service {
   const { server, gateway } = backend;
   /** A member that is down keeps the URL that it had. */
   const urls = new Map<string, string | undefined>();
+  const headerAt = (revision = 1): ResponseHeader => backend.header(Math.max(revision, backend.revision));
   return {
+    // Clients with a password go on after this error. Their certificate or token decides.
+    Authenticate: { role: 'read', unary: () => Promise.reject(etcdError('authNotEnabled')) },
+    AuthStatus: {
+      role: 'read',
+      unary: () => Promise.resolve({ header: headerAt(server.status().revision) }),
+    },
     MemberList: {
       role: 'read',
       unary: async () => {
@@ -31,12 +68,12 @@ export function clusterService(backend: Backend): Service {
     Status: {
       role: 'read',
       unary: () => {
-        const { leader, term, commitIndex, usedBytes, quotaBytes, isLearner, revision = 1 } = server.status();
+        const { leader, term, commitIndex, usedBytes, quotaBytes, isLearner, revision } = server.status();
         // From 3.6 on, etcdctl divides by the size.
         const size = Math.max(1, usedBytes);
         return Promise.resolve({
-          header: backend.header(revision),
-          version: etcdVersion,
+          header: headerAt(revision),
+          version: versions.etcdserver,
           ...{ dbSize: size, dbSizeInUse: size },
           ...{ raftIndex: commitIndex, raftAppliedIndex: commitIndex, raftTerm: term },
           leader: leader ?? 0,
@@ -53,10 +90,10 @@ export function clusterService(backend: Backend): Service {
       unary: ({ action }) => {
         if (alarmActions[action] !== 'get')
           throw ownError('UNIMPLEMENTED', 'alarms can only be listed; NOSPACE ends when you delete keys');
-        const { usedBytes, quotaBytes, revision = 1 } = server.status();
+        const { usedBytes, quotaBytes, revision } = server.status();
         const noSpace = { memberId: server.id, alarm: alarmTypes.indexOf('noSpace') };
         return Promise.resolve({
-          header: backend.header(revision),
+          header: headerAt(revision),
           alarms: usedBytes < quotaBytes ? [] : [noSpace],
         });
       },

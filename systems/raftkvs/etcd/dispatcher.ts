@@ -1,20 +1,27 @@
-import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
 import type { Capacity } from '../gateway/capacity.ts';
-import type { RunningServer } from '../server/running-server.ts';
-import type { Socket } from '../server/security.ts';
-import { ServerCall } from './call.ts';
-import type { CallHost, Route } from './call.ts';
+import type { ApiOptions } from '../gateway/front.ts';
+import { Admission } from './admission.ts';
+import type { CallHost, ServerCall } from './call.ts';
+import { pagesOf } from './cluster.ts';
+import type { Route } from './dialect.ts';
+import type { Connection, Exchange, Receiver } from './exchange.ts';
+import { GrpcDialect, isGrpc } from './grpc.ts';
+import { JsonDialect } from './json/gateway.ts';
 import { methods, pathOf } from './messages.ts';
 import type { MethodName } from './messages.ts';
-import { Pacer } from './pacer.ts';
-import type { Service } from './service.ts';
-import { etcdError, ownError } from './statuses.ts';
+import type { Backend, Service } from './service.ts';
+import { etcdError } from './statuses.ts';
 import type { Status } from './statuses.ts';
+import { StreamCall } from './stream-call.ts';
+import { UnaryCall } from './unary-call.ts';
 
-/** Streams last, so they do not count as requests in progress. This bounds them, and the calls that were refused. */
-const mostCalls = 32_768;
+/** The memory of a call that waits. It bounds the number of all calls, with streams and those that were refused. */
+const callBytes = 2 * 1024;
+const leastCalls = 32_768;
+
+/** The time that streams get for their last responses when the server stops. */
+const farewellMilliseconds = 2_000;
 
 /** A stream that requires a leader outlasts an election of this length, as in etcd. */
 const leaderlessMilliseconds = 3_000;
@@ -25,114 +32,121 @@ const dismissalMilliseconds = 10_000;
 /** A command that needs each role. */
 const commandOfRole = { read: 'get', write: 'put' } as const;
 
-interface Caller {
-  readonly socket: Socket;
-  /** True if the call counts as a request in progress. */
-  isAdmitted: boolean;
-}
+type Options = Omit<ApiOptions, 'address'>;
 
 /** Admits calls, gives them to their handlers, and ends those that may not continue. */
 export class Dispatcher implements CallHost {
   readonly capacity: Capacity;
-  readonly pacer = new Pacer();
-  private readonly server: RunningServer;
-  private readonly logger: Logger;
-  private readonly routes = new Map<string | undefined, Route>();
-  private readonly calls = new Map<ServerCall, Caller>();
-  private readonly dismissed = new WeakSet<Http2Session>();
+  readonly admission: Admission;
+  private readonly backend: Backend;
+  private readonly options: Options;
+  private readonly mostCalls: number;
+  private readonly routes = new Map<string, Route>();
+  private readonly calls = new Set<ServerCall>();
+  private readonly dismissed = new WeakSet<Connection>();
   private leaderSeenMilliseconds = performance.now();
 
-  constructor(service: Service, server: RunningServer, capacity: Capacity, logger: Logger) {
-    this.server = server;
+  constructor(service: Service, backend: Backend, capacity: Capacity, options: Options) {
+    this.backend = backend;
     this.capacity = capacity;
-    this.logger = logger;
+    this.admission = new Admission(capacity);
+    this.options = options;
+    this.mostCalls = Math.max(leastCalls, capacity.limitBytes / callBytes);
     for (const name of Object.keys(service) as MethodName[])
       this.routes.set(pathOf(name), { name, ...methods[name], handler: service[name] } as Route);
+    for (const page of pagesOf(backend)) this.routes.set(`GET /${page.name}`, page);
   }
 
-  accept(socket: Socket, stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
-    if (headers[':method'] !== 'POST' || headers['content-type']?.startsWith('application/grpc') !== true) {
-      stream.on('error', () => undefined).respond({ ':status': 415 }, { endStream: true });
-      stream.close();
-      return;
-    }
-    const call = new ServerCall(this, stream, headers);
-    const caller = { socket, isAdmitted: false };
-    this.calls.set(call, caller);
+  accept(exchange: Exchange): Receiver {
+    const dialect = isGrpc(exchange) ? new GrpcDialect(exchange) : new JsonDialect(exchange);
+    let call: ServerCall | undefined;
     try {
-      const route = this.routes.get(headers[':path']);
-      if (route === undefined) throw ownError('UNIMPLEMENTED', `${headers[':path']} is not implemented`);
-      call.route = route;
+      const route = dialect.route(this.routes);
+      call = new ('unary' in route.handler ? UnaryCall : StreamCall)(this, exchange, dialect, route);
       this.authorize(call, route.handler.role);
-      if (requiresLeader(call) && this.server.glance().leader === null) throw etcdError('noLeader');
-      if (this.calls.size > mostCalls) throw etcdError('tooManyRequests');
-      if ('unary' in route.handler) {
-        this.capacity.enter();
-        caller.isAdmitted = true;
-      }
-      call.start(route);
+      if (requiresLeader(call) && this.backend.server.glance().leader === null) throw etcdError('noLeader');
+      if (this.calls.size >= this.mostCalls) throw etcdError('tooManyRequests');
+      call.start();
     } catch (error) {
-      call.fail(error);
-      if (this.calls.size > mostCalls) stream.close();
+      (call ??= new UnaryCall(this, exchange, dialect, undefined)).fail(error);
+      // These refusals are not being read.
+      if (this.calls.size >= 1.25 * this.mostCalls) exchange.reset();
     }
+    this.calls.add(call);
+    return call;
   }
 
-  authorize(call: ServerCall, role: 'read' | 'write'): void {
-    const { socket } = this.calls.get(call) as Caller;
-    // etcd's clients send the bare token under this name.
-    const { token, authorization = token && `Bearer ${String(token)}` } = call.headers;
-    this.server.security.authorize({ socket, headers: { authorization } }, commandOfRole[role]);
+  authorize({ exchange, dialect }: ServerCall, role: 'read' | 'write'): void {
+    // etcd's clients send the bare token, under either name.
+    const given = dialect.metadata('authorization') ?? dialect.metadata('token') ?? '';
+    const authorization = given === '' ? undefined : given.replace(/^\S+$/u, 'Bearer $&');
+    const { socket } = exchange.connection;
+    this.backend.server.security.authorize({ socket, headers: { authorization } }, commandOfRole[role]);
   }
 
-  onStatus({ route, stream, startMilliseconds }: ServerCall, status: Status | undefined): void {
-    if (status?.cause !== undefined) {
-      const { cause } = status;
-      this.logger.error({ event: 'etcd-failed', err: cause }, `a gRPC call failed: ${messageOf(cause)}`);
-    }
-    if (status?.code === 'UNAUTHENTICATED') this.dismiss(stream.session);
-    const seconds = (performance.now() - startMilliseconds) / 1000;
-    this.server.recordEtcdCall(route?.name ?? 'unknown', status?.code ?? 'OK', seconds);
+  onStatus(
+    { route, exchange, isRunning }: ServerCall,
+    status: Status | undefined,
+    milliseconds: number,
+  ): void {
+    this.backend.server.recordEtcdCall(route?.name ?? 'unknown', status?.code ?? 'OK', milliseconds / 1000);
+    if (status === undefined) return;
+    const { cause, code } = status;
+    if (cause !== undefined)
+      this.options.logger.error(
+        { event: 'etcd-failed', err: cause },
+        `a call of the etcd API failed: ${messageOf(cause)}`,
+      );
+    if (code === 'UNAUTHENTICATED') this.dismiss(exchange.connection);
+    if (isRunning) this.backend.gateway.withdraw();
   }
 
   onGone(call: ServerCall): void {
-    if (this.calls.get(call)?.isAdmitted === true) this.capacity.leave();
     this.calls.delete(call);
   }
 
-  /** Call every second. A stream ends when its caller has lost the role, or when it lacks the leader it requires. */
+  /** Call every second. A call that lasts ends when its caller has lost the role, or when it lacks the leader it needs. */
   review(): void {
     const now = performance.now();
-    if (this.server.glance().leader !== null) this.leaderSeenMilliseconds = now;
+    if (this.backend.server.glance().leader !== null) this.leaderSeenMilliseconds = now;
     const isLeaderless = now - this.leaderSeenMilliseconds > leaderlessMilliseconds;
-    for (const call of this.calls.keys()) {
+    // The HTTP API does not say when it frees a place.
+    this.admission.review();
+    for (const call of this.calls) {
       call.review(now);
-      if (call.isOver || !isStream(call)) continue;
+      const isUnary = call instanceof UnaryCall;
+      if (call.isOver || (isUnary && !call.isWaiting)) continue;
       try {
         this.authorize(call, (call.route as Route).handler.role);
-        if (isLeaderless && requiresLeader(call)) throw etcdError('noLeader');
+        if (!isLeaderless) continue;
+        if (requiresLeader(call)) throw etcdError('noLeader');
+        if (isUnary && now - call.startMilliseconds > this.options.timeoutMilliseconds)
+          throw etcdError('timeout');
       } catch (error) {
         call.fail(error);
       }
     }
   }
 
-  /** Their clients continue at another server. */
-  endStreams(): void {
-    for (const call of this.calls.keys()) if (isStream(call)) call.fail(etcdError('stopped'));
+  /** Ends the streams. */
+  async stop(): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    const milliseconds = Math.min(farewellMilliseconds, this.options.timeoutMilliseconds);
+    const patience = new Promise<void>((resolve) => (timer = setTimeout(resolve, milliseconds)));
+    await Promise.all(
+      [...this.calls].filter((call) => call instanceof StreamCall).map((call) => call.stop(patience)),
+    );
+    clearTimeout(timer);
   }
 
   /** A caller whose credentials have lapsed does not keep its connection. The next one may present a new certificate. */
-  private dismiss(session: Http2Session | undefined): void {
-    if (session?.encrypted !== true || this.dismissed.has(session)) return;
-    this.dismissed.add(session);
-    setTimeout(() => session.close(), dismissalMilliseconds).unref();
+  private dismiss(connection: Connection): void {
+    if (!('encrypted' in connection.socket) || this.dismissed.has(connection)) return;
+    this.dismissed.add(connection);
+    setTimeout(() => connection.close(), dismissalMilliseconds).unref();
   }
 }
 
-function isStream({ route }: ServerCall): boolean {
-  return route !== undefined && 'stream' in route.handler;
-}
-
-function requiresLeader({ headers }: ServerCall): boolean {
-  return headers['hasleader'] === 'true';
+function requiresLeader({ dialect }: ServerCall): boolean {
+  return dialect.metadata('hasleader') === 'true';
 }

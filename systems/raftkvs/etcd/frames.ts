@@ -1,7 +1,27 @@
 /** gRPC puts five bytes before each message: a flag for compression, and the length. */
+import type { Message } from './protobuf.ts';
+import type { Reply } from './service.ts';
 import { Status } from './statuses.ts';
 
 export const prefixBytes = 5;
+
+/** As in etcd: the largest request, and half a mebibyte. */
+export const messageLimitBytes = 2 * 1024 * 1024;
+
+export function requireSize(bytes: number, limitBytes: number): void {
+  if (bytes > limitBytes)
+    throw new Status(
+      'RESOURCE_EXHAUSTED',
+      `grpc: received message larger than max (${bytes} vs. ${limitBytes})`,
+    );
+}
+
+/** A response with its prefix. */
+export function framesOf(type: Message<unknown>, reply: Reply<unknown>): readonly Buffer[] {
+  if (!Array.isArray(reply)) return [withPrefix(type.encode(reply, prefixBytes))];
+  const parts = reply as readonly Buffer[];
+  return [withPrefix(Buffer.alloc(prefixBytes), lengthOf(parts)), ...parts];
+}
 
 /** Writes the prefix into the first bytes of `head`. */
 export function withPrefix(head: Buffer, messageBytes = head.length - prefixBytes): Buffer {
@@ -30,6 +50,13 @@ export class FrameReader {
     return this.filled;
   }
 
+  /** The rest of that message, once its length is known. */
+  get missingBytes(): number {
+    return this.filled < prefixBytes
+      ? 0
+      : prefixBytes + (this.buffer as Buffer).readUInt32BE(1) - this.filled;
+  }
+
   /** Returns the messages that a chunk completes. Throws a Status if one is too large or compressed. */
   read(chunk: Buffer): Buffer[] {
     const bytes = this.buffer === undefined ? chunk : this.append(this.buffer, chunk);
@@ -37,10 +64,7 @@ export class FrameReader {
     let start = 0;
     while (bytes.length - start >= prefixBytes) {
       const length = bytes.readUInt32BE(start + 1);
-      if (length > this.limitBytes) {
-        const text = `grpc: received message larger than max (${length} vs. ${this.limitBytes})`;
-        throw new Status('RESOURCE_EXHAUSTED', text);
-      }
+      requireSize(length, this.limitBytes);
       if (bytes[start] !== 0)
         throw new Status('INTERNAL', 'grpc: compressed flag set with identity or empty encoding');
       const end = start + prefixBytes + length;

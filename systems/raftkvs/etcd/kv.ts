@@ -27,15 +27,15 @@ export function kvService(backend: Backend): Service {
     Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
     Put: {
       role: 'write',
-      unary: async (request) => {
-        const result = await backend.execute(checked(putOperation(request)));
+      unary: async (request, call) => {
+        const result = await backend.execute(checked(putOperation(request)), call);
         return putResponse(result, backend.header(result.revision));
       },
     },
     DeleteRange: {
       role: 'write',
-      unary: async (request) => {
-        const result = await backend.execute(checked(deleteOperation(request)));
+      unary: async (request, call) => {
+        const result = await backend.execute(checked(deleteOperation(request)), call);
         return deleteResponse(result, backend.header(result.revision));
       },
     },
@@ -44,14 +44,14 @@ export function kvService(backend: Backend): Service {
       unary: async (request, call) => {
         const transaction = transactionOf(request);
         if (!isReadOnly(transaction)) call.requireWriter();
-        const result = await backend.execute(checked(transaction));
+        const result = await backend.execute(checked(transaction), call);
         return txnResponse(request, result, backend.header(result.revision));
       },
     },
     Compact: {
       role: 'write',
-      unary: async ({ revision }) => {
-        const result = accepted<'done'>(await backend.execute({ op: 'compact', revision }));
+      unary: async ({ revision }, call) => {
+        const result = accepted<'done'>(await backend.execute({ op: 'compact', revision }, call));
         return { header: backend.header(result.revision) };
       },
     },

@@ -18,22 +18,22 @@ export function leaseService(backend: Backend): Service {
   return {
     LeaseGrant: {
       role: 'write',
-      unary: async (request) => {
+      unary: async (request, call) => {
         if (request.ttl > longestTtlSeconds) throw etcdError('ttlTooLarge');
         const [id, ttl] = [
           request.id === noLease ? newId() : request.id,
           Math.max(request.ttl, shortestTtlSeconds),
         ];
         const { revision } = accepted<'lease'>(
-          await backend.execute({ op: 'grant', id, ttl, at: Date.now() }),
+          await backend.execute({ op: 'grant', id, ttl, at: Date.now() }, call),
         );
         return { header: backend.header(revision), id, ttl };
       },
     },
     LeaseRevoke: {
       role: 'write',
-      unary: async ({ id }) => {
-        const { revision } = accepted<'done'>(await backend.execute({ op: 'revoke', id }));
+      unary: async ({ id }, call) => {
+        const { revision } = accepted<'done'>(await backend.execute({ op: 'revoke', id }, call));
         return { header: backend.header(revision) };
       },
     },
@@ -67,7 +67,10 @@ async function keepAlive(
 ): Promise<void> {
   const answers: Promise<void>[] = [];
   const answer = async (id: string, previous: Promise<void> | undefined): Promise<void> => {
-    const [result] = await Promise.all([backend.execute({ op: 'renew', id, at: Date.now() }), previous]);
+    const [result] = await Promise.all([
+      backend.execute({ op: 'renew', id, at: Date.now() }, stream),
+      previous,
+    ]);
     const ttl = isMissing(result) ? 0 : accepted<'lease'>(result).ttl;
     await stream.send({ header: backend.header(result.revision), id, ttl });
   };

@@ -1,6 +1,18 @@
 /** The messages and methods of etcd's v3 API that raftkvs serves. Field names are etcd's, in camel case. */
 import type { StoredPair } from '../protocol/operations.ts';
-import { boolean, bytes, enumeration, hexId, int64, integer, list, Message, message } from './protobuf.ts';
+import {
+  boolean,
+  bytes,
+  enumeration,
+  hexId,
+  int64,
+  integer,
+  list,
+  Message,
+  message,
+  text,
+  unsignedHexId,
+} from './protobuf.ts';
 import type { Of } from './protobuf.ts';
 
 /** Each enumeration lists its names in the order of their numbers. */
@@ -14,7 +26,7 @@ export const alarmActions = ['get', 'activate', 'deactivate'] as const;
 export const alarmTypes = ['none', 'noSpace', 'corrupt'] as const;
 
 export const ResponseHeader = message({
-  clusterId: [1, hexId],
+  clusterId: [1, unsignedHexId],
   memberId: [2, integer],
   revision: [3, integer],
   raftTerm: [4, integer],
@@ -24,8 +36,8 @@ export type ResponseHeader = Of<typeof ResponseHeader>;
 /** This one has the store's names, so that a pair needs no conversion. */
 export const KeyValue = message<StoredPair>({
   key: [1, bytes],
-  created: [2, integer],
-  modified: [3, integer],
+  created: [2, integer, 'create_revision'],
+  modified: [3, integer, 'mod_revision'],
   version: [4, integer],
   value: [5, bytes],
   lease: [6, hexId],
@@ -33,15 +45,15 @@ export const KeyValue = message<StoredPair>({
 
 const header = [1, ResponseHeader] as const;
 const range = { key: [1, bytes], rangeEnd: [2, bytes] } as const;
-const Empty = message({});
+export const Empty = message({});
 const HeaderOnly = message({ header });
 
 export const RangeRequest = message({
   ...range,
   limit: [3, integer],
   revision: [4, integer],
-  sortOrder: [5, enumeration],
-  sortTarget: [6, enumeration],
+  sortOrder: [5, enumeration('NONE', 'ASCEND', 'DESCEND')],
+  sortTarget: [6, enumeration('KEY', 'VERSION', 'CREATE', 'MOD', 'VALUE')],
   serializable: [7, boolean],
   keysOnly: [8, boolean],
   countOnly: [9, boolean],
@@ -80,8 +92,8 @@ const DeleteRangeResponse = message({ header, deleted: [2, integer], prevKvs: [3
 export type DeleteRangeResponse = Of<typeof DeleteRangeResponse>;
 
 const Compare = message({
-  result: [1, enumeration],
-  target: [2, enumeration],
+  result: [1, enumeration('EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL')],
+  target: [2, enumeration('VERSION', 'CREATE', 'MOD', 'VALUE', 'LEASE')],
   key: [3, bytes],
   version: [4, integer, 'oneOf'],
   createRevision: [5, integer, 'oneOf'],
@@ -148,7 +160,7 @@ const WatchCreateRequest = message({
   ...range,
   startRevision: [3, integer],
   progressNotify: [4, boolean],
-  filters: [5, list(enumeration)],
+  filters: [5, list(enumeration('NOPUT', 'NODELETE'))],
   prevKv: [6, boolean],
   watchId: [7, int64],
   fragment: [8, boolean],
@@ -168,34 +180,37 @@ export const WatchResponse = message({
   created: [3, boolean],
   canceled: [4, boolean],
   compactRevision: [5, integer],
-  cancelReason: [6, bytes],
+  cancelReason: [6, text],
   fragment: [7, boolean],
-  events: [11, message({ type: [1, enumeration], kv: [2, KeyValue], prevKv: [3, KeyValue] }).list],
+  events: [
+    11,
+    message({ type: [1, enumeration('PUT', 'DELETE')], kv: [2, KeyValue], prevKv: [3, KeyValue] }).list,
+  ],
 });
 export type WatchResponse = Of<typeof WatchResponse>;
 
-const LeaseId = message({ id: [1, hexId] });
-const lease = { header, id: [2, hexId], ttl: [3, integer] } as const;
+const LeaseId = message({ id: [1, hexId, 'ID'] });
+const lease = { header, id: [2, hexId, 'ID'], ttl: [3, integer, 'TTL'] } as const;
 
 const Member = message({
-  id: [1, integer],
-  name: [2, bytes],
-  peerUrls: [3, list(bytes)],
-  clientUrls: [4, list(bytes)],
-  isLearner: [5, boolean],
+  id: [1, integer, 'ID'],
+  name: [2, text],
+  peerUrls: [3, list(text), 'peerURLs'],
+  clientUrls: [4, list(text), 'clientURLs'],
+  isLearner: [5, boolean, 'isLearner'],
 });
 
 const StatusResponse = message({
   header,
-  version: [2, bytes],
-  dbSize: [3, integer],
+  version: [2, text],
+  dbSize: [3, integer, 'dbSize'],
   leader: [4, integer],
-  raftIndex: [5, integer],
-  raftTerm: [6, integer],
-  raftAppliedIndex: [7, integer],
-  errors: [8, list(bytes)],
-  dbSizeInUse: [9, integer],
-  isLearner: [10, boolean],
+  raftIndex: [5, integer, 'raftIndex'],
+  raftTerm: [6, integer, 'raftTerm'],
+  raftAppliedIndex: [7, integer, 'raftAppliedIndex'],
+  errors: [8, list(text)],
+  dbSizeInUse: [9, integer, 'dbSizeInUse'],
+  isLearner: [10, boolean, 'isLearner'],
 });
 
 function method<Request, Response>(service: string, request: Message<Request>, response: Message<Response>) {
@@ -209,22 +224,31 @@ export const methods = {
   Txn: method('KV', TxnRequest, TxnResponse),
   Compact: method('KV', message({ revision: [1, integer], physical: [2, boolean] }), HeaderOnly),
   Watch: method('Watch', WatchRequest, WatchResponse),
-  LeaseGrant: method('Lease', message({ ttl: [1, integer], id: [2, hexId] }), message(lease)),
+  LeaseGrant: method('Lease', message({ ttl: [1, integer, 'TTL'], id: [2, hexId, 'ID'] }), message(lease)),
   LeaseRevoke: method('Lease', LeaseId, HeaderOnly),
   LeaseKeepAlive: method('Lease', LeaseId, message(lease)),
   LeaseTimeToLive: method(
     'Lease',
-    message({ id: [1, hexId], keys: [2, boolean] }),
-    message({ ...lease, grantedTtl: [4, integer], keys: [5, list(bytes)] }),
+    message({ id: [1, hexId, 'ID'], keys: [2, boolean] }),
+    message({ ...lease, grantedTtl: [4, integer, 'grantedTTL'], keys: [5, list(bytes)] }),
   ),
   LeaseLeases: method('Lease', Empty, message({ header, leases: [2, LeaseId.list] })),
   MemberList: method('Cluster', Empty, message({ header, members: [2, Member.list] })),
   Status: method('Maintenance', Empty, StatusResponse),
   Alarm: method(
     'Maintenance',
-    message({ action: [1, enumeration] }),
-    message({ header, alarms: [2, message({ memberId: [1, integer], alarm: [2, enumeration] }).list] }),
+    message({ action: [1, enumeration('GET', 'ACTIVATE', 'DEACTIVATE')] }),
+    message({
+      header,
+      alarms: [
+        2,
+        message({ memberId: [1, integer, 'memberID'], alarm: [2, enumeration('NONE', 'NOSPACE', 'CORRUPT')] })
+          .list,
+      ],
+    }),
   ),
+  Authenticate: method('Auth', Empty, HeaderOnly),
+  AuthStatus: method('Auth', Empty, HeaderOnly),
 };
 
 export type MethodName = keyof typeof methods;

@@ -8,6 +8,10 @@ export interface Kind<T> {
   readonly wireType: number;
   /** The value of a field that a message lacks. */
   readonly absent: T;
+  /** The type of a list's items. */
+  readonly item?: Kind<unknown>;
+  /** The names of an enumeration, in the order of their numbers. */
+  readonly names?: readonly string[];
   /** A message merges into `before`, and a list extends it. */
   read(reader: Reader, before: T, budget: Budget): T;
   /** Writes the value with its tag. */
@@ -30,9 +34,12 @@ export type Draft<T> = T extends readonly (infer Item)[]
     ? { readonly [Name in keyof T]?: Draft<T[Name]> | undefined }
     : T;
 
-/** The number and type of each field. Of the fields that are marked `oneOf`, a message has at most one. */
+/**
+ * The number and type of each field. Of the fields that are marked `oneOf`, a message has at most one. Any other mark is
+ * the field's name in etcd's definitions, where that is not ours in snake case.
+ */
 export type Table<T> = {
-  readonly [Name in keyof T]: readonly [number: number, kind: Kind<T[Name]>, mark?: 'oneOf'];
+  readonly [Name in keyof T]: readonly [number: number, kind: Kind<T[Name]>, mark?: string];
 };
 
 const [varint, delimited] = [0, 2];
@@ -84,13 +91,13 @@ export const hexId = scalar<string>(
     }),
 );
 
+/** It differs only in JSON. */
+export const unsignedHexId: Kind<string> = { ...hexId };
+
 /** A reader must expect numbers that the enumeration does not have. */
-export const enumeration = scalar<number>(
-  varint,
-  0,
-  (reader) => reader.int64().low,
-  (writer, value) => writer.int64(value),
-);
+export function enumeration(...names: readonly string[]): Kind<number> {
+  return { ...integer, read: (reader) => reader.int64().low, names };
+}
 
 export const boolean = scalar<boolean>(
   varint,
@@ -99,13 +106,16 @@ export const boolean = scalar<boolean>(
   (writer, value) => writer.bool(value),
 );
 
-/** Bytes in their stored form. Text stands for itself, so this also serves for strings. */
+/** Bytes in their stored form. */
 export const bytes = scalar<string>(
   delimited,
   '',
   (reader) => storedForm(reader.bytes()),
   (writer, value) => (value.isWellFormed() ? writer.string(value) : writer.bytes(bytesOf(value))),
 );
+
+/** Text is its own stored form, so it differs only in JSON. */
+export const text: Kind<string> = { ...bytes };
 
 const unlimited: Budget = { depth: Infinity, items: Infinity };
 const none: readonly never[] = Object.freeze([]);
@@ -115,6 +125,7 @@ export function list<T>(item: Kind<T>): Kind<readonly T[]> {
   return {
     wireType: item.wireType,
     absent: none,
+    item,
     read: (reader, before, budget) => {
       if ((budget.items -= 1) < 0) throw new OverBudget();
       const items = before === none ? [] : (before as T[]);
@@ -127,8 +138,9 @@ export function list<T>(item: Kind<T>): Kind<readonly T[]> {
   };
 }
 
-interface Field {
+export interface Field {
   readonly name: string;
+  readonly protoName: string;
   readonly tag: number;
   readonly kind: Kind<unknown>;
   readonly isChoice: boolean;
@@ -146,6 +158,10 @@ export class Message<T> implements Kind<T | undefined> {
   /** The table is read at first use, so messages can contain each other. */
   constructor(table: () => Table<T>) {
     this.table = table;
+  }
+
+  get fields(): readonly Field[] {
+    return (this.layout ?? this.layOut()).fields;
   }
 
   /** The type of a field that is a list of these messages. */
@@ -181,7 +197,7 @@ export class Message<T> implements Kind<T | undefined> {
   }
 
   private writeFields(writer: Writer, message: Fields): void {
-    for (const { name, tag, kind, isChoice } of (this.layout ?? this.layOut()).fields) {
+    for (const { name, tag, kind, isChoice } of this.fields) {
       const value = message[name];
       if (value !== undefined && (value !== kind.absent || isChoice)) kind.write(writer, tag, value);
     }
@@ -215,6 +231,7 @@ export class Message<T> implements Kind<T | undefined> {
   private layOut(): NonNullable<Message<T>['layout']> {
     const fields = Object.entries(this.table() as Table<Fields>).map(([name, [number, kind, mark]]) => ({
       name,
+      protoName: mark === undefined || mark === 'oneOf' ? name.replace(/[A-Z]/gu, '_$&').toLowerCase() : mark,
       tag: (number << 3) | kind.wireType,
       kind,
       isChoice: mark === 'oneOf',

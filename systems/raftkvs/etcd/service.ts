@@ -11,7 +11,10 @@ import type { Status } from './statuses.ts';
 export interface Backend {
   readonly server: RunningServer;
   readonly gateway: Gateway;
-  execute(operation: Operation): Promise<Result>;
+  /** The operation is withdrawn when `call` is over, unless a leader has it already. */
+  execute(operation: Operation, call?: Call): Promise<Result>;
+  /** The latest revision in a header. The server's own state may be behind that. */
+  readonly revision: number;
   header(revision: number): ResponseHeader;
 }
 
@@ -30,28 +33,37 @@ export interface Call {
 export interface Stream<Request, Response> extends Call {
   /** Aborts when the call is over. */
   readonly signal: AbortSignal;
+  /** A stopping server calls this, and waits briefly for it before it ends the call. It must not reject. */
+  beforeStop: (() => Promise<void>) | undefined;
   /** Ends when the client has sent its last request, or when the call is over. */
   requests(): AsyncIterable<Request>;
   /** Ends the call with the status of an error, unless it is over. */
   fail(error: unknown): void;
   /**
-   * Queues a response at once. Resolves when the connection takes more, or when the call is over. If the server has no
+   * Queues a response at once. Resolves when the connection takes more, or is closed. If the server has no
    * room for the responses that wait, it ends the call. Never rejects.
    */
   send(response: Reply<Response>): Promise<void>;
-  /**
-   * Writes whole messages with their prefixes, and copies nothing. The caller bounds their memory. `onSent` follows
-   * later, once they have left or were discarded.
-   */
-  sendFrames(parts: readonly Buffer[], onSent: () => void): void;
+  /** Translates whole messages with their prefixes for `write`. For gRPC, it copies nothing. */
+  render(frames: readonly Buffer[]): readonly Buffer[];
+  /** The caller bounds the memory of the parts. `onSent` follows later, once they have left or were discarded. */
+  write(parts: readonly Buffer[], onSent: () => void): void;
   /** Ends the call without a status, and discards what has not left. */
-  reset(code: number): void;
+  reset(): void;
+}
+
+export interface UnaryHandler<Request, Response> {
+  /** It may be called a second time, unless the call needs the role `write`. */
+  unary(request: Request, call: Call): Promise<Reply<Response>>;
+}
+
+export interface StreamHandler<Request, Response> {
+  stream(stream: Stream<Request, Response>): Promise<void>;
 }
 
 /** `role` is the least that a caller needs. The call ends when the promise settles; `statusOf` translates errors. */
 export type Handler<Request, Response> = { readonly role: 'read' | 'write' } & (
-  | { unary(request: Request, call: Call): Promise<Reply<Response>> }
-  | { stream(stream: Stream<Request, Response>): Promise<void> }
+  UnaryHandler<Request, Response> | StreamHandler<Request, Response>
 );
 
 export type Service = { readonly [Name in MethodName]?: Handler<RequestOf<Name>, ResponseOf<Name>> };

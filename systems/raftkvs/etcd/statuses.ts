@@ -49,6 +49,7 @@ const etcdErrors = {
   tooManyRequests: ['RESOURCE_EXHAUSTED', 'too many requests'],
   leaseNotFound: ['NOT_FOUND', 'requested lease not found'],
   leaseExists: ['FAILED_PRECONDITION', 'lease already exists'],
+  authNotEnabled: ['FAILED_PRECONDITION', 'authentication is not enabled'],
   ttlTooLarge: ['OUT_OF_RANGE', 'too large lease TTL'],
   permissionDenied: ['PERMISSION_DENIED', 'permission denied'],
   noLeader: ['UNAVAILABLE', 'no leader'],

@@ -1,5 +1,4 @@
 /** The memory that all Watch streams of a server share. It is apart from that of other calls, so no watcher holds those up. */
-import { constants } from 'node:http2';
 import type { Parts } from './watch-events.ts';
 
 export interface WatchLimits {
@@ -15,7 +14,7 @@ const referenceBytes = 64;
 
 interface Sender {
   /** Ends the stream, and discards what it has not sent. */
-  reset(code: number): void;
+  reset(): void;
 }
 
 export class WatchRoom {
@@ -52,8 +51,7 @@ export class WatchRoom {
     for (const oldest of this.writes.keys()) {
       if (this.unreadBytes <= this.limits.unreadBytes) break;
       this.release(oldest);
-      // etcd's clients resume their watches after this code, but not after CANCEL.
-      oldest.reset(constants.NGHTTP2_INTERNAL_ERROR);
+      oldest.reset();
     }
     this.writes.set(sender, parts);
   }

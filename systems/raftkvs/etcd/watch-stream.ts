@@ -1,4 +1,4 @@
-/** The watches of one gRPC stream. It takes changes from the feed only while its client reads. */
+/** The watches of one stream. It takes changes from the feed only while its client reads. */
 import { messageOf } from '../../shared/text.ts';
 import { isEmptyRange } from '../client/feed-index.ts';
 import { CompactedError } from '../client/feed.ts';
@@ -11,6 +11,7 @@ import { keyRangeOf } from './service.ts';
 import type { Stream } from './service.ts';
 import { ownError } from './statuses.ts';
 import { Batch, EventView } from './watch-events.ts';
+import type { Horizon } from './watch-horizon.ts';
 import type { WatchRoom } from './watch-room.ts';
 
 /** A write ends with the response at which it reaches this size. */
@@ -22,6 +23,7 @@ const noWatch = -1n;
 /** The service, as a stream sees it. */
 export interface WatchHost {
   readonly room: WatchRoom;
+  readonly horizon: Horizon;
   readonly progressMilliseconds: number;
   /** The encoded header of a response. */
   headOf(revision: number): Buffer;
@@ -38,6 +40,8 @@ interface Watch {
   readonly keyCharacters: number;
   readonly createdAt: number;
   readonly feed: Feed;
+  /** Its client would resume it after this revision. No progress may be below that. */
+  heard: number;
   /** Undefined once the history has left it behind. As in etcd, its id is in use until the client cancels it. */
   watcher: Watcher | undefined;
   /** It is `quiet` if it has had no event in this period, and `due` for a notification at the end of that. */
@@ -65,10 +69,16 @@ export class WatchStream {
   private announced = 0;
   private barrier: Barrier | undefined = undefined;
   private ticker: NodeJS.Timeout | undefined = undefined;
+  /** The watches that get progress unasked, once they have reached a revision. */
+  private readonly owed = new Map<Watch, number>();
+  private stopHurrying: (() => void) | undefined = undefined;
+  private onPaid: (() => void) | undefined = undefined;
+  private readonly stopFollowing: () => void;
 
   constructor(host: WatchHost, stream: Stream<WatchRequest, WatchResponse>) {
     this.host = host;
     this.stream = stream;
+    this.stopFollowing = host.horizon.follow(() => this.remind(() => host.horizon.revision));
   }
 
   /** Handles a request. The next one must wait for the result. */
@@ -81,10 +91,22 @@ export class WatchStream {
     else await this.reportProgress(present);
   }
 
+  /** Resolves when the watches can be resumed elsewhere. Those that take notifications get a last one. */
+  takeLeave(): Promise<void> {
+    const { horizon } = this.host;
+    horizon.review();
+    const latest = horizon.extent()?.revision ?? 0;
+    this.remind(({ progress }) => (progress === 'unwanted' ? horizon.revision : latest));
+    this.schedule();
+    return new Promise((resolve) => (this.onPaid = resolve));
+  }
+
   /** Call when the stream is over. */
   close(): void {
     for (const watch of this.watches.values()) this.remove(watch);
     clearInterval(this.ticker);
+    this.stopFollowing();
+    this.stopHurrying?.();
     this.barrier?.lift();
     this.onRoom?.();
   }
@@ -100,9 +122,11 @@ export class WatchStream {
     if (!this.host.room.enter(keyCharacters))
       return refuse('raftkvs: this server has too many watches; watch a prefix, or use another server');
     const id = request.watchId === 0n ? this.freeId() : request.watchId;
+    const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
     const watch: Watch = {
       ...{ id, encodedId: WatchResponse.encode({ watchId: id }), view: EventView.of(request) },
       ...{ mayFragment: request.fragment, keyCharacters, createdAt: revision, feed, watcher: undefined },
+      heard: start - 1,
       progress: request.progressNotify ? 'quiet' : 'unwanted',
     };
     this.watches.set(id, watch);
@@ -110,7 +134,6 @@ export class WatchStream {
     if (request.progressNotify)
       this.ticker ??= setInterval(() => this.tick(), this.host.progressMilliseconds);
     try {
-      const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
       watch.watcher = feed.watch(range, start, { revision, first }, () => this.wake(watch), request.prevKv);
       this.wake(watch);
     } catch (cause) {
@@ -133,6 +156,7 @@ export class WatchStream {
   private remove(watch: Watch): void {
     watch.watcher?.close();
     watch.watcher = undefined;
+    this.owed.delete(watch);
     this.watches.delete(watch.id);
     this.ready.delete(watch);
     this.host.room.leave(watch.keyCharacters);
@@ -141,6 +165,7 @@ export class WatchStream {
   private end(watch: Watch, cause: unknown): void {
     watch.watcher?.close();
     watch.watcher = undefined;
+    this.owed.delete(watch);
     if (cause instanceof CompactedError)
       this.respond(0, { watchId: watch.id, canceled: true, compactRevision: cause.first });
     // This status makes a client continue at another server.
@@ -162,9 +187,38 @@ export class WatchStream {
     while (lagging.length > 0 && (lagging.at(-1)?.watcher?.position ?? revision) >= revision) lagging.pop();
     if (lagging.length > 0) return;
     this.barrier = undefined;
-    this.respond(revision, { watchId: noWatch });
-    for (const watch of this.watches.values()) this.wake(watch);
+    const live = [...this.watches.values()].filter(({ watcher }) => watcher !== undefined);
+    // A client applies the common answer to all watches, even to one that starts later.
+    const isCommon = live.every(({ heard }) => heard <= revision);
+    if (isCommon) this.respond(revision, { watchId: noWatch });
+    for (const watch of live) {
+      if (isCommon) watch.heard = revision;
+      else this.notify(watch, revision);
+      this.wake(watch);
+    }
     lift();
+  }
+
+  private notify(watch: Watch, revision: number): void {
+    if (revision < watch.heard) return;
+    watch.heard = revision;
+    this.batch.add(this.headOf(revision), watch.encodedId, []);
+  }
+
+  /** Sees to it that each watch hears of its revision, by an event or by progress. */
+  private remind(revisionOf: (watch: Watch) => number): void {
+    let [feed, latest] = [undefined as Feed | undefined, 0];
+    for (const watch of this.watches.values()) {
+      const revision = revisionOf(watch);
+      if (watch.watcher === undefined || watch.heard >= revision) continue;
+      this.owed.set(watch, revision);
+      [feed, latest] = [watch.feed, Math.max(latest, revision)];
+    }
+    if (feed === undefined) return;
+    const wakeOwed = (): void => this.owed.forEach((_, watch) => this.wake(watch));
+    this.stopHurrying?.();
+    this.stopHurrying = feed.hurry(latest, wakeOwed);
+    wakeOwed();
   }
 
   private tick(): void {
@@ -211,13 +265,16 @@ export class WatchStream {
     if (this.barrier !== undefined) this.passBarrier(this.barrier);
     if (this.batch.bytes > 0) this.write();
     else this.state = 'idle';
+    if (this.owed.size > 0) return;
+    this.stopHurrying?.();
+    this.onPaid?.();
   };
 
   private write(): void {
     const { stream, host } = this;
-    const parts = this.batch.take();
+    const parts = stream.render(this.batch.take());
     host.room.hold(stream, parts);
-    stream.sendFrames(parts, () => {
+    stream.write(parts, () => {
       host.room.release(stream);
       this.flush();
     });
@@ -235,13 +292,20 @@ export class WatchStream {
       const head = this.headOf(last > createdAt ? last : Math.min(watcher.position, createdAt));
       for (const events of watch.view.responsesOf(changes, watch.mayFragment)) {
         this.batch.add(head, encodedId, events);
+        watch.heard = last;
         if (watch.progress !== 'unwanted') watch.progress = 'busy';
       }
       this.ready.add(watch);
-    } else if (watch.progress === 'due' && this.barrier === undefined) {
-      watch.progress = 'quiet';
-      const revision = Math.min(watcher.position, watch.feed.revision);
-      if (revision >= createdAt) this.batch.add(this.headOf(revision), encodedId, []);
-    }
+    } else if (this.barrier === undefined && (watch.progress === 'due' || this.owed.has(watch)))
+      this.serveProgress(watch, Math.min(watcher.position, watch.feed.revision));
+  }
+
+  private serveProgress(watch: Watch, revision: number): void {
+    const owed = this.owed.get(watch) ?? 0;
+    const isDue = watch.progress === 'due';
+    if (isDue) watch.progress = 'quiet';
+    if ((isDue && revision >= watch.createdAt) || (watch.heard < owed && revision >= owed))
+      this.notify(watch, revision);
+    if (watch.heard >= owed) this.owed.delete(watch);
   }
 }

@@ -2,6 +2,7 @@
 import { WatchResponse } from './messages.ts';
 import type { WatchRequest } from './messages.ts';
 import type { Backend, Service, Stream } from './service.ts';
+import { Horizon } from './watch-horizon.ts';
 import { WatchRoom } from './watch-room.ts';
 import { WatchStream } from './watch-stream.ts';
 import type { Present, WatchHost } from './watch-stream.ts';
@@ -21,7 +22,13 @@ const [mostWaitingRequests, mostWaitingCharacters] = [512, 64 * 1024];
 
 export function watchService(backend: Backend, overrides: Partial<WatchSettings> = {}): Service {
   const settings = { ...defaults, ...overrides };
-  const host: WatchHost = { ...settings, room: new WatchRoom(settings), headOf: headEncoder(backend) };
+  const horizon = new Horizon(() => backend.server.historyExtent());
+  const host: WatchHost = {
+    ...settings,
+    horizon,
+    room: new WatchRoom(settings),
+    headOf: headEncoder(backend),
+  };
   const readPresent = (): Promise<Present> =>
     backend.gateway.run(async (_store, _operations, feed) => ({ ...(await feed.history()), feed }));
   return { Watch: { role: 'read', stream: (stream) => serve(host, stream, readPresent) } };
@@ -34,8 +41,9 @@ async function serve(
   readPresent: () => Promise<Present>,
 ): Promise<void> {
   const watches = new WatchStream(host, stream);
-  const over = new Promise((resolve) => stream.signal.addEventListener('abort', resolve));
+  const over = new Promise<void>((resolve) => stream.signal.addEventListener('abort', () => resolve()));
   void over.then(() => watches.close());
+  stream.beforeStop = () => Promise.race([watches.takeLeave(), over]);
   let handled: Promise<void> = Promise.resolve();
   let [requests, characters] = [0, 0];
   for await (const request of stream.requests()) {

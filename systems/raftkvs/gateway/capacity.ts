@@ -25,6 +25,11 @@ export class Capacity {
     this.limitBytes = limitBytes;
   }
 
+  /** Requests that can wait should do so now, and leave the other places to those that cannot. */
+  get isCrowded(): boolean {
+    return this.requests >= 0.75 * mostRequests;
+  }
+
   /** Runs a request, which reserves the bytes of its body. Rejects with RAFTKVS_BUSY beyond the limits. */
   async admit<T>(handle: (reserve: (bytes: number) => void) => Promise<T>): Promise<T> {
     let reserved = 0;

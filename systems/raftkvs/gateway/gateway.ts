@@ -5,7 +5,7 @@ import type { Feed } from '../client/feed.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { isDenial, RaftkvsError } from '../errors.ts';
 import type { Description } from '../protocol/descriptions.ts';
-import type { Operations } from '../protocol/operations.ts';
+import type { Interest, Operation, Operations, Result } from '../protocol/operations.ts';
 
 const connecting = 'it is connecting';
 
@@ -19,6 +19,7 @@ export class Gateway {
   /** The open connection, or the reason why there is none. */
   private state: Connection | string = connecting;
   private isClosed = false;
+  private isWithdrawing = false;
 
   constructor(config: RaftkvsConfig, id: number, options: InnerOptions) {
     // Starting from this server alone finds its cluster, whatever listens at the file's other addresses.
@@ -44,11 +45,25 @@ export class Gateway {
     try {
       return await request(store, operations, feed);
     } catch (error) {
-      // A refusal of the server's own certificate is not the caller's mistake.
-      throw isDenial(error)
-        ? new RaftkvsError('RAFTKVS_NO_ANSWER', `the cluster refuses this server: ${messageOf(error)}`)
-        : error;
+      return rethrow(error);
     }
+  }
+
+  execute(operation: Operation, interest?: Interest): Promise<Result> {
+    const { state } = this;
+    return typeof state === 'string' || state.ended.aborted
+      ? this.run((_store, operations) => operations.execute(operation, undefined, undefined, interest))
+      : state.operations.execute(operation, undefined, undefined, interest).catch(rethrow);
+  }
+
+  /** Stops sending the operations whose callers have gone. */
+  withdraw(): void {
+    if (this.isWithdrawing) return;
+    this.isWithdrawing = true;
+    queueMicrotask(() => {
+      this.isWithdrawing = false;
+      if (typeof this.state !== 'string') this.state.withdraw();
+    });
   }
 
   /** The latest accounts that the cluster's servers have given of themselves. */
@@ -81,4 +96,11 @@ export class Gateway {
     );
     return opening;
   }
+}
+
+/** A refusal of the server's own certificate is not the caller's mistake. */
+function rethrow(error: unknown): never {
+  throw isDenial(error)
+    ? new RaftkvsError('RAFTKVS_NO_ANSWER', `the cluster refuses this server: ${messageOf(error)}`)
+    : error;
 }

@@ -1,9 +1,8 @@
 /** The etcd API between a scripted store and streams in memory. */
-import type { ServerHttp2Stream } from 'node:http2';
-import { Duplex } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { clusterService } from '../../../systems/raftkvs/etcd/cluster.ts';
 import { Dispatcher } from '../../../systems/raftkvs/etcd/dispatcher.ts';
+import type { Connection } from '../../../systems/raftkvs/etcd/exchange.ts';
 import { prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
 import { kvService } from '../../../systems/raftkvs/etcd/kv.ts';
 import { leaseService } from '../../../systems/raftkvs/etcd/leases.ts';
@@ -18,7 +17,10 @@ import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { settle, stopTheClock } from '../../waiting.ts';
 import { silentLogger } from './cluster.ts';
 
-function portOf(answer: (operation: Operation) => unknown = () => new Promise(() => undefined)) {
+function portOf(
+  answer: (operation: Operation) => unknown = () => new Promise(() => undefined),
+  limitBytes = 10_000,
+) {
   const view = { leader: 1 as number | null };
   const codes: string[] = [];
   const backend = {
@@ -27,6 +29,7 @@ function portOf(answer: (operation: Operation) => unknown = () => new Promise(()
       security: { authorize: () => undefined },
       recordEtcdCall: (_: string, code: string) => codes.push(code),
     },
+    gateway: { withdraw: () => undefined },
     execute: (operation: Operation) => Promise.resolve(answer(operation)),
     header: (revision: number) => ({ revision }),
   } as unknown as Backend;
@@ -36,37 +39,59 @@ function portOf(answer: (operation: Operation) => unknown = () => new Promise(()
     ...watchService(backend),
     ...clusterService(backend),
   };
-  const capacity = new Capacity(10_000);
-  const dispatcher = new Dispatcher(service, backend.server, capacity, silentLogger());
-  /** The stream stays open, like that of a client that does not read. */
-  const call = async (name: MethodName, requests: readonly object[], headers = {}) => {
+  const capacity = new Capacity(limitBytes);
+  const dispatcher = new Dispatcher(service, backend, capacity, {
+    logger: silentLogger(),
+    timeoutMilliseconds: 7_000,
+  });
+  const usual = newConnection();
+  /** The exchange stays open, like that of a client that does not read. */
+  const open = (
+    name: MethodName,
+    requests: readonly object[],
+    headers = {},
+    connection: Connection = usual,
+  ) => {
     const written: Buffer[] = [];
-    const stream = new Duplex({
-      read: () => undefined,
-      write: (chunk: Buffer, _encoding, done) => {
-        written.push(chunk);
-        done();
-      },
-    });
-    Object.assign(stream, {
-      respond: () => Object.assign(stream, { headersSent: true }),
-      close: () => undefined,
-    });
-    dispatcher.accept({} as Socket, stream as ServerHttp2Stream, {
+    const stream = { destroyed: false, allowedBytes: 0 };
+    const grpc = {
       ':method': 'POST',
+      ':scheme': 'http',
       ':path': pathOf(name),
       'content-type': 'application/grpc',
-      ...headers,
+    };
+    const receiver = dispatcher.accept({
+      ...{
+        connection,
+        headers: new Map(Object.entries({ ...grpc, ...headers })),
+        headerBytes: 0,
+        isClosed: false,
+      },
+      ...{ respond: () => undefined, end: () => undefined },
+      allow: (bytes) => (stream.allowedBytes = bytes),
+      write: (parts) => written.push(...parts),
+      reset: () => (stream.destroyed = true),
     });
     for (const request of requests)
-      stream.push(withPrefix(methods[name].request.encode(request, prefixBytes)));
-    await settle();
-    return {
-      stream,
-      responses: () => written.map((frame) => methods[name].response.decode(frame.subarray(prefixBytes))),
-    };
+      receiver.onData(withPrefix(methods[name].request.encode(request, prefixBytes)));
+    const responses = () =>
+      written.map((frame) => methods[name].response.decode(frame.subarray(prefixBytes)));
+    return { stream, receiver, written, responses };
   };
-  return { view, codes, service, capacity, dispatcher, call };
+  const call = async (...parts: Parameters<typeof open>) => {
+    const opened = open(...parts);
+    await settle();
+    return opened;
+  };
+  return { view, codes, service, capacity, dispatcher, call, open, connection: usual };
+}
+
+function newConnection() {
+  const connection = {
+    ...{ socket: {} as Socket, close: () => undefined, isThrottled: false },
+    throttle: (isOn: boolean): void => void (connection.isThrottled = isOn),
+  };
+  return connection;
 }
 
 function page(revision: number, more: boolean, value = ''): object {
@@ -85,15 +110,56 @@ describe('a call of the etcd API', () => {
     ).toBe('Compact,DeleteRange,LeaseGrant,LeaseKeepAlive,LeaseRevoke,Put');
   });
 
-  it('holds its place and its memory until its stream closes', async () => {
-    const { capacity, call, codes } = portOf(() => page(1, false, 'x'.repeat(6_000)));
-    for (let count = 1; count < 4_096; count += 1) capacity.enter();
-    const { stream } = await call('Range', [{ key: 'a' }]);
-    await call('Range', []);
-    stream.destroy();
-    await settle();
+  it('holds its memory until its stream closes', async () => {
+    const { call, codes } = portOf(() => page(1, false, 'x'.repeat(6_000)));
+    const { receiver } = await call('Range', [{ key: 'a' }]);
+    await call('Range', [{ key: 'a' }]);
+    receiver.onClose();
     await call('Range', [{ key: 'a' }]);
     expect(codes).toEqual(['OK', 'RESOURCE_EXHAUSTED', 'OK']);
+  });
+
+  it('waits for a place, in turn with other connections, and only until its deadline', async () => {
+    const advance = stopTheClock();
+    const keys: unknown[] = [];
+    const { capacity, open, codes } = portOf((operation) =>
+      page(keys.push('key' in operation && operation.key), false),
+    );
+    while (!capacity.isCrowded) capacity.enter();
+    capacity.leave();
+    for (const key of 'abc') open('Put', [{ key }]);
+    open('Put', [{ key: 'late' }], { 'grpc-timeout': '1H' });
+    open('Put', [{ key: 'cancelled' }]).receiver.onClose();
+    open('Put', [{ key: 'other' }], {}, newConnection());
+    advance(3_600_001);
+    await expect.poll(() => codes.length).toBe(6);
+    expect(keys).toEqual(['a', 'b', 'other', 'c']);
+  });
+
+  it('waits with a large response while its connection has many unread ones', async () => {
+    const { open, codes } = portOf(() => page(1, false, 'x'.repeat(1_000_000)), 20_000_000);
+    const calls = new Set(Array.from({ length: 30 }, () => open('Range', [{ key: 'a' }])));
+    while (codes.length < 30) {
+      await settle();
+      for (const call of calls) if (call.written.length > 0 && calls.delete(call)) call.receiver.onClose();
+    }
+    expect(new Set(codes)).toEqual(new Set(['OK']));
+  });
+
+  it('invites a few large requests at a time, each as a whole, and holds back a client whose requests wait', async () => {
+    const { open, connection } = portOf(undefined, 30_000_000);
+    const calls = Array.from({ length: 20 }, () => open('Put', []));
+    const request = withPrefix(
+      methods.Put.request.encode({ key: 'a', value: 'x'.repeat(1_048_576) }, prefixBytes),
+    );
+    const invited = (): number =>
+      calls.filter(({ stream }) => stream.allowedBytes === request.length - 9).length;
+    for (const { receiver } of calls) receiver.onData(request.subarray(0, 9));
+    await expect.poll(invited).toBe(8);
+    for (const { receiver } of calls) receiver.onData(request.subarray(9));
+    expect(connection.isThrottled).toBe(true);
+    for (const { receiver } of calls) receiver.onClose();
+    expect(connection.isThrottled).toBe(false);
   });
 
   it('is never reported as refused after its write has taken effect', async () => {

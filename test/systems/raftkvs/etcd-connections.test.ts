@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -93,15 +94,27 @@ it.for([
   };
   await Promise.all([once(socket, 'data'), send(opening)]);
   await send(acknowledgement, statusCall);
-  expect(await receives('3.4.23')).toBe(true);
+  expect(await receives('3.5.24')).toBe(true);
 });
 
-it('tells a caller of HTTP/1 what the port serves', async () => {
-  const socket = plain();
-  const receives = listen(socket);
-  socket.write('GET /health HTTP/1.1\r\nHost: etcd\r\n\r\n');
-  expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 400 /u);
-  expect(await receives('Use --status for /health')).toBe(true);
+it('gives a caller of the JSON gateway its role, in both versions of HTTP', async () => {
+  const statusOf = async (line: string, identity: object, header = 'X: y'): Promise<string> => {
+    const socket = connectTls({ host: '127.0.0.1', port, ca, ALPNProtocols: ['http/1.1'], ...identity });
+    listen(socket);
+    socket.write(`${line} HTTP/1.1\r\nHost: etcd\r\n${header}\r\nContent-Length: 14\r\n\r\n{"key":"YQ=="}`);
+    return String(await once(socket, 'data')).slice(9, 12);
+  };
+  const [put, viewer] = ['POST /v3/kv/put', pairOf('viewer')];
+  expect([
+    await statusOf('GET /version', {}),
+    await statusOf('GET /version', viewer),
+    await statusOf(put, viewer),
+    await statusOf(put, {}, `Authorization: ${tokens.writer}`),
+    await statusOf(put, {}, `Grpc-Metadata-Token: ${tokens.reader}`),
+  ]).toEqual(['401', '200', '403', '200', '403']);
+  const session = connectHttp2(`https://127.0.0.1:${port}`, { ca, ...viewer, servername: 'localhost' });
+  onTestFinished(() => session.destroy());
+  expect(String(await session.request({ ':path': '/version' }).toArray())).toContain('3.5.24');
 });
 
 it('lists a plain URL while clients may lack credentials', async () => {
@@ -114,7 +127,7 @@ it('closes although a client never ends its connection', async (context) => {
   const socket = connect({ host: '127.0.0.1', port: Number(api.address.split(':')[1]), allowHalfOpen: true });
   const receives = listen(socket);
   socket.write(Buffer.concat([opening, acknowledgement, statusCall]));
-  expect(await receives('3.4.23')).toBe(true);
+  expect(await receives('3.5.24')).toBe(true);
   await expect(api.close()).resolves.toBeUndefined();
 });
 
@@ -141,9 +154,9 @@ it('ends the connections of a removed authority, also those that have not begun 
   early.write(opening);
   late.write(Buffer.concat([opening, acknowledgement, statusCall]));
   await once(early, 'data');
-  expect(await lateReceives('3.4.23')).toBe(true);
+  expect(await lateReceives('3.5.24')).toBe(true);
   writeFileSync(authority.path, authority.pem);
   await until('the end of the open connection', () => late.destroyed);
   early.write(Buffer.concat([acknowledgement, statusCall]));
-  expect(await earlyReceives('3.4.23')).toBe(false);
+  expect(await earlyReceives('3.5.24')).toBe(false);
 });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
 import type { ClientHttp2Stream } from 'node:http2';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { FrameReader, prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
 import { pathOf, WatchRequest, WatchResponse } from '../../../systems/raftkvs/etcd/messages.ts';
@@ -170,6 +170,44 @@ describe('the Watch service', () => {
       expect(response).toMatchObject({ watchId: 1n, events: [] });
       seen = response.header?.revision ?? 0;
     }
+  });
+
+  it('gives a watch no progress below its start', async (context) => {
+    const { call, put } = await served(context, { progressMilliseconds: 20 });
+    const revision = await put('other');
+    await call.create({ key: 'later', startRevision: revision + 9, progressNotify: true });
+    await call.create({ key: 'now' });
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    call.send({ progressRequest: {} });
+    expect(await call.next()).toMatchObject({ watchId: 1n, header: { revision } });
+    expect(await call.create({ key: 'a' })).toMatchObject({ created: true });
+  });
+
+  it('tells a quiet watch of a later revision before the history drops its last one', async (context) => {
+    const { call, put, close } = await served(context);
+    const server = await cluster.leader();
+    const extent = server.historyExtent.bind(server);
+    const spy = vi.spyOn(server, 'historyExtent').mockImplementation(() => {
+      const real = extent();
+      return real && { ...real, room: 30_000 };
+    });
+    context.onTestFinished(() => spy.mockRestore());
+    await put('busy', 'x'.repeat(20_000));
+    await call.create({ key: 'quiet' });
+    for (const wait of [() => undefined, close]) {
+      const revision = await put('busy', 'x'.repeat(20_000));
+      void wait();
+      expect(await call.next()).toMatchObject({ watchId: 0n, header: { revision }, events: [] });
+    }
+  });
+
+  it('gives a last notification when the server stops, to the watches that take them', async (context) => {
+    const { call, put, close } = await served(context);
+    await call.create({ key: 'quiet' });
+    await call.create({ key: 'quiet', progressNotify: true });
+    const revision = await put('other');
+    void close();
+    expect(await call.next()).toMatchObject({ watchId: 1n, header: { revision } });
   });
 
   it('splits a large revision only for a watch that takes fragments', async (context) => {

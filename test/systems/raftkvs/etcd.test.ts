@@ -113,6 +113,7 @@ describe('the etcd API of one server', () => {
   const tooMany = invalid('too many operations in txn request');
 
   it.for([
+    ['Authenticate', {}, etcdRefusal(status.FAILED_PRECONDITION, 'authentication is not enabled')],
     ['Range', {}, invalid('key is not provided')],
     ['Txn', { compare: [{}] }, invalid('key is not provided')],
     ['Range', { key: 'a', sortTarget: 9 }, invalid('invalid sort option')],
@@ -203,11 +204,9 @@ describe('the etcd API of one server', () => {
     const outcome = (path: string, body: Buffer, headers = {}) =>
       outcomeOf(openCall(session, path, headers).end(body));
     const [range, request] = [pathOf('Range'), framed(methods.Range.request.encode({ key: 'a' }))];
-    expect(await outcome('/etcdserverpb.Auth/Authenticate', request)).toMatch(
-      /^12 .*Authenticate is not implemented/u,
-    );
+    expect(await outcome('/etcdserverpb.Auth/UserAdd', request)).toMatch(/^12 .*UserAdd is not implemented/u);
     expect(await outcome(range, request, { 'grpc-encoding': 'gzip' })).toMatch(/^12 /u);
-    expect(await outcome(range, request, { 'content-type': 'text/plain' })).toBe('HTTP 415');
+    expect(await outcome(range, request, { 'content-type': 'text/plain' })).toBe('HTTP 404');
     expect(await outcome(range, request.subarray(0, 6))).toMatch(/^13 /u);
     expect(await outcomeOf(openCall(session, range, { 'grpc-timeout': '5m' }))).toBe(
       '4 context deadline exceeded',
@@ -279,4 +278,34 @@ it('reports a size above zero, and the alarm of a full store', async (context) =
   expect((await client.call('Alarm', {})).alarms).toEqual([{ memberId: 1, alarm: 1 }]);
   await client.call('DeleteRange', { key: 'a' });
   expect((await client.call('Status', {})).errors).toEqual([]);
+});
+
+it('reports no revision in its status below one that it has answered with', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  const { client } = await serveEtcdDuring(context, cluster, 3 - (await cluster.leader()).id);
+  for (let count = 0; count < 5; count += 1) {
+    const { header } = await client.call('Put', { key: 'a' });
+    expect((await client.call('Status', {})).header?.revision).toBe(header?.revision);
+  }
+});
+
+it('drops a write whose deadline passes while it waits for a leader', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  const { client, address } = await serveEtcdDuring(context, cluster);
+  await client.call('Put', { key: 'before' });
+  await cluster.stopServer(2);
+  await until('the loss of the leader', () => cluster.servers.get(1)?.glance().leader === null);
+  const session = dial(address);
+  context.onTestFinished(() => session.destroy());
+  const write = (key: string, headers = {}): Promise<string> =>
+    outcomeOf(openCall(session, pathOf('Put'), headers).end(framed(methods.Put.request.encode({ key }))));
+  const [hasty, patient] = [write('hasty', { 'grpc-timeout': '200m' }), write('patient')];
+  expect(await hasty).toBe('4 context deadline exceeded');
+  await cluster.startServer(2);
+  expect(await patient).toBe('0');
+  await new Promise((resolve) => setTimeout(resolve, 2_000));
+  expect((await client.call('Range', { key: 'a', rangeEnd: 'z' })).kvs).toMatchObject([
+    { key: 'before' },
+    { key: 'patient' },
+  ]);
 });

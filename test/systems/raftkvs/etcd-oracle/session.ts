@@ -65,10 +65,14 @@ export class Session {
     return answer;
   }
 
-  /** An unknown id gets no reply, so a request for progress follows, which always gets one. */
+  /** An unknown id gets no reply, so a request follows that gets one: for progress, unless a watch starts later. */
   private async cancelWatch(request: Message): Promise<Message> {
+    const next = revisionOf(await this.wire.call('KV', 'Range', { key: 'a' })) + 1;
+    const isEarly = [...this.watches.values()].some(
+      (watch) => numberOf(watch.request['start_revision']) > next,
+    );
     this.watching.send({ cancel_request: request });
-    this.watching.send({ progress_request: {} });
+    this.watching.send(isEarly ? { create_request: { key: 'b', range_end: 'a' } } : { progress_request: {} });
     const replies = [await this.nextReply()];
     if (replies[0]?.['canceled']) replies.push(await this.nextReply());
     this.watches.delete(idOf(request));

@@ -1,0 +1,36 @@
+/** The ways in which a call can appear on an exchange: gRPC, or JSON. */
+import type { Message } from './protobuf.ts';
+import type { Handler, Reply } from './service.ts';
+import type { Status } from './statuses.ts';
+
+export interface Route {
+  readonly name: string;
+  readonly request: Message<unknown>;
+  readonly response: Message<unknown>;
+  readonly handler: Handler<unknown, unknown>;
+}
+
+/** Each call has its own. The methods that read throw a Status for a client's mistake. */
+export interface Dialect {
+  /** The bytes before each message of a request. */
+  readonly prefixBytes: number;
+  /** The most that the client has still to send of the present message. */
+  readonly missingBytes: number;
+  /** Checks the headers. Call it first. */
+  route(routes: ReadonlyMap<string, Route>): Route;
+  metadata(name: string): string | undefined;
+  /** Returns the messages that a chunk completes. They may be parts of it. */
+  read(chunk: Buffer): readonly Buffer[];
+  /** The request has ended. Returns the message that an empty body stands for, if any. */
+  readEnd(): Buffer | undefined;
+  decode(message: Buffer): unknown;
+  /** The call is a stream, and was accepted. */
+  begin(): void;
+  /** Translates whole messages of gRPC, with their prefixes, for `write`. */
+  render(frames: readonly Buffer[]): readonly Buffer[];
+  write(parts: readonly Buffer[], onSent: () => void): void;
+  /** Ends a unary call. `hold` learns the size of what has to be encoded, and may throw before anything is sent. */
+  answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void;
+  /** Ends any other call. Undefined means OK. */
+  end(status: Status | undefined): void;
+}

@@ -1,0 +1,143 @@
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { createInterface } from 'node:readline';
+import protobuf from 'protobufjs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { ObjectReader } from '../../../systems/raftkvs/etcd/json/reader.ts';
+import { methods } from '../../../systems/raftkvs/etcd/messages.ts';
+import { Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import type { Kind } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import { capacityOf } from '../../../systems/raftkvs/gateway/front.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
+import { quickSettings, TestCluster, until } from './cluster.ts';
+import { serveEtcdDuring } from './etcd-api.ts';
+import { base64, open, post } from './etcd-json.ts';
+
+useVirtualTime();
+
+const endings: (() => unknown)[] = [];
+const key = base64('a');
+let cluster: TestCluster;
+let address: string;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ servers: 1, clients: 1, settings: quickSettings });
+  ({ address } = await serveEtcdDuring(
+    { onTestFinished: (end) => void endings.push(end as () => unknown) },
+    cluster,
+  ));
+});
+
+afterAll(async () => {
+  await Promise.all(endings.map((end) => end()));
+  await cluster.stop();
+});
+
+it("has the names of etcd's definitions", () => {
+  const root = new protobuf.Root()
+    .loadSync(createRequire(import.meta.url).resolve('etcd3/proto/rpc.proto'), { keepCase: true })
+    .resolveAll();
+  const seen = new Set<unknown>();
+  const check = (ours: Kind<unknown>, theirs: protobuf.Type | protobuf.Enum | null | undefined): void => {
+    // The package has respelt the enumerations.
+    if (theirs instanceof protobuf.Enum) return expect(ours.names?.join().replaceAll('_', '')).toBe(Object.keys(theirs.values).join().toUpperCase());
+    if (!(ours instanceof Message) || seen.has(theirs)) return;
+    seen.add(theirs);
+    for (const { tag, protoName, kind } of ours.fields) {
+      const field = theirs?.fieldsById[tag >>> 3];
+      expect(protoName).toBe(field?.name);
+      check(kind.item ?? kind, field?.resolvedType);
+    }
+  };
+  for (const [name, { service, request, response }] of Object.entries(methods)) {
+    const method = root.lookupService(service).methods[name];
+    check(request, method?.resolvedRequestType);
+    check(response, method?.resolvedResponseType);
+  }
+});
+
+it('keeps all 64 bits of a number, and any bytes', async () => {
+  const ID = '-9223372036854775807';
+  expect(await post(address, '/v3/lease/grant', `{"TTL":600,"ID":${ID}}`)).toMatchObject([
+    200,
+    { ID, TTL: '600' },
+  ]);
+  await post(address, '/v3beta/kv/put', { key: '/wA=', value: '1234567890123456', lease: ID });
+  expect((await post(address, '/v3/kv/range', { key: '/wA=' }))[1]?.['kvs']).toEqual([
+    {
+      key: '/wA=',
+      value: '1234567890123456',
+      lease: ID,
+      create_revision: '2',
+      mod_revision: '2',
+      version: '1',
+    },
+  ]);
+  expect(await post(address, '/v3/lease/keepalive', `{"ID":"${ID}"}\n{"ID":1}`)).toMatchObject([
+    200,
+    { result: { ID, TTL: '600' } },
+    { result: { ID: '1' } },
+  ]);
+});
+
+it('serves its version and its health', async () => {
+  const get = (path: string) => post(address, path, '', { method: 'GET' });
+  expect(await get('/version')).toEqual([200, { etcdserver: '3.5.24', etcdcluster: '3.5.0' }]);
+  expect(await get('/health?exclude=NOSPACE')).toEqual([200, { health: 'true' }]);
+  expect([(await get('/v3/kv/put'))[0], (await get('/etcdserverpb.KV/Put'))[0]]).toEqual([405, 404]);
+});
+
+it('returns a range of several pages as one object', async () => {
+  const kvs = ['p1', 'p2', 'p3', 'p4'].map((name) => ({
+    key: base64(name),
+    value: base64(name.repeat(300_000)),
+  }));
+  for (const pair of kvs) await post(address, '/v3/kv/put', pair);
+  expect(await post(address, '/v3/kv/range', { key: base64('p'), rangeEnd: base64('q') })).toMatchObject([
+    200,
+    { kvs, count: '4' },
+  ]);
+});
+
+it.for([
+  ['kv/put', '', 400, 'etcdserver: key is not provided'],
+  ['kv/put', '{"key":', 400, 'ends within its JSON'],
+  ['kv/put', '{key}', 400, 'is not JSON'],
+  ['kv/txn', { success: [{ request_put: { key: 'a' } }] }, 400, 'success[0].request_put.key must be base64'],
+  ['kv/txn', { compare: [{ key, target: 'mod' }] }, 400, 'target must be one of VERSION, CREATE'],
+  ['kv/txn', { compare: [{ key, version: 1, lease: 1 }] }, 400, 'lease must be left out beside version'],
+  ['kv/txn', `{"a":${'['.repeat(99)}`, 400, 'too many operations'],
+  ['kv/put', { key, value: 'A'.repeat(2_900_000) }, 429, 'larger than max'],
+  ['kv/put', { key, value: 'A'.repeat(5_000_000) }, 429, 'bytes of JSON'],
+  ['watch', '[]', 400, '"grpc_code":3'],
+] as const)('refuses a wrong request (%#: %s)', async ([path, body, status, cause]) => {
+  const [found, answer] = await post(address, `/v3/${path}`, body, { agent: false });
+  expect([found, JSON.stringify(answer)]).toEqual([status, expect.stringContaining(cause)]);
+});
+
+it('refuses web pages', async () => {
+  expect((await post(address, '/v3/kv/put', { key }, { headers: { origin: 'null' } }))[0]).toBe(403);
+});
+
+it('finds the objects of a body that arrives byte by byte', () => {
+  const [reader, objects] = [new ObjectReader(), ['{"a":"}\\"\\\\"}', ' {"b":[{}]}']];
+  expect(
+    [...Buffer.from(objects.join(''))].flatMap((byte) => reader.read(Buffer.of(byte), 9)).map(String),
+  ).toEqual(objects);
+});
+
+it('streams events until the client leaves or the server stops, and then returns all memory', async (context) => {
+  const api = await serveEtcdDuring(context, cluster);
+  const watch = { create_request: { key, filters: ['NOPUT'] } };
+  await once((await open(address, '/v3/watch', watch)).destroy(), 'close');
+  const lines = createInterface(await open(api.address, '/v3/watch', watch))[Symbol.asyncIterator]();
+  const next = async (): Promise<unknown> => JSON.parse((await lines.next()).value as string);
+  expect(await next()).toMatchObject({ result: { created: true } });
+  for (const path of ['put', 'deleterange']) await post(api.address, `/v3/kv/${path}`, { key });
+  expect(await next()).toMatchObject({ result: { events: [{ type: 'DELETE', kv: { key } }] } });
+  await api.close();
+  expect(await next()).toMatchObject({ error: { grpc_code: 14, http_code: 503 } });
+  expect((await post(address, '/health', '', { method: 'GET' }))[0]).toBe(503);
+  const capacity = capacityOf(await cluster.leader()) as unknown as Record<string, number>;
+  await until('all capacity to return', () => capacity['bytes'] === 0 && capacity['requests'] === 0);
+});
