@@ -1,18 +1,19 @@
 /**
- * TLA+ has no operator that removes a key, so specs build the smaller set or function anew. These find the few elements
+ * TLA+ has no operator that removes a key, so specs build the smaller set or function anew. These find the elements
  * that are missing from a large one, and share the rest. All other cases, and all errors, go to the plain operator.
  */
 import { TlaEvaluationError } from './errors.ts';
 import { changesBetween } from './functions/function-changes.ts';
-import type { TlaFunctionLike } from './functions/function-like.ts';
-import { makeFunction } from './functions/function-literals.ts';
-import { withoutKey } from './functions/function-merge.ts';
+import { EAGER_DOMAIN_LIMIT, makeFunction } from './functions/function-literals.ts';
 import { ARRAY_LIMIT, TlaFunction } from './functions/function.ts';
+import { isCutFrom } from './sets/cuts.ts';
 import { EnumeratedSet } from './sets/enumerated-set.ts';
 import { IntervalSet } from './sets/interval.ts';
 import { MERGE_FACTOR, difference, setFilter } from './sets/operators.ts';
 import type { TlaSet } from './sets/set.ts';
 import type { Site } from './site.ts';
+import type { TreeNode } from './sorted-tree.ts';
+import { cutKeys, cutRange, rankIn } from './tree-cuts.ts';
 import type { Value } from './value.ts';
 
 function isLarge(set: Value): set is EnumeratedSet {
@@ -22,26 +23,31 @@ function isLarge(set: Value): set is EnumeratedSet {
 /** `[x \in S |-> f[x]]`. `whole` gives f. */
 export function makeRestriction(set: Value, whole: () => Value, body: (x: Value) => Value, at?: Site): Value {
   const isWindow = set instanceof IntervalSet && set.size > ARRAY_LIMIT;
-  const shared = isLarge(set) ? restricted(whole(), set) : isWindow ? suffix(whole(), set) : undefined;
+  const shared = isLarge(set) ? restricted(whole(), set) : isWindow ? sliced(whole(), set) : undefined;
   return shared ?? makeFunction(set, body, at);
 }
 
-/** The interval may be the end of the domain, as when a window slides over a log. */
-function suffix(f: Value, { low, high, size }: IntervalSet): Value | undefined {
-  if (!(f instanceof TlaFunction) || size > f.size) return undefined;
-  const isSuffix = f.entryAt(f.size - size).key === low && f.entryAt(f.size - 1).key === high;
-  return isSuffix ? f.withoutFirst(f.size - size) : undefined;
+/** The interval may be a part of the domain, as when a window slides over a log. */
+function sliced(f: Value, { low, high, size }: IntervalSet): Value | undefined {
+  if (!(f instanceof TlaFunction)) return undefined;
+  const [start, end] = [rankIn(f.tree, low), rankIn(f.tree, high + 1)];
+  if (end - start !== size) return undefined;
+  return TlaFunction.ofTree(cutRange(cutRange(f.tree, end, f.size) as TreeNode, 0, start) as TreeNode);
 }
 
 function restricted(f: Value, set: EnumeratedSet): Value | undefined {
-  if (!(f instanceof TlaFunction) || (f.size - set.size) * MERGE_FACTOR > f.size) return undefined;
-  let result: TlaFunctionLike = f;
+  if (!(f instanceof TlaFunction)) return undefined;
+  if (isCutFrom(set.tree, f.tree)) return TlaFunction.ofTree(set.tree);
+  // On a larger set, the plain operator would only describe the function, and its next update would build it.
+  if ((f.size - set.size) * MERGE_FACTOR > f.size && set.size <= EAGER_DOMAIN_LIMIT) return undefined;
+  const gone: Value[] = [];
   const next = changesBetween(f.tree, set.tree);
   for (let change = next(); change !== undefined; change = next()) {
     if (change.before === undefined) return undefined;
-    if (change.after === undefined) result = withoutKey(result, change.key);
+    if (change.after === undefined) gone.push(change.key);
   }
-  return result;
+  if (gone.length > 1) return TlaFunction.ofTree(cutKeys(f.tree, gone) as TreeNode);
+  return gone[0] === undefined ? f : f.without(gone[0]);
 }
 
 /** `{x \in S : x \notin T}`, or `{x \in S : x # y}` with `{y}` for T. `excluded` gives T. */

@@ -24,15 +24,15 @@ type Items = TreeNode['items'];
 
 const MOST_ITEMS = 32;
 /** Holds for all nodes but the root. */
-const LEAST_ITEMS = MOST_ITEMS / 4;
+export const LEAST_ITEMS = MOST_ITEMS / 4;
 
-function node(keys: readonly Value[], items: Items, height: number): TreeNode {
+export function node(keys: readonly Value[], items: Items, height: number): TreeNode {
   let size = items.length;
   if (height > 0) for (const child of items) size += (child as TreeNode).size - 1;
   return { keys, items, size, height };
 }
 
-function branch(children: readonly TreeNode[]): TreeNode {
+export function branch(children: readonly TreeNode[]): TreeNode {
   const keys = children.map((child) => child.keys[0] as Value);
   return node(keys, children, (children[0] as TreeNode).height + 1);
 }
@@ -44,14 +44,14 @@ function part(keys: readonly Value[], items: Items, height: number, start: numbe
 }
 
 /** The node itself, or its halves if it has too many items. */
-function split(full: TreeNode): readonly TreeNode[] {
+export function split(full: TreeNode): readonly TreeNode[] {
   const { keys, items, height } = full;
   if (keys.length <= MOST_ITEMS) return [full];
   const middle = keys.length >> 1;
   return [part(keys, items, height, 0, middle), part(keys, items, height, middle, keys.length)];
 }
 
-function joined(left: TreeNode, right: TreeNode): TreeNode {
+export function joined(left: TreeNode, right: TreeNode): TreeNode {
   const keys = left.keys.concat(right.keys);
   const isSet = left.items === left.keys && right.items === right.keys;
   return node(keys, isSet ? keys : left.items.concat(right.items), left.height);
@@ -181,21 +181,6 @@ function removed(at: TreeNode, key: Value, isPlain: boolean): TreeNode {
       ? joined(child, children[1] as TreeNode)
       : joined(children[position - 1] as TreeNode, child);
   return branch(children.toSpliced(Math.max(position - 1, 0), 2, ...split(pair)));
-}
-
-/** The tree without its first keys. At least one must remain. O(log n). */
-export function removeFirst(tree: TreeNode, count: number): TreeNode {
-  const { keys, items, height } = tree;
-  if (height === 0) return part(keys, items, 0, count, keys.length);
-  const children = items as readonly TreeNode[];
-  let position = 0;
-  let rest = count;
-  while (rest >= (children[position] as TreeNode).size) rest -= (children[position++] as TreeNode).size;
-  const [child, neighbour, ...later] = children.slice(position) as [TreeNode, ...TreeNode[]];
-  if (neighbour === undefined) return removeFirst(child, rest);
-  // The whole neighbour stays, so that only the root can run short of items.
-  const kept = [...split(removeFirst(joined(child, neighbour), rest)), ...later];
-  return kept.length === 1 ? (kept[0] as TreeNode) : branch(kept);
 }
 
 /** The tree with further keys, which are strictly increasing and follow all of its own. O(log n) besides these. */

@@ -14,7 +14,7 @@ import type { Value } from '../value.ts';
 import { compare, compareStrings } from '../value.ts';
 
 /** Functions on larger sets are computed on demand. */
-const EAGER_DOMAIN_LIMIT = 1 << 20;
+export const EAGER_DOMAIN_LIMIT = 1 << 20;
 
 /** The same limit for a function that is only applied. */
 export const MOST_TABULATED = 256;

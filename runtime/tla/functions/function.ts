@@ -12,7 +12,6 @@ import {
   insertKey,
   listTree,
   lookUp,
-  removeFirst,
   removeKey,
   replaceValue,
   treeAt,
@@ -171,11 +170,6 @@ export class TlaFunction extends TlaFunctionLike {
       return canonicalFunction(this.keys().toSpliced(position, 1), this.values().toSpliced(position, 1));
     }
     return TlaFunction.ofTree(removeKey(this.tree, key) as TreeNode);
-  }
-
-  /** The function without its least keys, in its canonical class. At least one must remain. */
-  withoutFirst(count: number): TlaFunctionLike {
-    return TlaFunction.ofTree(removeFirst(this.tree, count));
   }
 
   /** The function with all pairs of another, whose keys follow its own and are comparable with them. */

@@ -1,3 +1,4 @@
+import { cutOut } from './cuts.ts';
 import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
 import { fail } from '../errors.ts';
@@ -182,6 +183,8 @@ function withoutAdded(set: EnumeratedSet, next: NextChange, at?: Site): Enumerat
 }
 
 function withoutEach(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
+  const cut = cutOut(s, t);
+  if (cut !== undefined) return cut;
   if (!t.isDeferred && (t.size === 1 || t.size * MERGE_FACTOR <= s.size)) {
     let result = enumerated(s, at);
     for (const x of t.toArray(at)) result = result.without(x, at);

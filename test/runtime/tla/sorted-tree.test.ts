@@ -6,13 +6,17 @@ import {
   insertKey,
   listTree,
   lookUp,
-  removeFirst,
   removeKey,
   replaceValue,
   treeAt,
   treeFromSorted,
 } from '../../../runtime/tla/sorted-tree.ts';
-import { compare, makeTuple } from '../../../runtime/tla/index.ts';
+import { cutKeys, cutRange, rankIn } from '../../../runtime/tla/tree-cuts.ts';
+import { TlaFunction } from '../../../runtime/tla/functions/function.ts';
+import { interval } from '../../../runtime/tla/integers.ts';
+import { makeRestriction } from '../../../runtime/tla/removals.ts';
+import { difference } from '../../../runtime/tla/sets/operators.ts';
+import { compare, makeSet, makeTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
 
@@ -90,7 +94,7 @@ describe('a persistent tree', () => {
           keys.map((key) => 2 * key),
         );
       } else {
-        tree = removeFirst(tree, count % (next - first));
+        tree = cutRange(tree, 0, count % (next - first)) as TreeNode;
         first += count % (next - first);
       }
       const isRight =
@@ -98,6 +102,43 @@ describe('a persistent tree', () => {
         listTree(tree, 'items').every((value, at) => value === 2 * (first + at));
       expect([tree.size, isRight, isWellFormed(tree, true)]).toEqual([next - first, true, true]);
     }
+  });
+
+  it('stays balanced when ranges and scattered keys are cut out', () => {
+    const random = seededRandom(85);
+    for (let round = 0; round < 80; round += 1) {
+      let keys = evens(Math.ceil(40_000 ** random()));
+      let tree: Tree = treeFromSorted(keys, keys.map(String));
+      for (let step = 0; step < 5 && tree !== null; step += 1) {
+        const start = Math.floor(keys.length ** random()) - 1;
+        const range = keys.slice(start, keys.length + 1 - Math.floor(keys.length ** random()));
+        const share = [1, 1, 0.999, 0.9, 0.5, 0.01][Math.floor(6 * random())] as number;
+        // The tree has no odd keys.
+        const gone = new Set(range.map((key) => (random() < share ? key : key + 1)));
+        expect([0, 1].map((more) => rankIn(tree as TreeNode, (keys[start] as number) + more))).toEqual([start, start + 1]);
+        tree = share === 1 ? cutRange(tree, start, start + range.length) : cutKeys(tree, [...gone]);
+        keys = keys.filter((key) => !gone.has(key));
+        expect([listTree(tree, 'keys').join(), listTree(tree, 'items').join()]).toEqual([keys.join(), keys.join()]);
+        expect(tree === null || isWellFormed(tree, true)).toBe(true);
+      }
+    }
+  });
+
+  it('lets a function lose a range of keys without visiting the others', () => {
+    const keys = Array.from({ length: 20_000 }, (_, n) => n);
+    const f = TlaFunction.of(keys, keys.map(String));
+    const known = new Set(nodesOf(f.tree));
+    const outer = keys.toSpliced(5_000, 10_000);
+    for (const [set, kept] of [
+      [difference(f.domain(), interval(5_000, 14_999)), outer],
+      [difference(f.domain(), makeSet([-1, ...keys.slice(5_000, 15_000)])), outer],
+      [interval(5_000, 14_999), keys.slice(5_000, 15_000)],
+    ] as const) {
+      const rest = makeRestriction(set, () => f, () => expect.fail('a key was visited')) as TlaFunction;
+      expect(rest.values().join()).toBe(kept.join());
+      expect(nodesOf(rest.tree).filter((node) => !known.has(node)).length).toBeLessThan(12);
+    }
+    expect(() => difference(f.domain(), makeSet(keys.map(String)))).toThrow();
   });
 
   it('copies only one path in an update', () => {
