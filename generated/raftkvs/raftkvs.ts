@@ -10,9 +10,9 @@ import {
   lessOrEqual, lessThan, linkFactory, makeFunction, makeRecord, makeRecordSet, makeRestriction,
   makeSet, makeTuple, memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate,
   newBoundContext, notEquals, notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema,
-  selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, sortSeq,
-  subSeq, subsetOf, subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap,
-  unionWith, withConstants,
+  selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, subSeq,
+  subsetOf, subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap, unionWith,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'c3f8c9f0',
+  digest: 'd9237dae',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -67,7 +67,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 96,
+  memoSize: 98,
   system: () => spec$system,
 };
 
@@ -2800,6 +2800,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Min: [min, ['s']],
       Max: [max, ['s']],
       Without: [without, ['f', 'key']],
+      SumFrom: [sumFrom, ['numbers', 'n', 'sum']],
+      SumOver: [sumOver, ['items', 'Of()']],
       Padded: [padded, ['s', 'n', 'filler']],
       Get: [get_, [], schema.string],
       Put: [put, [], schema.string],
@@ -3177,6 +3179,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Refusal: [refusal, ['members', 'server', 'address', 'working'], schema.string],
       IsUpgraded: [isUpgraded, ['versions', 'server'], schema.boolean],
       NoLease: [noLease, [], schema.string],
+      InOrder: [inOrder, ['set']],
       MaxHistory: [maxHistory, [], schema.integer],
       MinHistory: [minHistory, [], schema.integer],
       ChangeWeight: [changeWeight, [], schema.integer],
@@ -3264,17 +3267,25 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly oldRevision: Plain;
         readonly oldVersion: Plain
       }>],
-      ChangeOf: [changeOf, ['row'], schema.record({
+      PairBefore: [pairBefore, ['row'], schema.record({
+        key: schema.any,
+        value: schema.any,
+        created: schema.any,
+        modified: schema.any,
+        version: schema.any,
+        lease: schema.any
+      }) as Schema<{
+        readonly key: Plain;
+        readonly value: Plain;
+        readonly created: Plain;
+        readonly modified: Plain;
+        readonly version: Plain;
+        readonly lease: Plain
+      }>],
+      ChangeOf: [changeOf, ['row', 'before'], schema.record({
         offset: schema.any,
         revision: schema.any,
-        before: schema.record({
-          key: schema.any,
-          value: schema.any,
-          created: schema.any,
-          modified: schema.any,
-          version: schema.any,
-          lease: schema.any
-        }),
+        before: schema.any,
         pair: schema.record({
           key: schema.any,
           value: schema.any,
@@ -3286,14 +3297,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       }) as Schema<{
         readonly offset: Plain;
         readonly revision: Plain;
-        readonly before: {
-          readonly key: Plain;
-          readonly value: Plain;
-          readonly created: Plain;
-          readonly modified: Plain;
-          readonly version: Plain;
-          readonly lease: Plain
-        };
+        readonly before: Plain;
         readonly pair: {
           readonly key: Plain;
           readonly value: Plain;
@@ -3303,11 +3307,18 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           readonly lease: Plain
         }
       }>],
+      RowWeight: [rowWeight, ['row'], schema.integer],
       OffsetAfter: [offsetAfter, ['row'], schema.integer],
+      OffsetAt: [offsetAt, ['history', 'position']],
+      Rows: [rows, ['history', 'from', 'to']],
       Search: [search, ['changes', 'field', 'bound', 'low', 'high']],
       PositionOf: [positionOf, ['history', 'revision']],
       RoomAfterTrimming: [roomAfterTrimming, ['room'], schema.integer],
+      KeptFrom: [keptFrom, ['history', 'first']],
+      IsWithinRoom: [isWithinRoom, ['history', 'first'], schema.boolean],
+      FirstKept: [firstKept, ['history', 'first', 'next']],
       Trimmed: [trimmed, ['history']],
+      TrimmedByRow: [trimmedByRow, ['history', 'first']],
       WithRoom: [withRoom, ['xsm', 'room']],
       WithRows: [withRows, ['history', 'rows']],
       Reattached: [reattached, ['leases', 'key', 'from', 'to']],
@@ -3325,8 +3336,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       StoredFrom: [storedFrom, ['tables', 'puts', 'rows', 'revision', 'offset', 'lastSize']],
       StoredAll: [storedAll, ['xsm', 'puts', 'revision', 'lastSize']],
       Stored: [stored, ['xsm', 'key', 'value', 'lease', 'revision']],
-      DeletedFrom: [deletedFrom, ['xsm', 'keys', 'n', 'revision']],
-      Deleted: [deleted, ['xsm', 'keys', 'revision']],
+      DeletionRows: [deletionRows, ['xsm', 'gone', 'n', 'last', 'revision', 'offset', 'rows']],
+      WithDeletions: [withDeletions, ['history', 'xsm', 'gone', 'done', 'revision']],
+      AttachmentsOf: [attachmentsOf, ['xsm', 'keys']],
+      WithoutKeys: [withoutKeys, ['f', 'gone']],
+      Deleted: [deleted, ['xsm', 'gone', 'revision']],
       MaxReceipts: [maxReceipts, [], schema.integer],
       HasReceipts: [hasReceipts, ['xsm'], schema.boolean],
       ReceiptsOf: [receiptsOf, ['xsm']],
@@ -3344,16 +3358,55 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       ) as Schema<{ readonly kind: 'error'; readonly revision: Plain; readonly error: 'reused' }
         | { readonly kind: 'repeated'; readonly ok: Plain; readonly revision: Plain }>],
       WithReceipt: [withReceipt, ['cmd', 'ok', 'xsm']],
+      RevisionsPerMillisecond: [revisionsPerMillisecond, [], schema.integer],
+      BlindJump: [blindJump, [], schema.integer],
+      RevisionAt: [revisionAt, ['time'], schema.integer],
+      GapOf: [gapOf, ['xsm']],
+      WithGap: [withGap, ['xsm', 'time']],
+      IsSkipped: [isSkipped, ['xsm', 'revision'], schema.boolean],
+      Unskipped: [unskipped, ['xsm', 'revision']],
+      ReachOf: [reachOf, ['xsm', 'start']],
+      IsAtGap: [isAtGap, ['xsm', 'start'], schema.boolean],
+      IsRenewable: [isRenewable, ['xsm', 'id'], schema.boolean],
       Precedes: [precedes, ['a', 'b'], schema.boolean],
       IsInRange: [isInRange, ['key', 'range'], schema.boolean],
       CountIn: [countIn, ['keys', 'range']],
       KeysIn: [keysIn, ['keys', 'range']],
       PairsAt: [pairsAt, ['xsm', 'keys']],
-      ChangesIn: [changesIn, ['history', 'range', 'first', 'last']],
+      RowsIn: [rowsIn, ['history', 'range', 'from', 'to']],
       IsNegative: [isNegative, ['id'], schema.boolean],
       IsLess: [isLess, ['field', 'a', 'b'], schema.boolean],
       Passes: [passes, ['pair', 'test'], schema.boolean],
-      Undone: [undone, ['view', 'changes', 'n']],
+      PresentView: [presentView, ['xsm'], schema.record({
+        keys: schema.any,
+        rows: schema.tuple(),
+        tables: schema.record({ data: schema.any, created: schema.any, updated: schema.any })
+      }) as Schema<{
+        readonly keys: Plain;
+        readonly rows: readonly [];
+        readonly tables: { readonly data: Plain; readonly created: Plain; readonly updated: Plain }
+      }>],
+      PairIn: [pairIn, ['view', 'key'], schema.record({
+        key: schema.any,
+        value: schema.any,
+        created: schema.any,
+        modified: schema.any,
+        version: schema.any,
+        lease: schema.any
+      }) as Schema<{
+        readonly key: Plain;
+        readonly value: Plain;
+        readonly created: Plain;
+        readonly modified: Plain;
+        readonly version: Plain;
+        readonly lease: Plain
+      }>],
+      UndoneFrom: [undoneFrom, ['view', 'rows', 'n']],
+      Undone: [undone, ['view', 'rows']],
+      HasPast: [hasPast, ['xsm'], schema.boolean],
+      IsPinned: [isPinned, ['xsm', 'revision'], schema.boolean],
+      IsLost: [isLost, ['xsm', 'revision'], schema.boolean],
+      Route: [route, ['xsm', 'revision']],
       ViewAt: [viewAt, ['xsm', 'range', 'revision']],
       IsInKeyOrder: [isInKeyOrder, ['op'], schema.boolean],
       Selection: [selection, ['xsm', 'op'], schema.record({
@@ -3377,20 +3430,15 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Renewed: [renewed, ['xsm', 'id', 'at']],
       Revoked: [revoked, ['xsm', 'id']],
       Expired: [expired, ['xsm', 'stamps']],
-      WithDeadlines: [withDeadlines, ['deadlines', 'leases', 'timed', 'now']],
+      WithTakeover: [withTakeover, ['takeovers', 'leases', 'now']],
+      KnownSince: [knownSince, ['takeovers', 'stamp', 'now']],
+      NextTimed: [nextTimed, ['leases', 'timed']],
+      WithDeadlines: [withDeadlines, ['deadlines', 'takeovers', 'leases', 'timed', 'now']],
       OverdueAfter: [overdueAfter, ['deadlines', 'now', 'found']],
       Overdue: [overdue, ['deadlines', 'now']],
+      ExpiryWeight: [expiryWeight, ['xsm', 'stamp', 'most']],
+      Bearable: [bearable, ['overdue', 'xsm', 'n', 'most']],
       CurrentStamps: [currentStamps, ['overdue', 'leases']],
-      RevisionsPerMillisecond: [revisionsPerMillisecond, [], schema.integer],
-      BlindJump: [blindJump, [], schema.integer],
-      RevisionAt: [revisionAt, ['time'], schema.integer],
-      GapOf: [gapOf, ['xsm']],
-      WithGap: [withGap, ['xsm', 'time']],
-      IsSkipped: [isSkipped, ['xsm', 'revision'], schema.boolean],
-      Unskipped: [unskipped, ['xsm', 'revision']],
-      ReachOf: [reachOf, ['xsm', 'start']],
-      IsAtGap: [isAtGap, ['xsm', 'start'], schema.boolean],
-      IsRenewable: [isRenewable, ['xsm', 'id'], schema.boolean],
       NoSuchKey: [noSuchKey, [], schema.string],
       NoSuchLease: [noSuchLease, [], schema.string],
       LeaseExists: [leaseExists, [], schema.string],
@@ -3457,8 +3505,6 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         revision: schema.any,
         first: schema.any
       }) as Schema<{ readonly kind: 'history'; readonly revision: Plain; readonly first: Plain }>],
-      SumFrom: [sumFrom, ['numbers', 'n', 'sum']],
-      SumOver: [sumOver, ['items', 'Of()']],
       WeightOf: [weightOf, ['result'], schema.integer],
       Holds: [holds, ['comparison', 'xsm'], schema.boolean],
       Decided: [decided, ['op', 'xsm']],
@@ -3604,13 +3650,93 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       AnnouncedLevel: [announcedLevel, ['versions', 'server', 'assumed']],
       CommonLevel: [commonLevel, ['versions', 'members', 'assumed']],
       LevelMayChange: [levelMayChange, [], schema.boolean],
-      MaxWatchLag: [maxWatchLag, [], schema.integer],
+      Stride: [stride, [], schema.integer],
+      NoPast: [noPast, [], schema.record({
+        views: schema.tuple(),
+        pins: schema.tuple(),
+        revision: schema.oneOf(0),
+        size: schema.oneOf(0)
+      }) as Schema<{
+        readonly views: readonly [];
+        readonly pins: readonly [];
+        readonly revision: 0;
+        readonly size: 0
+      }>],
+      WithPast: [withPast, ['xsm', 'past']],
+      RevisionsIn: [revisionsIn, ['ops']],
+      Unindexed: [unindexed, ['ops', 'xsm']],
+      Indexed: [indexed, ['xsm', 'revision']],
+      MaxPins: [maxPins, [], schema.integer],
+      MaxPinned: [maxPinned, ['history'], schema.integer],
+      MaxUnused: [maxUnused, [], schema.integer],
+      WithinLimits: [withinLimits, ['pins', 'history']],
+      NewPin: [newPin, ['xsm', 'revision'], schema.record({
+        view: schema.any,
+        since: schema.any,
+        unweighed: schema.oneOf(0),
+        weight: schema.integer
+      }) as Schema<{
+        readonly view: Plain;
+        readonly since: Plain;
+        readonly unweighed: 0;
+        readonly weight: number
+      }>],
+      IsPage: [isPage, ['op', 'result'], schema.boolean],
+      AfterPages: [afterPages, ['xsm', 'ops', 'results', 'n']],
+      Aged: [aged, ['past', 'xsm']],
+      MaxSweeps: [maxSweeps, [], schema.integer],
+      IsSwept: [isSwept, ['before', 'after'], schema.boolean],
+      NewsSince: [newsSince, ['revision', 'xsm'], schema.record({
+        isKnown: schema.boolean,
+        before: schema.subset(schema.oneOf()),
+        after: schema.subset(schema.oneOf()),
+        written: schema.any
+      }) as Schema<{
+        readonly isKnown: boolean;
+        readonly before: ReadonlySet<never>;
+        readonly after: ReadonlySet<never>;
+        readonly written: Plain
+      }>],
+      MayTouch: [mayTouch, ['news', 'range'], schema.boolean],
+      KeysPutBy: [keysPutBy, ['ops']],
+      NewsOf: [newsOf, ['cmd', 'before', 'after'], schema.record({
+        isKnown: schema.boolean,
+        before: schema.any,
+        after: schema.any,
+        written: schema.any
+      }) as Schema<{
+        readonly isKnown: boolean;
+        readonly before: Plain;
+        readonly after: Plain;
+        readonly written: Plain
+      }>],
+      WithSweep: [withSweep, ['sweeps', 'news', 'before', 'after']],
+      Recent: [recent, ['sweeps', 'xsm']],
+      MaxScan: [maxScan, [], schema.integer],
+      RevisionAtWeight: [revisionAtWeight, ['rows', 'n', 'weight', 'last']],
+      FoundChanges: [foundChanges, ['revision', 'changes'], schema.record({
+        kind: schema.oneOf('changes'),
+        revision: schema.any,
+        changes: schema.any
+      }) as Schema<{ readonly kind: 'changes'; readonly revision: Plain; readonly changes: Plain }>],
       FoundGap: [foundGap, ['xsm']],
       WatchResult: [watchResult, ['cmd', 'xsm']],
+      ResultAcross: [resultAcross, ['sweeps', 'cmd', 'xsm']],
+      IsFar: [isFar, ['cmd', 'xsm'], schema.boolean],
       IsNothingNew: [isNothingNew, ['result', 'xsm'], schema.boolean],
       IsUrgent: [isUrgent, ['cmd', 'xsm'], schema.boolean],
       QuietUpTo: [quietUpTo, ['request', 'revision']],
-      DueWatchers: [dueWatchers, ['watchers', 'watched', 'xsm']],
+      Touched: [touched, ['watchers', 'news', 'xsm']],
+      MaxWatchLag: [maxWatchLag, ['history'], schema.integer],
+      Lagging: [lagging, ['watchers', 'xsm']],
+      RangeOf: [rangeOf, ['cmd'], schema.record({ key: schema.any, end: schema.any }) as Schema<{
+        readonly key: Plain;
+        readonly end: Plain
+      }>],
+      IsQuiet: [isQuiet, ['cmd', 'quiet'], schema.boolean],
+      WithQuiet: [withQuiet, ['quiet', 'requests', 'xsm']],
+      StillQuiet: [stillQuiet, ['quiet', 'news', 'xsm']],
+      RequestsOf: [requestsOf, ['watchers', 'clients', 'revision']],
       StoreFull: [storeFull, [], schema.string],
       NotUpgraded: [notUpgraded, [], schema.string],
       SessionEnded: [sessionEnded, [], schema.string],
@@ -3697,8 +3823,20 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       }>],
       ResultsResponse: [resultsResponse, ['cmd', 'results', 'source', 'dest']],
       ReadResponse: [readResponse, ['cmd', 'xsm', 'xsmDomain', 'source', 'dest']],
+      QuickResponse: [quickResponse, ['request', 'xsm', 'xsmDomain'], schema.union(
+        schema.tuple(schema.any),
+        schema.tuple(),
+        schema.tuple(schema.any),
+        schema.tuple(),
+        schema.tuple(schema.any),
+        schema.tuple()
+      ) as Schema<readonly [Plain] | readonly [] | readonly [Plain] | readonly [Plain]>],
+      IsSameRequest: [isSameRequest, ['a', 'b'], schema.boolean],
+      Enqueued: [enqueued, ['queue', 'request']],
       OpenedResponse: [openedResponse, ['cmd', 'session', 'source', 'dest']],
       AppliedResponse: [appliedResponse, ['entry', 'xsm', 'xsmDomain', 'source']],
+      Unanswered: [unanswered, ['xlog', 'committed', 'term']],
+      IsWithoutEffect: [isWithoutEffect, ['entry', 'xsm'], schema.boolean],
       WithServers: [withServers, ['response', 'members']],
       LeaderHints: [leaderHints, ['server', 'known', 'members']],
       Redirection: [redirection, ['request', 'hint', 'members']],
@@ -3975,27 +4113,29 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 // -------- the compiled spec --------
 
 const line$ = {
-  Lesser: 18, Greater: 19, MinAcc: 22, MaxAcc: 25, Min: 28, Max: 31, Without: 33, Padded: 36,
+  Lesser: 18, Greater: 19, MinAcc: 22, MaxAcc: 25, Min: 28, Max: 31, Without: 33, SumFrom: 36, SumOver: 38, Padded: 41,
   IsKeyed: 29, IsRead: 31, NeedsRevisions: 32, IsVersion1Command: 33, LastIndex: 45, EntryAt: 47, TermAt: 49, EntriesFrom: 54, AppendToLog: 56, TruncateAndAppend: 59, Compact: 62, IsUpToDate: 66, HasEntry: 72, CommonIndices: 75, SameUpTo: 78,
   ClientRequests: 31, LeaderRequests: 32, FollowerResponses: 33, WithIdentity: 36, LearnerOf: 40, ClusterOf: 42, IsForeign: 45, InstallSnapshot: 79, InstallSnapshotReply: 85,
   ASSUME: 34, ASSUME_2: 35, ASSUME_3: 36, ASSUME_4: 37, ASSUME_5: 38, ServerSet: 42, ServerRequestVoteSet: 43, ServerAppendEntriesSet: 44, ServerAdvanceCommitIndexSet: 45, ServerBecomeLeaderSet: 46, ServerCrasherSet: 47, ClientSet: 48, GuestSet: 49, ServerReconfigureSet: 50, ServerTakeSnapshotSet: 51, ServerJoinSet: 52, ServerExpireLeasesSet: 53, Contacts: 59, MaxServerId: 62, NodeSet: 65,
   NextBatch: 6, PersistAfter: 12, IsPending: 15, IsLong: 20, Affordable: 30, LastMatchingIndex: 37, LastOfOtherTerm: 46, RejectHint: 53, IsQuorum: 57, Spare: 61, VoterMatchIndex: 67, FindMaxAgreeIndexRec: 73,
   InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, IsTrusted: 40, WinsElection: 46, InitialLearnerVotes: 49, MayLackWrites: 54, MayFound: 59, WithServer: 62, Working: 69, Refusal: 73, IsUpgraded: 81,
-  RoomFor: 24, HasRevisions: 26, WithRevisions: 31, PairAt: 45, RowOf: 55, ChangeOf: 60, OffsetAfter: 66, Search: 70, PositionOf: 77, RoomAfterTrimming: 80, Trimmed: 82, WithRoom: 90, WithRows: 93, Reattached: 101, TablesAfter: 106, StoredFrom: 118, StoredAll: 129, DeletedFrom: 138, Deleted: 149,
+  InOrder: 18, RoomFor: 27, HasRevisions: 29, WithRevisions: 34, PairAt: 48, RowOf: 58, PairBefore: 63, ChangeOf: 67, RowWeight: 71, OffsetAfter: 72, OffsetAt: 74, Rows: 77, Search: 81, PositionOf: 88, RoomAfterTrimming: 91, KeptFrom: 93, IsWithinRoom: 98, FirstKept: 101, Trimmed: 104, TrimmedByRow: 110, WithRoom: 115, WithRows: 118, Reattached: 126, TablesAfter: 131, StoredFrom: 143, StoredAll: 154, DeletionRows: 164, WithDeletions: 172, AttachmentsOf: 179, WithoutKeys: 186, Deleted: 192,
   HasReceipts: 12, ReceiptsOf: 15, ReceiptFor: 18, IsRepeated: 24, IsReused: 27, RepeatedResult: 32, WithReceipt: 39,
-  Precedes: 8, IsInRange: 10, CountIn: 15, KeysIn: 21, PairsAt: 25, ChangesIn: 28, IsLess: 39, Passes: 43, Undone: 53, ViewAt: 61, IsInKeyOrder: 66, Selection: 70, PageEnd: 90, Paged: 94, SelectionCost: 100,
-  LeasesOf: 16, HasLease: 18, AttachedToFirst: 21, KeyCount: 25, LeasedKeys: 29, ByRemainingTime: 34, Stamped: 40, Renewed: 47, Revoked: 50, Expired: 57, WithDeadlines: 65, OverdueAfter: 75, CurrentStamps: 83,
   RevisionAt: 17, GapOf: 19, WithGap: 22, IsSkipped: 27, Unskipped: 30, ReachOf: 33, IsAtGap: 36, IsRenewable: 38,
-  Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, SumFrom: 44, SumOver: 46, WeightOf: 49, Holds: 60, Decided: 67, CostOf: 75, LacksKey: 85, FaultOf: 90, Performed: 114, PerformedAll: 141, Executed: 147, MayGrow: 161,
+  Precedes: 8, IsInRange: 10, CountIn: 15, KeysIn: 21, PairsAt: 25, RowsIn: 28, IsLess: 35, Passes: 39, PresentView: 48, PairIn: 52, UndoneFrom: 55, Undone: 63, HasPast: 66, IsPinned: 68, IsLost: 70, Route: 75, ViewAt: 86, IsInKeyOrder: 89, Selection: 93, PageEnd: 114, Paged: 118, SelectionCost: 124,
+  LeasesOf: 16, HasLease: 18, AttachedToFirst: 21, KeyCount: 25, LeasedKeys: 28, ByRemainingTime: 33, Stamped: 39, Renewed: 46, Revoked: 49, Expired: 56, WithTakeover: 65, KnownSince: 72, NextTimed: 79, WithDeadlines: 84, OverdueAfter: 95, ExpiryWeight: 103, Bearable: 112, CurrentStamps: 117,
+  Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, WeightOf: 44, Holds: 55, Decided: 62, CostOf: 70, LacksKey: 80, FaultOf: 85, Performed: 108, PerformedAll: 135, Executed: 141, MayGrow: 155,
   KeptResults: 13, IsPlainPut: 16, EndOfPuts: 21, ExecutedFrom: 25, ExecutedAll: 36, WithResults: 38, ResultsFor: 47,
   IsNewRequest: 13, OpenSessionCommand: 20, WithSession: 23, EndSessionsCommand: 32, WithoutSessions: 38, InSession: 43, AfterRequest: 51, AfterBatch: 56, WithValue: 66, WithoutValue: 70, IsAsExpected: 73, NeedsRoom: 76, AfterEntry: 83, WillHaveRevisions: 102, ApplyLogEntry: 106, ApplyLog: 112,
   RestoredStateMachine: 15, RestoredSnapshot: 20, Acknowledged: 31, AfterSending: 36, PartsSoFar: 45, StoreOf: 50, WithRowsOf: 52, WithPart: 60, IsCoherent: 68,
   LevelCommand: 20, LevelOf: 22, HasFoundingLevel: 25, LevelsIn: 28, AnnouncedLevel: 30, CommonLevel: 34,
-  FoundGap: 13, WatchResult: 16, IsNothingNew: 27, IsUrgent: 30, QuietUpTo: 33, DueWatchers: 36,
-  Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, OpenedResponse: 49, AppliedResponse: 53, WithServers: 76, LeaderHints: 80, Redirection: 82, Answer: 87, IsFailure: 98,
+  WithPast: 17, RevisionsIn: 21, Unindexed: 28, Indexed: 31, MaxPinned: 43, MaxUnused: 46, WithinLimits: 49, NewPin: 56, IsPage: 62, AfterPages: 66, Aged: 75,
+  IsSwept: 10, NewsSince: 17, MayTouch: 22, KeysPutBy: 28, NewsOf: 34, WithSweep: 41, Recent: 48,
+  MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, RangeOf: 80, IsQuiet: 82, WithQuiet: 85, StillQuiet: 91, RequestsOf: 95,
+  Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
   PerServer: 17, InitialPersistentLogs: 68, InitialConfigurations: 69, InitialIncarnations: 70, InitialLevels: 71, KeySet: 80, ModelRequest: 84, Keyed: 97, AsGuest: 102, Sent: 107, Received: 109, Persisted: 112, ModelFitting: 121, ModelPart: 124, ModelListing: 132, ModelRank: 139, ModelKeyAt: 142, DivergedLogs: 149, FoundedLogs: 160, LogsAfterLoss: 165, LogsAfterGrowth: 175,
-  isLearner: 80, network: 85, requests: 89, debug: 94, StopIfCrashed: 96, Send: 99, SendToPeer: 105, UpdateTerm: 124, AcceptLeader: 146, StepDown: 155, CheckQuorum: 163, SeekSuccessor: 175, Nominate: 184, OnTimeoutNow: 196, AwaitEligible: 198, serverRequestVoteLoop: 222, requestVoteLoop: 262, OnRequestVoteRequest: 278, RecordLearnerVote: 290, OnRequestVoteResponse: 297, OnPreVoteRequest: 311, OnPreVoteResponse: 320, AppendFirstEntry: 329, serverBecomeLeaderLoop: 349, AppendCommand: 374, Replicate: 391, serverAppendEntriesLoop: 432, appendEntriesLoop: 443, OnAppendEntriesRequest: 468, OnAppendEntriesResponse: 505, SetApplied: 539, serverAdvanceCommitIndexLoop: 550, applyLoop: 569, ApplyCommitted: 596, AppendAtLevel: 610, Release: 619, OnWatch: 625, ServeWatchers: 639, OnClientRequest: 654, Redirect: 690, clientLoop: 714, sendRequest: 719, receiveResponse: 739, serverExpireLeasesLoop: 781, serverTakeSnapshotLoop: 818, Restore: 842, OnInstallSnapshotRequest: 851, OnInstallSnapshotResponse: 872, AwaitNoPendingChange: 889, AppendMembers: 895, AppendLevel: 906, ReviewLevel: 913, serverReconfigureLoop: 934, TrackLearner: 998, RecordOrigin: 1012, RecordCluster: 1020, RecordOldCandidate: 1023, OnJoinResponse: 1029, SendJoin: 1036, Trust: 1049, ContinueAlone: 1053, restore: 1066, serverJoinLoop: 1079, OnLeaderRequest: 1127, OnFollowerResponse: 1141, OnPeerMessage: 1154, serverLoop: 1192, askLoop: 1217, answerLoop: 1230, serverCrash: 1336, detectCrash: 1337, server: 1342, serverRequestVote: 1356, serverAppendEntries: 1367, serverAdvanceCommitIndex: 1377, serverBecomeLeader: 1384, serverReconfigure: 1394, serverJoin: 1401, serverTakeSnapshot: 1410, serverExpireLeases: 1417, crasher: 1422, operator: 1425, client: 1429, guest: 1435,
+  isLearner: 81, network: 86, requests: 90, debug: 95, StopIfCrashed: 97, Send: 100, SendToPeer: 106, Release: 125, ReleaseClients: 132, UpdateTerm: 141, AcceptLeader: 161, StepDown: 170, CheckQuorum: 178, SeekSuccessor: 190, Nominate: 199, OnTimeoutNow: 211, AwaitEligible: 213, serverRequestVoteLoop: 237, requestVoteLoop: 277, OnRequestVoteRequest: 293, RecordLearnerVote: 305, OnRequestVoteResponse: 312, OnPreVoteRequest: 326, OnPreVoteResponse: 335, AppendFirstEntry: 344, serverBecomeLeaderLoop: 364, AppendCommand: 389, Replicate: 406, serverAppendEntriesLoop: 447, appendEntriesLoop: 458, OnAppendEntriesRequest: 483, OnAppendEntriesResponse: 520, SetApplied: 554, serverAdvanceCommitIndexLoop: 565, applyLoop: 584, ApplyCommitted: 611, AppendAtLevel: 625, StartObserving: 634, Advance: 642, Observe: 657, AwaitTurn: 676, OnWatch: 683, AnswerWatcher: 702, ServeWatchers: 717, ServeBacklog: 724, OnClientRequest: 747, Redirect: 785, Settle: 798, clientLoop: 823, sendRequest: 828, receiveResponse: 848, serverExpireLeasesLoop: 892, serverTakeSnapshotLoop: 939, Restore: 963, OnInstallSnapshotRequest: 972, OnInstallSnapshotResponse: 993, AwaitNoPendingChange: 1010, AppendMembers: 1016, AppendLevel: 1027, ReviewLevel: 1034, serverReconfigureLoop: 1055, TrackLearner: 1119, RecordOrigin: 1133, RecordCluster: 1141, RecordOldCandidate: 1144, OnJoinResponse: 1150, SendJoin: 1157, Trust: 1170, ContinueAlone: 1174, restore: 1187, serverJoinLoop: 1200, OnLeaderRequest: 1248, OnFollowerResponse: 1262, OnPeerMessage: 1275, serverLoop: 1320, askLoop: 1348, answerLoop: 1361, serverCrash: 1469, detectCrash: 1470, server: 1475, serverRequestVote: 1489, serverAppendEntries: 1500, serverAdvanceCommitIndex: 1510, serverBecomeLeader: 1517, serverReconfigure: 1527, serverJoin: 1534, serverTakeSnapshot: 1543, serverExpireLeases: 1550, crasher: 1555, operator: 1558, client: 1562, guest: 1568,
   RevisionsOf: 122, ValueOf: 177,
 };
 
@@ -4252,19 +4392,10 @@ const record$7165 = (digest: Value, ok: Value): Value => makeRecord(shape$002b, 
 const shape$6c42 = recordShape(['revision']);
 const record$d0e6 = (revision: Value): Value => makeRecord(shape$6c42, [revision]);
 const shape$54c3 = recordShape(['count', 'earlier', 'recent']);
-const record$b0ed = (count: Value, recent: Value, earlier: Value): Value => makeRecord(
+const record$b0ed = (count: Value, recent_2: Value, earlier: Value): Value => makeRecord(
   shape$54c3,
-  [count, earlier, recent]
+  [count, earlier, recent_2]
 );
-const shape$31e8 = recordShape(['keys', 'pairs']);
-const record$8d0d = (keys: Value, pairs: Value): Value => makeRecord(shape$31e8, [keys, pairs]);
-const shape$a63e = recordShape(['count', 'more', 'pairs']);
-const record$8c94 = (count: Value, pairs: Value, more: Value): Value => makeRecord(
-  shape$a63e,
-  [count, more, pairs]
-);
-const shape$cb92 = recordShape(['at', 'stamp', 'ttl']);
-const record$0869 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$cb92, [at, stamp, ttl]);
 const literal$59f5 = recordMaker(['from', 'to', 'stamp'])([0, 0, 0]);
 const shape$961c = recordShape(['gap']);
 const record$7bf3 = (gap: Value): Value => makeRecord(shape$961c, [gap]);
@@ -4273,6 +4404,25 @@ const record$9303 = (from_: Value, to: Value, stamp: Value): Value => makeRecord
   shape$c18a,
   [from_, stamp, to]
 );
+const shape$f5cf = recordShape(['keys', 'rows', 'tables']);
+const record$3185 = (keys: Value, rows_2: Value, tables: Value): Value => makeRecord(
+  shape$f5cf,
+  [keys, rows_2, tables]
+);
+const shape$595c = recordShape(['created', 'data', 'updated']);
+const record$f444 = (data: Value, created: Value, updated: Value): Value => makeRecord(
+  shape$595c,
+  [created, data, updated]
+);
+const shape$00b8 = recordShape(['from', 'to', 'view']);
+const record$96ed = (view: Value, from_: Value, to: Value): Value => makeRecord(shape$00b8, [from_, to, view]);
+const shape$a63e = recordShape(['count', 'more', 'pairs']);
+const record$8c94 = (count: Value, pairs: Value, more: Value): Value => makeRecord(
+  shape$a63e,
+  [count, more, pairs]
+);
+const shape$cb92 = recordShape(['at', 'stamp', 'ttl']);
+const record$0869 = (ttl: Value, at: Value, stamp: Value): Value => makeRecord(shape$cb92, [at, stamp, ttl]);
 const shape$0c30 = recordShape(['kind', 'revision']);
 const record$7e05 = (kind: Value, revision: Value): Value => makeRecord(shape$0c30, [kind, revision]);
 const shape$a72d = recordShape(['count', 'kind', 'more', 'pairs', 'revision']);
@@ -4304,9 +4454,9 @@ const record$899a = (kind: Value, revision: Value, ids: Value): Value => makeRec
   [ids, kind, revision]
 );
 const shape$6ae5 = recordShape(['earlier', 'recent', 'size']);
-const record$273e = (size: Value, recent: Value, earlier: Value): Value => makeRecord(
+const record$273e = (size: Value, recent_2: Value, earlier: Value): Value => makeRecord(
   shape$6ae5,
-  [earlier, recent, size]
+  [earlier, recent_2, size]
 );
 const shape$f361 = recordShape(['results', 'size']);
 const record$da16 = (size: Value, results: Value): Value => makeRecord(shape$f361, [results, size]);
@@ -4342,11 +4492,40 @@ const record$58ba = (data: Value, sessions: Value, opened: Value): Value => make
   shape$147c,
   [data, opened, sessions]
 );
+const literal$a762 = recordMaker(['views', 'pins', 'revision', 'size'])([emptyTuple, emptyTuple, 0, 0]);
+const shape$7d02 = recordShape(['past']);
+const record$c507 = (past: Value): Value => makeRecord(shape$7d02, [past]);
+const shape$af45 = recordShape(['since', 'unweighed', 'view', 'weight']);
+const record$e7a2 = (view: Value, since: Value, unweighed: Value, weight: Value): Value => makeRecord(
+  shape$af45,
+  [since, unweighed, view, weight]
+);
+const shape$bbf4 = recordShape(['isPaging', 'used']);
+const record$d139 = (used: Value, isPaging: Value): Value => makeRecord(shape$bbf4, [isPaging, used]);
+const shape$78ab = recordShape(['pins', 'revision', 'size', 'views']);
+const record$17cd = (views: Value, pins: Value, revision: Value, size: Value): Value => makeRecord(
+  shape$78ab,
+  [pins, revision, size, views]
+);
+const shape$61eb = recordShape(['after', 'before', 'isKnown', 'written']);
+const record$c66a = (isKnown: Value, before: Value, after: Value, written: Value): Value => makeRecord(
+  shape$61eb,
+  [after, before, isKnown, written]
+);
+const shape$782a = recordShape(['history', 'last', 'news', 'revision', 'until']);
+const record$e8d8 = (history: Value, revision: Value, last: Value, news: Value, until: Value): Value => makeRecord(
+  shape$782a,
+  [history, last, news, revision, until]
+);
 const shape$117e = recordShape(['changes', 'kind', 'revision']);
 const record$95bb = (kind: Value, revision: Value, changes: Value): Value => makeRecord(
   shape$117e,
   [changes, kind, revision]
 );
+const shape$5884 = recordShape(['end', 'key']);
+const record$7ffd = (key: Value, end: Value): Value => makeRecord(shape$5884, [end, key]);
+const shape$27ba = recordShape(['from', 'size']);
+const record$ed70 = (from_: Value, size: Value): Value => makeRecord(shape$27ba, [from_, size]);
 const shape$1280 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
 const record$59f2 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
   shape$1280,
@@ -4472,9 +4651,9 @@ const record$ee4e = (at: Value): Value => makeRecord(shape$1dcc, [at]);
 const rates$216f = { clock: [1, 1] } as const;
 const shape$7110 = recordShape(['stamps']);
 const record$527c = (stamps: Value): Value => makeRecord(shape$7110, [stamps]);
-const rates$2577 = { quota: [-1, 0, 1] } as const;
-const rates$568b = { quota: [-1, -1, 1] } as const;
-const rates$cd1f = { quota: [1, 1, undefined, 1] } as const;
+const rates$6c16 = { quota: [1, 1] } as const;
+const rates$8373 = { quota: [1, 1, undefined, 'held'] } as const;
+const rates$bb5c = { quota: [0, 1] } as const;
 const shape$214f = recordShape(['room']);
 const record$efeb = (room: Value): Value => makeRecord(shape$214f, [room]);
 const shape$5927 = recordShape(['cmd', 'cnt']);
@@ -4491,6 +4670,11 @@ const record$09df = (start: Value, members_2: Value, sm: Value): Value => makeRe
 );
 const shape$5f8f = recordShape(['name', 'since']);
 const record$10cd = (name: Value, since: Value): Value => makeRecord(shape$5f8f, [name, since]);
+const shape$ba16 = recordShape(['mcmd', 'mdest', 'msource']);
+const record$00fb = (mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$ba16,
+  [mcmd, mdest, msource]
+);
 const shape$ec12 = recordShape(['bag', 'enabled']);
 const record$5be6 = (bag: Value, enabled: Value): Value => makeRecord(shape$ec12, [bag, enabled]);
 
@@ -4731,6 +4915,36 @@ export function without(_iface: ArchetypeInterface, f: Value, key: Value): Value
     () => f,
     (k) => applyFunction(f, k, $Without_3),
     $Without_4
+  );
+}
+
+/** SumFrom, RaftBase.tla */
+export function sumFrom(_iface: ArchetypeInterface, numbers: Value, n: Value, sum: Value): Value {
+  let next_n = n;
+  let next_sum = sum;
+  for (;;) {
+    const n = next_n;
+    const sum = next_sum;
+    if (greaterThan(n, len(numbers, $SumFrom_1), $SumFrom_2)) {
+      return sum;
+    }
+    next_n = add(n, 1, $SumFrom_3);
+    next_sum = add(sum, applyFunction(numbers, n, $SumFrom_4), $SumFrom_5);
+    continue;
+  }
+}
+
+/** SumOver, RaftBase.tla */
+export function sumOver(iface: ArchetypeInterface, items: Value, Of: (x1: Value) => Value): Value {
+  return sumFrom(
+    iface,
+    makeFunction(
+      interval(1, len(items, $SumOver_1), $SumOver_2),
+      (n) => Of(applyFunction(items, n, $SumOver_3)),
+      $SumOver_4
+    ),
+    1,
+    0
   );
 }
 
@@ -6177,6 +6391,15 @@ export function noLease(iface: ArchetypeInterface): Value {
   return (iface.memo[22] ??= noValue(iface));
 }
 
+/** InOrder, RaftRevisions.tla */
+export function inOrder(iface: ArchetypeInterface, set_: Value): Value {
+  return makeFunction(
+    interval(1, cardinality(set_, $InOrder_1), $InOrder_2),
+    (n) => keyAt(iface, set_, n),
+    $InOrder_3
+  );
+}
+
 /**
  * MaxHistory, RaftRevisions.tla
  * Weights estimate memory in bytes. Every server must trim its history alike, so they do not depend on the host.
@@ -6197,10 +6420,13 @@ export function changeWeight(_iface: ArchetypeInterface): Value {
 
 /**
  * RoomFor, RaftRevisions.tla
- * The room that a leader with this quota logs. A small quota stands for a small heap.
+ * The room that a leader with this quota logs. A small quota stands for a small heap. A host whose operator has chosen
+ * the room gives that instead, as a negative number.
  */
 export function roomFor(iface: ArchetypeInterface, quota: Value): Value {
-  return lesser(iface, maxHistory(iface), greater(iface, minHistory(iface), divide(quota, 3, $RoomFor_1)));
+  return lessThan(quota, 0, $RoomFor_1)
+    ? negate(quota, $RoomFor_2)
+    : lesser(iface, maxHistory(iface), greater(iface, minHistory(iface), divide(quota, 3, $RoomFor_3)));
 }
 
 /** HasRevisions, RaftRevisions.tla */
@@ -6332,50 +6558,81 @@ export function rowOf(
   );
 }
 
+/** PairBefore, RaftRevisions.tla */
+export function pairBefore(iface: ArchetypeInterface, row: Value): Value {
+  return equals(fieldOf(row, 'oldVersion', $PairBefore_1), 0, $PairBefore_2)
+    ? noPair(iface)
+    : pair(
+      iface,
+      fieldOf(row, 'key', $PairBefore_3),
+      fieldOf(row, 'oldValue', $PairBefore_4),
+      fieldOf(row, 'created', $PairBefore_5),
+      fieldOf(row, 'oldRevision', $PairBefore_6),
+      fieldOf(row, 'oldVersion', $PairBefore_7),
+      fieldOf(row, 'oldLease', $PairBefore_8)
+    );
+}
+
 /** ChangeOf, RaftRevisions.tla */
-export function changeOf(iface: ArchetypeInterface, row: Value): Value {
+export function changeOf(iface: ArchetypeInterface, row: Value, before: Value): Value {
   return record$9a37(
     /* offset: */ fieldOf(row, 'offset', $ChangeOf_1),
     /* revision: */ fieldOf(row, 'revision', $ChangeOf_2),
-    /* before: */ equals(fieldOf(row, 'oldVersion', $ChangeOf_3), 0, $ChangeOf_4)
-      ? noPair(iface)
-      : pair(
-        iface,
-        fieldOf(row, 'key', $ChangeOf_5),
-        fieldOf(row, 'oldValue', $ChangeOf_6),
-        fieldOf(row, 'created', $ChangeOf_7),
-        fieldOf(row, 'oldRevision', $ChangeOf_8),
-        fieldOf(row, 'oldVersion', $ChangeOf_9),
-        fieldOf(row, 'oldLease', $ChangeOf_10)
-      ),
+    /* before: */ before,
     /* pair: */ pair(
       iface,
-      fieldOf(row, 'key', $ChangeOf_11),
-      fieldOf(row, 'value', $ChangeOf_12),
-      equals(fieldOf(row, 'version', $ChangeOf_13), 0, $ChangeOf_14)
-        ? 0
-        : fieldOf(row, 'created', $ChangeOf_15),
-      fieldOf(row, 'revision', $ChangeOf_16),
-      fieldOf(row, 'version', $ChangeOf_17),
-      fieldOf(row, 'lease', $ChangeOf_18)
+      fieldOf(row, 'key', $ChangeOf_3),
+      fieldOf(row, 'value', $ChangeOf_4),
+      equals(fieldOf(row, 'version', $ChangeOf_5), 0, $ChangeOf_6) ? 0 : fieldOf(row, 'created', $ChangeOf_7),
+      fieldOf(row, 'revision', $ChangeOf_8),
+      fieldOf(row, 'version', $ChangeOf_9),
+      fieldOf(row, 'lease', $ChangeOf_10)
     )
+  );
+}
+
+/** RowWeight, RaftRevisions.tla */
+export function rowWeight(iface: ArchetypeInterface, row: Value): Value {
+  return add(
+    add(
+      add(changeWeight(iface), len(fieldOf(row, 'key', $RowWeight_1), $RowWeight_2), $RowWeight_3),
+      len(fieldOf(row, 'value', $RowWeight_4), $RowWeight_5),
+      $RowWeight_6
+    ),
+    len(fieldOf(row, 'oldValue', $RowWeight_7), $RowWeight_8),
+    $RowWeight_9
   );
 }
 
 /** OffsetAfter, RaftRevisions.tla */
 export function offsetAfter(iface: ArchetypeInterface, row: Value): Value {
-  return add(
-    add(
-      add(
-        add(fieldOf(row, 'offset', $OffsetAfter_1), changeWeight(iface), $OffsetAfter_2),
-        len(fieldOf(row, 'key', $OffsetAfter_3), $OffsetAfter_4),
-        $OffsetAfter_5
-      ),
-      len(fieldOf(row, 'value', $OffsetAfter_6), $OffsetAfter_7),
-      $OffsetAfter_8
+  return add(fieldOf(row, 'offset', $OffsetAfter_1), rowWeight(iface, row), $OffsetAfter_2);
+}
+
+/** OffsetAt, RaftRevisions.tla */
+export function offsetAt(_iface: ArchetypeInterface, history: Value, position: Value): Value {
+  return equals(position, fieldOf(history, 'next', $OffsetAt_1), $OffsetAt_2)
+    ? fieldOf(history, 'size', $OffsetAt_3)
+    : fieldOf(
+      applyFunction(fieldOf(history, 'changes', $OffsetAt_4), position, $OffsetAt_5),
+      'offset',
+      $OffsetAt_6
+    );
+}
+
+/**
+ * Rows, RaftRevisions.tla
+ * The rows from one position to before another.
+ */
+export function rows(_iface: ArchetypeInterface, history: Value, from_: Value, to: Value): Value {
+  return makeFunction(
+    interval(1, subtract(to, from_, $Rows_1), $Rows_2),
+    (n) => applyFunction(
+      fieldOf(history, 'changes', $Rows_3),
+      add(from_, subtract(n, 1, $Rows_4), $Rows_5),
+      $Rows_6
     ),
-    len(fieldOf(row, 'oldValue', $OffsetAfter_9), $OffsetAfter_10),
-    $OffsetAfter_11
+    $Rows_7
   );
 }
 
@@ -6435,67 +6692,111 @@ export function roomAfterTrimming(_iface: ArchetypeInterface, room: Value): Valu
   return subtract(room, divide(room, 1024, $RoomAfterTrimming_1), $RoomAfterTrimming_2);
 }
 
-/** Trimmed, RaftRevisions.tla */
-export function trimmed(iface: ArchetypeInterface, history: Value): Value {
-  const rows = lazy(() => fieldOf(history, 'changes', $Trimmed_27));
-  if (equals(fieldOf(history, 'first', $Trimmed_1), fieldOf(history, 'next', $Trimmed_2), $Trimmed_3) ||
-    lessOrEqual(
-      subtract(
-        fieldOf(history, 'size', $Trimmed_4),
-        fieldOf(
-          applyFunction(rows(), fieldOf(history, 'first', $Trimmed_5), $Trimmed_6),
-          'offset',
-          $Trimmed_7
-        ),
-        $Trimmed_8
-      ),
-      fieldOf(history, 'room', $Trimmed_9),
-      $Trimmed_10
-    )) {
-    return history;
-  }
-  const least = lazy(
-    () => subtract(
-      fieldOf(history, 'size', $Trimmed_24),
-      roomAfterTrimming(iface, fieldOf(history, 'room', $Trimmed_25)),
-      $Trimmed_26
-    )
-  );
-  const first = lazy(
-    () => search$lazy(
-      iface,
-      rows,
-      () => 'offset',
-      least,
-      add(fieldOf(history, 'first', $Trimmed_21), 1, $Trimmed_22),
-      fieldOf(history, 'next', $Trimmed_23)
-    )
-  );
+/** KeptFrom, RaftRevisions.tla */
+export function keptFrom(_iface: ArchetypeInterface, history: Value, first: Value): Value {
+  const rows_2 = lazy(() => fieldOf(history, 'changes', $KeptFrom_11));
   return except(
     except(
       except(
         history,
         'changes',
         () => makeRestriction(
-          interval(first(), subtract(fieldOf(history, 'next', $Trimmed_11), 1, $Trimmed_12), $Trimmed_13),
-          () => rows(),
-          (n) => applyFunction(rows(), n, $Trimmed_14),
-          $Trimmed_15
+          interval(first, subtract(fieldOf(history, 'next', $KeptFrom_1), 1, $KeptFrom_2), $KeptFrom_3),
+          () => rows_2(),
+          (n) => applyFunction(rows_2(), n, $KeptFrom_4),
+          $KeptFrom_5
         ),
-        $Trimmed_16
+        $KeptFrom_6
       ),
       'first',
-      () => first(),
-      $Trimmed_16
+      first,
+      $KeptFrom_6
     ),
     'oldest',
     () => add(
-      fieldOf(applyFunction(rows(), subtract(first(), 1, $Trimmed_17), $Trimmed_18), 'revision', $Trimmed_19),
+      fieldOf(applyFunction(rows_2(), subtract(first, 1, $KeptFrom_7), $KeptFrom_8), 'revision', $KeptFrom_9),
       1,
-      $Trimmed_20
+      $KeptFrom_10
     ),
-    $Trimmed_16
+    $KeptFrom_6
   );
+}
+
+/** IsWithinRoom, RaftRevisions.tla */
+export function isWithinRoom(iface: ArchetypeInterface, history: Value, first: Value): boolean {
+  return lessOrEqual(
+    subtract(fieldOf(history, 'size', $IsWithinRoom_1), offsetAt(iface, history, first), $IsWithinRoom_2),
+    fieldOf(history, 'room', $IsWithinRoom_3),
+    $IsWithinRoom_4
+  );
+}
+
+/**
+ * FirstKept, RaftRevisions.tla
+ * The first position that stays, if the rows from `first` to before `next` exceed the room.
+ */
+export function firstKept(iface: ArchetypeInterface, history: Value, first: Value, next: Value): Value {
+  return search$lazy(
+    iface,
+    lazy(() => fieldOf(history, 'changes', $FirstKept_1)),
+    () => 'offset',
+    lazy(
+      () => subtract(
+        offsetAt(iface, history, next),
+        roomAfterTrimming(iface, fieldOf(history, 'room', $FirstKept_2)),
+        $FirstKept_3
+      )
+    ),
+    add(first, 1, $FirstKept_4),
+    next
+  );
+}
+
+/** Trimmed, RaftRevisions.tla */
+export function trimmed(iface: ArchetypeInterface, history: Value): Value {
+  return isWithinRoom(iface, history, fieldOf(history, 'first', $Trimmed_1))
+    ? history
+    : keptFrom$lazy(
+      iface,
+      history,
+      lazy(
+        () => firstKept(
+          iface,
+          history,
+          fieldOf(history, 'first', $Trimmed_2),
+          fieldOf(history, 'next', $Trimmed_3)
+        )
+      )
+    );
+}
+
+/** TrimmedByRow, RaftRevisions.tla */
+export function trimmedByRow(iface: ArchetypeInterface, history: Value, first: Value): Value {
+  let next_first = first;
+  for (;;) {
+    const first = next_first;
+    if (isWithinRoom(iface, history, first)) {
+      return equals(first, fieldOf(history, 'first', $TrimmedByRow_1), $TrimmedByRow_2)
+        ? history
+        : keptFrom(iface, history, first);
+    }
+    const full = search$lazy(
+      iface,
+      lazy(() => fieldOf(history, 'changes', $TrimmedByRow_3)),
+      () => 'offset',
+      lazy(
+        () => add(
+          add(offsetAt(iface, history, first), fieldOf(history, 'room', $TrimmedByRow_4), $TrimmedByRow_5),
+          1,
+          $TrimmedByRow_6
+        )
+      ),
+      first,
+      fieldOf(history, 'next', $TrimmedByRow_7)
+    );
+    next_first = firstKept(iface, history, first, full);
+    continue;
+  }
 }
 
 /** WithRoom, RaftRevisions.tla */
@@ -6507,38 +6808,35 @@ export function withRoom(iface: ArchetypeInterface, xsm: Value, room: Value): Va
  * WithRows, RaftRevisions.tla
  * Appends a sequence of rows that is not empty.
  */
-export function withRows(iface: ArchetypeInterface, history: Value, rows: Value): Value {
+export function withRows(iface: ArchetypeInterface, history: Value, rows_2: Value): Value {
   const last = lazy(() => subtract(fieldOf(history, 'next', $WithRows_14), 1, $WithRows_15));
-  return trimmed(
-    iface,
+  return except(
     except(
       except(
-        except(
-          history,
-          'changes',
-          (old) => mergeFunctions(
-            old,
-            makeFunction(
-              interval(
-                add(last(), 1, $WithRows_1),
-                add(last(), len(rows, $WithRows_2), $WithRows_3),
-                $WithRows_4
-              ),
-              (n) => applyFunction(rows, subtract(n, last(), $WithRows_5), $WithRows_6),
-              $WithRows_7
+        history,
+        'changes',
+        (old) => mergeFunctions(
+          old,
+          makeFunction(
+            interval(
+              add(last(), 1, $WithRows_1),
+              add(last(), len(rows_2, $WithRows_2), $WithRows_3),
+              $WithRows_4
             ),
-            $WithRows_8
+            (n) => applyFunction(rows_2, subtract(n, last(), $WithRows_5), $WithRows_6),
+            $WithRows_7
           ),
-          $WithRows_9
+          $WithRows_8
         ),
-        'next',
-        (old) => add(old, len(rows, $WithRows_10), $WithRows_11),
         $WithRows_9
       ),
-      'size',
-      () => offsetAfter(iface, applyFunction(rows, len(rows, $WithRows_12), $WithRows_13)),
+      'next',
+      (old) => add(old, len(rows_2, $WithRows_10), $WithRows_11),
       $WithRows_9
-    )
+    ),
+    'size',
+    () => offsetAfter(iface, applyFunction(rows_2, len(rows_2, $WithRows_12), $WithRows_13)),
+    $WithRows_9
   );
 }
 
@@ -6616,21 +6914,21 @@ export function storedFrom(
   iface: ArchetypeInterface,
   tables: Value,
   puts: Value,
-  rows: Value,
+  rows_2: Value,
   revision: Value,
   offset: Value,
   lastSize: Value
 ): Value {
   let next_tables = tables;
-  let next_rows = rows;
+  let next_rows_2 = rows_2;
   let next_revision = revision;
   let next_offset = offset;
   for (;;) {
     const tables = next_tables;
-    const rows = next_rows;
+    const rows_2 = next_rows_2;
     const revision = next_revision;
     const offset = next_offset;
-    const put_2 = applyFunction(puts, add(len(rows, $StoredFrom_15), 1, $StoredFrom_16), $StoredFrom_17);
+    const put_2 = applyFunction(puts, add(len(rows_2, $StoredFrom_15), 1, $StoredFrom_16), $StoredFrom_17);
     const before = pairAt(iface, tables, fieldOf(put_2, 'key', $StoredFrom_14));
     const row = rowOf(
       iface,
@@ -6645,11 +6943,11 @@ export function storedFrom(
     const after = tablesAfter(iface, tables, row);
     const size = offsetAfter(iface, row);
     if (greaterOrEqual(size, lastSize, $StoredFrom_1) ||
-      equals(add(len(rows, $StoredFrom_2), 1, $StoredFrom_3), len(puts, $StoredFrom_4), $StoredFrom_5)) {
-      return makeTuple(after, append(rows, row, $StoredFrom_6));
+      equals(add(len(rows_2, $StoredFrom_2), 1, $StoredFrom_3), len(puts, $StoredFrom_4), $StoredFrom_5)) {
+      return makeTuple(after, append(rows_2, row, $StoredFrom_6));
     }
     next_tables = after;
-    next_rows = append(rows, row, $StoredFrom_7);
+    next_rows_2 = append(rows_2, row, $StoredFrom_7);
     next_revision = add(revision, 1, $StoredFrom_8);
     next_offset = size;
     continue;
@@ -6685,10 +6983,13 @@ export function storedAll(
           subtract(len(applyFunction(stored_2, 2, $StoredAll_1), $StoredAll_2), 1, $StoredAll_3),
           $StoredAll_4
         ),
-        /* history: */ withRows$lazy(
+        /* history: */ trimmed(
           iface,
-          fieldOf(xsm, 'history', $StoredAll_5),
-          lazy(() => applyFunction(stored_2, 2, $StoredAll_6))
+          withRows$lazy(
+            iface,
+            fieldOf(xsm, 'history', $StoredAll_5),
+            lazy(() => applyFunction(stored_2, 2, $StoredAll_6))
+          )
         )
       ),
       applyFunction(stored_2, 1, $StoredAll_7),
@@ -6717,124 +7018,199 @@ export function stored(
   );
 }
 
-/** DeletedFrom, RaftRevisions.tla */
-export function deletedFrom(iface: ArchetypeInterface, xsm: Value, keys: Value, n: Value, revision: Value): Value {
-  let next_xsm = xsm;
+/** DeletionRows, RaftRevisions.tla */
+export function deletionRows(
+  iface: ArchetypeInterface,
+  xsm: Value,
+  gone: Value,
+  n: Value,
+  last: Value,
+  revision: Value,
+  offset: Value,
+  rows_2: Value
+): Value {
   let next_n = n;
+  let next_offset = offset;
+  let next_rows_2 = rows_2;
   for (;;) {
-    const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $DeletedFrom_1), $DeletedFrom_2)) {
-      return xsm;
+    const offset = next_offset;
+    const rows_2 = next_rows_2;
+    const key = keyAt(iface, gone, n);
+    const row = rowOf(
+      iface,
+      offset,
+      pairAt(iface, xsm, key),
+      key,
+      noValue(iface),
+      noLease(iface),
+      revision,
+      0
+    );
+    const all = append(rows_2, row, $DeletionRows_3);
+    if (equals(n, last, $DeletionRows_1)) {
+      return all;
     }
-    const key = lazy(() => applyFunction(keys, n, $DeletedFrom_8));
-    const before = lazy(() => pairAt(iface, xsm, key()));
-    const row = lazy(
-      () => rowOf(
-        iface,
-        fieldOf(fieldOf(xsm, 'history', $DeletedFrom_6), 'size', $DeletedFrom_7),
-        before(),
-        key(),
-        noValue(iface),
-        noLease(iface),
-        revision,
-        0
+    next_n = add(n, 1, $DeletionRows_2);
+    next_offset = offsetAfter(iface, row);
+    next_rows_2 = all;
+    continue;
+  }
+}
+
+/** WithDeletions, RaftRevisions.tla */
+export function withDeletions(
+  iface: ArchetypeInterface,
+  history: Value,
+  xsm: Value,
+  gone: Value,
+  done: Value,
+  revision: Value
+): Value {
+  let next_history = history;
+  let next_done = done;
+  for (;;) {
+    const history = next_history;
+    const done = next_done;
+    if (equals(done, cardinality(gone, $WithDeletions_1), $WithDeletions_2)) {
+      return trimmedByRow(iface, history, fieldOf(history, 'first', $WithDeletions_3));
+    }
+    const last = lesser(iface, cardinality(gone, $WithDeletions_6), add(done, 64, $WithDeletions_7));
+    next_history = withRows$lazy(
+      iface,
+      history,
+      lazy(
+        () => deletionRows(
+          iface,
+          xsm,
+          gone,
+          add(done, 1, $WithDeletions_4),
+          last,
+          revision,
+          fieldOf(history, 'size', $WithDeletions_5),
+          emptyTuple
+        )
       )
     );
-    const after = except(
-      except(
-        except(
-          except(
-            except(
-              except(xsm, 'revision', revision, $DeletedFrom_4),
-              'data',
-              (old) => withoutKey(iface, old, key()),
-              $DeletedFrom_4
-            ),
-            'created',
-            (old) => withoutKey(iface, old, key()),
-            $DeletedFrom_4
-          ),
-          'updated',
-          (old) => withoutKey(iface, old, key()),
-          $DeletedFrom_4
-        ),
-        'leases',
-        (old) => reattached$lazy(iface, old, key, fieldOf(before(), 'lease', $DeletedFrom_5), noLease(iface)),
-        $DeletedFrom_4
-      ),
-      'history',
-      (old) => withRows$lazy(iface, old, lazy(() => makeTuple(row()))),
-      $DeletedFrom_4
-    );
-    next_xsm = after;
-    next_n = add(n, 1, $DeletedFrom_3);
+    next_done = last;
     continue;
   }
 }
 
 /**
- * Deleted, RaftRevisions.tla
- * If the history cannot hold that many changes, the keys go all at once.
+ * AttachmentsOf, RaftRevisions.tla
+ * The rows of leases.attached for a set of keys, from whichever side is shorter.
  */
-export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: Value): Value {
-  const gone = lazy(
-    () => setMap(
-      interval(1, len(keys, $Deleted_20), $Deleted_21),
-      (n) => applyFunction(keys, n, $Deleted_22),
-      $Deleted_23
-    )
-  );
-  const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $Deleted_16), gone(), $Deleted_17),
-    () => f,
-    (key) => applyFunction(f, key, $Deleted_18),
-    $Deleted_19
+export function attachmentsOf(iface: ArchetypeInterface, xsm: Value, keys: Value): Value {
+  const all = domain(
+    fieldOf(fieldOf(xsm, 'leases', $AttachmentsOf_20), 'attached', $AttachmentsOf_21),
+    $AttachmentsOf_22
   );
   return lessOrEqual(
-    multiply(len(keys, $Deleted_1), changeWeight(iface), $Deleted_2),
-    fieldOf(fieldOf(xsm, 'history', $Deleted_3), 'room', $Deleted_4),
-    $Deleted_5
+    cardinality(all, $AttachmentsOf_1),
+    multiply(2, cardinality(keys, $AttachmentsOf_2), $AttachmentsOf_3),
+    $AttachmentsOf_4
   )
-    ? deletedFrom(iface, xsm, keys, 1, revision)
+    ? setFilter(
+      all,
+      (row) => memberOf(applyFunction(row, 2, $AttachmentsOf_5), keys, $AttachmentsOf_6),
+      $AttachmentsOf_7
+    )
+    : setMap(
+      setFilter(
+        intersection(
+          keys,
+          domain(fieldOf(xsm, 'updated', $AttachmentsOf_8), $AttachmentsOf_9),
+          $AttachmentsOf_10
+        ),
+        (k) => notEquals(
+          fieldOf(
+            applyFunction(fieldOf(xsm, 'updated', $AttachmentsOf_11), k, $AttachmentsOf_12),
+            'lease',
+            $AttachmentsOf_13
+          ),
+          noLease(iface),
+          $AttachmentsOf_14
+        ),
+        $AttachmentsOf_15
+      ),
+      (key) => makeTuple(
+        fieldOf(
+          applyFunction(fieldOf(xsm, 'updated', $AttachmentsOf_16), key, $AttachmentsOf_17),
+          'lease',
+          $AttachmentsOf_18
+        ),
+        key
+      ),
+      $AttachmentsOf_19
+    );
+}
+
+/**
+ * WithoutKeys, RaftRevisions.tla
+ * The runtime cuts a set out of a table in one operation.
+ */
+export function withoutKeys(iface: ArchetypeInterface, f: Value, gone: Value): Value {
+  return equals(gone, emptySet, $WithoutKeys_7)
+    ? f
+    : equals(cardinality(gone, $WithoutKeys_5), 1, $WithoutKeys_6)
+      ? withoutKey(iface, f, keyAt(iface, gone, 1))
+      : makeRestriction(
+        difference(domain(f, $WithoutKeys_1), gone, $WithoutKeys_2),
+        () => f,
+        (k) => applyFunction(f, k, $WithoutKeys_3),
+        $WithoutKeys_4
+      );
+}
+
+/**
+ * Deleted, RaftRevisions.tla
+ * Deletes a set of existing keys. If the history cannot hold that many changes, it starts again after them.
+ */
+export function deleted(iface: ArchetypeInterface, xsm: Value, gone: Value, revision: Value): Value {
+  return equals(gone, emptySet, $Deleted_1)
+    ? xsm
     : except(
       exceptPath(
         except(
           except(
-            except(except(xsm, 'revision', revision, $Deleted_6), 'data', (old) => Rest(old), $Deleted_6),
+            except(
+              except(xsm, 'revision', revision, $Deleted_2),
+              'data',
+              (old) => withoutKeys(iface, old, gone),
+              $Deleted_2
+            ),
             'created',
-            (old) => Rest(old),
-            $Deleted_6
+            (old) => withoutKeys(iface, old, gone),
+            $Deleted_2
           ),
           'updated',
-          (old) => Rest(old),
-          $Deleted_6
+          (old) => withoutKeys(iface, old, gone),
+          $Deleted_2
         ),
         ['leases', 'attached'],
-        (old) => makeFunction(
-          setFilter(
-            domain(old, $Deleted_7),
-            (r) => notMemberOf(applyFunction(r, 2, $Deleted_8), gone(), $Deleted_9),
-            $Deleted_10
-          ),
-          () => true,
-          $Deleted_11
-        ),
-        $Deleted_6
+        (old) => withoutKeys(iface, old, attachmentsOf(iface, xsm, gone)),
+        $Deleted_2
       ),
       'history',
-      (old) => except(
-        except(
-          except(old, 'changes', emptyTuple, $Deleted_12),
-          'first',
-          () => fieldOf(fieldOf(xsm, 'history', $Deleted_13), 'next', $Deleted_14),
-          $Deleted_12
+      (old) => lessOrEqual(
+        multiply(cardinality(gone, $Deleted_3), changeWeight(iface), $Deleted_4),
+        fieldOf(old, 'room', $Deleted_5),
+        $Deleted_6
+      )
+        ? withDeletions(iface, old, xsm, gone, 0, revision)
+        : except(
+          except(
+            except(old, 'changes', emptyTuple, $Deleted_7),
+            'first',
+            () => fieldOf(fieldOf(xsm, 'history', $Deleted_8), 'next', $Deleted_9),
+            $Deleted_7
+          ),
+          'oldest',
+          () => add(revision, 1, $Deleted_10),
+          $Deleted_7
         ),
-        'oldest',
-        () => add(revision, 1, $Deleted_15),
-        $Deleted_12
-      ),
-      $Deleted_6
+      $Deleted_2
     );
 }
 
@@ -6961,6 +7337,143 @@ export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xs
   );
 }
 
+/**
+ * RevisionsPerMillisecond, RaftRecovery.tla
+ * No store writes faster than this on average.
+ */
+export function revisionsPerMillisecond(_iface: ArchetypeInterface): Value {
+  return 500;
+}
+
+/**
+ * BlindJump, RaftRecovery.tla
+ * The jump of a store that is ahead of the clock, which must have been wrong then or now.
+ */
+export function blindJump(_iface: ArchetypeInterface): Value {
+  return 1000000000;
+}
+
+/**
+ * RevisionAt, RaftRecovery.tla
+ * A Unix time beyond the year 2096 is wrong too, and would leave no room to count on.
+ */
+export function revisionAt(iface: ArchetypeInterface, time: Value): Value {
+  return multiply(
+    revisionsPerMillisecond(iface),
+    lessThan(divide(time, 1000000, $RevisionAt_1), 4000000, $RevisionAt_2) ? time : 0,
+    $RevisionAt_3
+  );
+}
+
+/** GapOf, RaftRecovery.tla */
+export function gapOf(_iface: ArchetypeInterface, xsm: Value): Value {
+  return inDomain('gap', fieldOf(xsm, 'history', $GapOf_1), $GapOf_2, $GapOf_3)
+    ? fieldOf(fieldOf(xsm, 'history', $GapOf_4), 'gap', $GapOf_5)
+    : literal$59f5;
+}
+
+/**
+ * WithGap, RaftRecovery.tla
+ * An earlier gap that is still in the history becomes part of the new one.
+ */
+export function withGap(iface: ArchetypeInterface, xsm: Value, time: Value): Value {
+  const to = lazy(
+    () => greaterThan(
+      revisionAt(iface, time),
+      add(fieldOf(xsm, 'revision', $WithGap_11), 1, $WithGap_12),
+      $WithGap_13
+    )
+      ? revisionAt(iface, time)
+      : add(fieldOf(xsm, 'revision', $WithGap_14), blindJump(iface), $WithGap_15)
+  );
+  const from_ = lazy(
+    () => lessOrEqual(
+      fieldOf(fieldOf(xsm, 'history', $WithGap_5), 'oldest', $WithGap_6),
+      fieldOf(gapOf(iface, xsm), 'to', $WithGap_7),
+      $WithGap_8
+    )
+      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9)
+      : fieldOf(xsm, 'revision', $WithGap_10)
+  );
+  return except(
+    except(xsm, 'revision', () => to(), $WithGap_1),
+    'history',
+    (old) => mergeFunctions(
+      record$7bf3(
+        /* gap: */ record$9303(
+          /* from: */ from_(),
+          /* to: */ to(),
+          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_2), 'stamp', $WithGap_3)
+        )
+      ),
+      old,
+      $WithGap_4
+    ),
+    $WithGap_1
+  );
+}
+
+/** IsSkipped, RaftRecovery.tla */
+export function isSkipped(iface: ArchetypeInterface, xsm: Value, revision: Value): boolean {
+  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
+    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision, $IsSkipped_5) &&
+    lessThan(revision, fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
+}
+
+/**
+ * Unskipped, RaftRecovery.tla
+ * This revision, or the next one that exists.
+ */
+export function unskipped(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
+  return isSkipped(iface, xsm, revision) ? fieldOf(gapOf(iface, xsm), 'to', $Unskipped_1) : revision;
+}
+
+/**
+ * ReachOf, RaftRecovery.tla
+ * The last revision that a watch from `start` on can reach.
+ */
+export function reachOf(iface: ArchetypeInterface, xsm: Value, start: Value): Value {
+  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $ReachOf_1), $ReachOf_2)
+    ? fieldOf(gapOf(iface, xsm), 'from', $ReachOf_3)
+    : fieldOf(xsm, 'revision', $ReachOf_4);
+}
+
+/**
+ * IsAtGap, RaftRecovery.tla
+ * A watch from `start` on has nothing left to report before the gap.
+ */
+export function isAtGap(iface: ArchetypeInterface, xsm: Value, start: Value): boolean {
+  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $IsAtGap_1), $IsAtGap_2) &&
+    greaterThan(
+      greater(iface, start, fieldOf(fieldOf(xsm, 'history', $IsAtGap_3), 'oldest', $IsAtGap_4)),
+      fieldOf(gapOf(iface, xsm), 'from', $IsAtGap_5),
+      $IsAtGap_6
+    );
+}
+
+/** IsRenewable, RaftRecovery.tla */
+export function isRenewable(iface: ArchetypeInterface, xsm: Value, id: Value): boolean {
+  return inDomain(
+    id,
+    fieldOf(fieldOf(xsm, 'leases', $IsRenewable_1), 'granted', $IsRenewable_2),
+    $IsRenewable_3,
+    $IsRenewable_4
+  ) &&
+    greaterThan(
+      fieldOf(
+        applyFunction(
+          fieldOf(fieldOf(xsm, 'leases', $IsRenewable_5), 'granted', $IsRenewable_6),
+          id,
+          $IsRenewable_7
+        ),
+        'stamp',
+        $IsRenewable_8
+      ),
+      fieldOf(gapOf(iface, xsm), 'stamp', $IsRenewable_9),
+      $IsRenewable_10
+    );
+}
+
 /** Precedes, RaftRanges.tla */
 export function precedes(iface: ArchetypeInterface, a: Value, b: Value): boolean {
   return equals(rank(iface, makeSet([a], $Precedes_1), b), 1, $Precedes_2);
@@ -7001,63 +7514,40 @@ export function countIn(iface: ArchetypeInterface, keys: Value, range: Value): V
 
 /**
  * KeysIn, RaftRanges.tla
- * Those elements, in order.
+ * Those elements.
  */
 export function keysIn(iface: ArchetypeInterface, keys: Value, range: Value): Value {
   if (equals(fieldOf(range, 'end', $KeysIn_1), emptyTuple, $KeysIn_2)) {
     return memberOf(fieldOf(range, 'key', $KeysIn_3), keys, $KeysIn_4)
-      ? makeTuple(fieldOf(range, 'key', $KeysIn_5))
-      : emptyTuple;
+      ? makeSet([fieldOf(range, 'key', $KeysIn_5)], $KeysIn_6)
+      : emptySet;
   }
-  const skipped = lazy(() => rank(iface, keys, fieldOf(range, 'key', $KeysIn_9)));
-  return makeFunction(
-    interval(1, countIn(iface, keys, range), $KeysIn_6),
-    (n) => keyAt(iface, keys, add(skipped(), n, $KeysIn_7)),
-    $KeysIn_8
+  const skipped = lazy(() => rank(iface, keys, fieldOf(range, 'key', $KeysIn_10)));
+  return setMap(
+    interval(1, countIn(iface, keys, range), $KeysIn_7),
+    (n) => keyAt(iface, keys, add(skipped(), n, $KeysIn_8)),
+    $KeysIn_9
   );
 }
 
 /** PairsAt, RaftRanges.tla */
 export function pairsAt(iface: ArchetypeInterface, xsm: Value, keys: Value): Value {
   return makeFunction(
-    interval(1, len(keys, $PairsAt_1), $PairsAt_2),
-    (n) => pairAt(iface, xsm, applyFunction(keys, n, $PairsAt_3)),
-    $PairsAt_4
+    interval(1, cardinality(keys, $PairsAt_1), $PairsAt_2),
+    (n) => pairAt(iface, xsm, keyAt(iface, keys, n)),
+    $PairsAt_3
   );
 }
 
 /**
- * ChangesIn, RaftRanges.tla
- * The changes of a range in the revisions from `first` to `last`, in order.
+ * RowsIn, RaftRanges.tla
+ * The rows of a range, from one position of the history to before another.
  */
-export function changesIn(iface: ArchetypeInterface, history: Value, range: Value, first: Value, last: Value): Value {
-  const skipped = subtract(positionOf(iface, history, first), 1, $ChangesIn_15);
-  const all = makeFunction(
-    interval(
-      1,
-      subtract(
-        subtract(positionOf$lazy(iface, history, lazy(() => add(last, 1, $ChangesIn_7))), 1, $ChangesIn_8),
-        skipped,
-        $ChangesIn_9
-      ),
-      $ChangesIn_10
-    ),
-    (n) => applyFunction(
-      fieldOf(history, 'changes', $ChangesIn_11),
-      add(skipped, n, $ChangesIn_12),
-      $ChangesIn_13
-    ),
-    $ChangesIn_14
-  );
-  const rows = selectSeq(
-    all,
-    (row) => isInRange(iface, fieldOf(row, 'key', $ChangesIn_5), range),
-    $ChangesIn_6
-  );
-  return makeFunction(
-    interval(1, len(rows, $ChangesIn_1), $ChangesIn_2),
-    (n) => changeOf(iface, applyFunction(rows, n, $ChangesIn_3)),
-    $ChangesIn_4
+export function rowsIn(iface: ArchetypeInterface, history: Value, range: Value, from_: Value, to: Value): Value {
+  return selectSeq(
+    rows(iface, history, from_, to),
+    (row) => isInRange(iface, fieldOf(row, 'key', $RowsIn_1), range),
+    $RowsIn_2
   );
 }
 
@@ -7073,10 +7563,9 @@ export function isNegative(iface: ArchetypeInterface, id: Value): boolean {
 export function isLess(iface: ArchetypeInterface, field: Value, a: Value, b: Value): boolean {
   return equals(field, 'lease', $IsLess_1) && notEquals(isNegative(iface, a), isNegative(iface, b), $IsLess_2)
     ? isNegative(iface, a)
-    : equals(field, 'key', $IsLess_3) || equals(field, 'value', $IsLess_4) ||
-      equals(field, 'lease', $IsLess_5)
+    : equals(field, 'value', $IsLess_3) || equals(field, 'lease', $IsLess_4)
       ? precedes(iface, a, b)
-      : lessThan(a, b, $IsLess_6);
+      : lessThan(a, b, $IsLess_5);
 }
 
 /** Passes, RaftRanges.tla */
@@ -7110,50 +7599,164 @@ export function passes(iface: ArchetypeInterface, pair_2: Value, test: Value): b
           : fail('case-without-match', 'no arm of this CASE applies', [], $Passes_1);
 }
 
-/** Undone, RaftRanges.tla */
-export function undone(_iface: ArchetypeInterface, view: Value, changes: Value, n: Value): Value {
+/** PresentView, RaftRanges.tla */
+export function presentView(_iface: ArchetypeInterface, xsm: Value): Value {
+  return record$3185(
+    /* keys: */ domain(fieldOf(xsm, 'data', $PresentView_1), $PresentView_2),
+    /* rows: */ emptyTuple,
+    /* tables: */ record$f444(
+      /* data: */ fieldOf(xsm, 'data', $PresentView_3),
+      /* created: */ fieldOf(xsm, 'created', $PresentView_4),
+      /* updated: */ fieldOf(xsm, 'updated', $PresentView_5)
+    )
+  );
+}
+
+/** PairIn, RaftRanges.tla */
+export function pairIn(iface: ArchetypeInterface, view: Value, key: Value): Value {
+  return inDomain(key, fieldOf(view, 'rows', $PairIn_1), $PairIn_2, $PairIn_3)
+    ? pairBefore(iface, applyFunction(fieldOf(view, 'rows', $PairIn_4), key, $PairIn_5))
+    : pairAt(iface, fieldOf(view, 'tables', $PairIn_6), key);
+}
+
+/** UndoneFrom, RaftRanges.tla */
+export function undoneFrom(_iface: ArchetypeInterface, view: Value, rows_2: Value, n: Value): Value {
   let next_view = view;
   let next_n = n;
   for (;;) {
     const view = next_view;
     const n = next_n;
-    if (equals(n, 0, $Undone_1)) {
+    if (equals(n, 0, $UndoneFrom_1)) {
       return view;
     }
-    const key = fieldOf(fieldOf(applyFunction(changes, n, $Undone_13), 'pair', $Undone_14), 'key', $Undone_15);
-    const before = fieldOf(applyFunction(changes, n, $Undone_11), 'before', $Undone_12);
-    next_view = record$8d0d(
-      /* keys: */ equals(fieldOf(before, 'version', $Undone_2), 0, $Undone_3)
-        ? differenceWith(fieldOf(view, 'keys', $Undone_4), key, $Undone_5)
-        : unionWith(fieldOf(view, 'keys', $Undone_6), key, $Undone_7),
-      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $Undone_8), $Undone_9)
+    const row = applyFunction(rows_2, n, $UndoneFrom_18);
+    const keys = equals(fieldOf(row, 'oldVersion', $UndoneFrom_7), 0, $UndoneFrom_8)
+      ? differenceWith(
+        fieldOf(view, 'keys', $UndoneFrom_9),
+        fieldOf(row, 'key', $UndoneFrom_10),
+        $UndoneFrom_11
+      )
+      : equals(fieldOf(row, 'version', $UndoneFrom_12), 0, $UndoneFrom_13)
+        ? unionWith(
+          fieldOf(view, 'keys', $UndoneFrom_14),
+          fieldOf(row, 'key', $UndoneFrom_15),
+          $UndoneFrom_16
+        )
+        : fieldOf(view, 'keys', $UndoneFrom_17);
+    next_view = record$3185(
+      /* keys: */ keys,
+      /* rows: */ mergeWithPair(
+        fieldOf(row, 'key', $UndoneFrom_2),
+        row,
+        fieldOf(view, 'rows', $UndoneFrom_3),
+        $UndoneFrom_4
+      ),
+      /* tables: */ fieldOf(view, 'tables', $UndoneFrom_5)
     );
-    next_n = subtract(n, 1, $Undone_10);
+    next_n = subtract(n, 1, $UndoneFrom_6);
     continue;
   }
 }
 
 /**
+ * Undone, RaftRanges.tla
+ * Undoes a sequence of rows, from the last to the first.
+ */
+export function undone(iface: ArchetypeInterface, view: Value, rows_2: Value): Value {
+  return undoneFrom(iface, view, rows_2, len(rows_2, $Undone_1));
+}
+
+/**
+ * HasPast, RaftRanges.tla
+ * For a query, a leader adds the views that it keeps to the state machine, as the field `past`. See RaftPast.
+ */
+export function hasPast(_iface: ArchetypeInterface, xsm: Value): boolean {
+  return inDomain('past', xsm, $HasPast_1, $HasPast_2);
+}
+
+/** IsPinned, RaftRanges.tla */
+export function isPinned(iface: ArchetypeInterface, xsm: Value, revision: Value): boolean {
+  return hasPast(iface, xsm) &&
+    inDomain(
+      revision,
+      fieldOf(fieldOf(xsm, 'past', $IsPinned_1), 'pins', $IsPinned_2),
+      $IsPinned_3,
+      $IsPinned_4
+    );
+}
+
+/** IsLost, RaftRanges.tla */
+export function isLost(iface: ArchetypeInterface, xsm: Value, revision: Value): boolean {
+  return lessThan(revision, fieldOf(fieldOf(xsm, 'history', $IsLost_1), 'compacted', $IsLost_2), $IsLost_3) ||
+    isSkipped(iface, xsm, revision) ||
+    (lessThan(
+      revision,
+      subtract(fieldOf(fieldOf(xsm, 'history', $IsLost_4), 'oldest', $IsLost_5), 1, $IsLost_6),
+      $IsLost_7
+    ) &&
+      !isPinned(iface, xsm, revision));
+}
+
+/**
+ * Route, RaftRanges.tla
+ * The nearest view of a revision or a later one, and the positions of the rows in between. Revision 0 is the present.
+ */
+export function route(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
+  const from_ = lazy(
+    () => positionOf$lazy(iface, fieldOf(xsm, 'history', $Route_19), lazy(() => add(revision, 1, $Route_20)))
+  );
+  const kept = lazy(
+    () => hasPast(iface, xsm)
+      ? domain(fieldOf(fieldOf(xsm, 'past', $Route_16), 'views', $Route_17), $Route_18)
+      : emptySet
+  );
+  const skipped = lazy(() => rank(iface, kept(), from_()));
+  const At = (view: Value): Value => record$96ed(/* view: */ view, /* from: */ 0, /* to: */ 0);
+  if (equals(revision, 0, $Route_1) || greaterOrEqual(revision, fieldOf(xsm, 'revision', $Route_2), $Route_3) ||
+    (hasPast(iface, xsm) && isLost(iface, xsm, revision))) {
+    return At(presentView(iface, xsm));
+  }
+  if (isPinned(iface, xsm, revision)) {
+    return At(
+      fieldOf(
+        applyFunction(fieldOf(fieldOf(xsm, 'past', $Route_4), 'pins', $Route_5), revision, $Route_6),
+        'view',
+        $Route_7
+      )
+    );
+  }
+  if (equals(skipped(), cardinality(kept(), $Route_8), $Route_9)) {
+    return record$96ed(
+      /* view: */ presentView(iface, xsm),
+      /* from: */ from_(),
+      /* to: */ fieldOf(fieldOf(xsm, 'history', $Route_10), 'next', $Route_11)
+    );
+  }
+  const to = keyAt(iface, kept(), add(skipped(), 1, $Route_15));
+  return record$96ed(
+    /* view: */ applyFunction(fieldOf(fieldOf(xsm, 'past', $Route_12), 'views', $Route_13), to, $Route_14),
+    /* from: */ from_(),
+    /* to: */ to
+  );
+}
+
+/**
  * ViewAt, RaftRanges.tla
- * The view is right only within the range. Revision 0 means the present.
+ * The view is right only within the range.
  */
 export function viewAt(iface: ArchetypeInterface, xsm: Value, range: Value, revision: Value): Value {
-  const present = record$8d0d(
-    /* keys: */ domain(fieldOf(xsm, 'data', $ViewAt_6), $ViewAt_7),
-    /* pairs: */ emptyTuple
-  );
-  const changes = lazy(
-    () => changesIn$lazy(
+  const route_2 = route(iface, xsm, revision);
+  return undone(
+    iface,
+    fieldOf(route_2, 'view', $ViewAt_1),
+    rowsIn$lazy(
       iface,
-      fieldOf(xsm, 'history', $ViewAt_3),
+      lazy(() => fieldOf(xsm, 'history', $ViewAt_2)),
       () => range,
-      lazy(() => add(revision, 1, $ViewAt_4)),
-      lazy(() => fieldOf(xsm, 'revision', $ViewAt_5))
+      fieldOf(route_2, 'from', $ViewAt_3),
+      fieldOf(route_2, 'to', $ViewAt_4)
     )
   );
-  return equals(revision, 0, $ViewAt_1)
-    ? present
-    : undone$lazy(iface, present, changes, len(changes(), $ViewAt_2));
 }
 
 /** IsInKeyOrder, RaftRanges.tla */
@@ -7168,62 +7771,59 @@ export function isInKeyOrder(_iface: ArchetypeInterface, op: Value): boolean {
  * Pairs that tie stay in the order of their keys.
  */
 export function selection(iface: ArchetypeInterface, xsm: Value, op: Value): Value {
-  const view = viewAt(iface, xsm, op, fieldOf(op, 'revision', $Selection_48));
-  const count = countIn(iface, fieldOf(view, 'keys', $Selection_47), op);
+  const view = viewAt(iface, xsm, op, fieldOf(op, 'revision', $Selection_41));
+  const count = countIn(iface, fieldOf(view, 'keys', $Selection_40), op);
   const skipped = lazy(
-    () => rank(iface, fieldOf(view, 'keys', $Selection_45), fieldOf(op, 'key', $Selection_46))
+    () => rank(iface, fieldOf(view, 'keys', $Selection_38), fieldOf(op, 'key', $Selection_39))
   );
-  const Nth = (n: Value): Value => {
-    const key = keyAt(iface, fieldOf(view, 'keys', $Selection_43), add(skipped(), n, $Selection_44));
-    return inDomain(key, fieldOf(view, 'pairs', $Selection_38), $Selection_39, $Selection_40)
-      ? applyFunction(fieldOf(view, 'pairs', $Selection_41), key, $Selection_42)
-      : pairAt(iface, xsm, key);
-  };
-  const Ahead = (p: Value, q: Value): boolean => asBoolean(
-    fieldOf(op, 'isDescending', $Selection_27),
-    $Selection_27
-  )
-    ? isLess$lazy(
-      iface,
-      fieldOf(op, 'order', $Selection_28),
-      applyFunction(q, fieldOf(op, 'order', $Selection_29), $Selection_30),
-      lazy(() => applyFunction(p, fieldOf(op, 'order', $Selection_31), $Selection_32))
-    )
-    : isLess$lazy(
-      iface,
-      fieldOf(op, 'order', $Selection_33),
-      applyFunction(p, fieldOf(op, 'order', $Selection_34), $Selection_35),
-      lazy(() => applyFunction(q, fieldOf(op, 'order', $Selection_36), $Selection_37))
-    );
-  const sorted = lazy(
-    () => sortSeq(
-      selectSeq(
-        makeFunction(interval(1, count, $Selection_17), (n) => Nth(n), $Selection_18),
-        (p) => forAll(
-          interval(1, len(fieldOf(op, 'filters', $Selection_19), $Selection_20), $Selection_21),
-          (k) => passes(iface, p, applyFunction(fieldOf(op, 'filters', $Selection_22), k, $Selection_23)),
-          $Selection_24
-        ),
-        $Selection_25
+  const Nth = (n: Value): Value => pairIn(
+    iface,
+    view,
+    keyAt(iface, fieldOf(view, 'keys', $Selection_36), add(skipped(), n, $Selection_37))
+  );
+  const passed = lazy(
+    () => selectSeq(
+      makeFunction(interval(1, count, $Selection_27), (n) => Nth(n), $Selection_28),
+      (p) => forAll(
+        interval(1, len(fieldOf(op, 'filters', $Selection_29), $Selection_30), $Selection_31),
+        (k) => passes(iface, p, applyFunction(fieldOf(op, 'filters', $Selection_32), k, $Selection_33)),
+        $Selection_34
       ),
-      Ahead,
-      $Selection_26
+      $Selection_35
     )
   );
-  const available = equals(fieldOf(op, 'shows', $Selection_14), 'count', $Selection_15)
+  const sign = lazy(() => asBoolean(fieldOf(op, 'isDescending', $Selection_26), $Selection_26) ? -1 : 1);
+  const ranked = lazy(
+    () => setMap(
+      interval(1, len(passed(), $Selection_19), $Selection_20),
+      (n) => makeTuple(
+        applyFunction(
+          applyFunction(passed(), n, $Selection_21),
+          fieldOf(op, 'order', $Selection_22),
+          $Selection_23
+        ),
+        multiply(sign(), n, $Selection_24)
+      ),
+      $Selection_25
+    )
+  );
+  const available = equals(fieldOf(op, 'shows', $Selection_16), 'count', $Selection_17)
     ? 0
-    : isInKeyOrder(iface, op) ? count : len(sorted(), $Selection_16);
-  const taken = equals(fieldOf(op, 'limit', $Selection_11), 0, $Selection_12)
+    : isInKeyOrder(iface, op) ? count : len(passed(), $Selection_18);
+  const taken = equals(fieldOf(op, 'limit', $Selection_13), 0, $Selection_14)
     ? available
-    : lesser(iface, fieldOf(op, 'limit', $Selection_13), available);
+    : lesser(iface, fieldOf(op, 'limit', $Selection_15), available);
   const Shown = (n: Value): Value => {
+    const place = asBoolean(fieldOf(op, 'isDescending', $Selection_10), $Selection_10)
+      ? add(available, subtract(1, n, $Selection_11), $Selection_12)
+      : n;
     const pair_2 = isInKeyOrder(iface, op)
-      ? Nth(
-        asBoolean(fieldOf(op, 'isDescending', $Selection_7), $Selection_7)
-          ? add(count, subtract(1, n, $Selection_8), $Selection_9)
-          : n
-      )
-      : applyFunction(sorted(), n, $Selection_10);
+      ? Nth(place)
+      : applyFunction(
+        passed(),
+        multiply(sign(), applyFunction(keyAt(iface, ranked(), place), 2, $Selection_7), $Selection_8),
+        $Selection_9
+      );
     return equals(fieldOf(op, 'shows', $Selection_4), 'keys', $Selection_5)
       ? except(pair_2, 'value', noValue(iface), $Selection_6)
       : pair_2;
@@ -7245,35 +7845,34 @@ export function maxPage(_iface: ArchetypeInterface): Value {
 
 /** PageEnd, RaftRanges.tla */
 export function pageEnd(iface: ArchetypeInterface, pairs: Value, n: Value, length: Value): Value {
-  return equals(n, len(pairs, $PageEnd_1), $PageEnd_2) || greaterOrEqual(length, maxPage(iface), $PageEnd_3)
-    ? n
-    : pageEnd$lazy(
-      iface,
-      pairs,
-      add(n, 1, $PageEnd_4),
-      lazy(
-        () => add(
-          add(
-            length,
-            len(
-              fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_5), $PageEnd_6), 'key', $PageEnd_7),
-              $PageEnd_8
-            ),
-            $PageEnd_9
-          ),
-          len(
-            fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_10), $PageEnd_11), 'value', $PageEnd_12),
-            $PageEnd_13
-          ),
-          $PageEnd_14
-        )
-      )
+  let next_n = n;
+  let next_length = length;
+  for (;;) {
+    const n = next_n;
+    const length = next_length;
+    if (greaterOrEqual(length, maxPage(iface), $PageEnd_1) || equals(n, len(pairs, $PageEnd_2), $PageEnd_3)) {
+      return n;
+    }
+    next_n = add(n, 1, $PageEnd_4);
+    next_length = add(
+      add(
+        length,
+        len(fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_5), $PageEnd_6), 'key', $PageEnd_7), $PageEnd_8),
+        $PageEnd_9
+      ),
+      len(
+        fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_10), $PageEnd_11), 'value', $PageEnd_12),
+        $PageEnd_13
+      ),
+      $PageEnd_14
     );
+    continue;
+  }
 }
 
 /** Paged, RaftRanges.tla */
 export function paged(iface: ArchetypeInterface, selection_2: Value, op: Value): Value {
-  const last = lazy(() => pageEnd(iface, fieldOf(selection_2, 'pairs', $Paged_9), 0, 0));
+  const last = lazy(() => pageEnd$lazy(iface, lazy(() => fieldOf(selection_2, 'pairs', $Paged_9)), 0, 0));
   return notEquals(fieldOf(op, 'shows', $Paged_1), 'page', $Paged_2)
     ? selection_2
     : except(
@@ -7290,25 +7889,15 @@ export function paged(iface: ArchetypeInterface, selection_2: Value, op: Value):
  * About the number of pairs and changes that Selection visits.
  */
 export function selectionCost(iface: ArchetypeInterface, xsm: Value, op: Value): Value {
+  const route_2 = route(iface, xsm, fieldOf(op, 'revision', $SelectionCost_12));
   const count = lazy(
-    () => countIn(iface, domain(fieldOf(xsm, 'data', $SelectionCost_18), $SelectionCost_19), op)
+    () => countIn(iface, fieldOf(fieldOf(route_2, 'view', $SelectionCost_10), 'keys', $SelectionCost_11), op)
   );
-  const changes = equals(fieldOf(op, 'revision', $SelectionCost_7), 0, $SelectionCost_8) ||
-    greaterThan(
-      fieldOf(op, 'revision', $SelectionCost_9),
-      fieldOf(xsm, 'revision', $SelectionCost_10),
-      $SelectionCost_11
-    )
-    ? 0
-    : subtract(
-      fieldOf(fieldOf(xsm, 'history', $SelectionCost_12), 'next', $SelectionCost_13),
-      positionOf$lazy(
-        iface,
-        fieldOf(xsm, 'history', $SelectionCost_14),
-        lazy(() => add(fieldOf(op, 'revision', $SelectionCost_15), 1, $SelectionCost_16))
-      ),
-      $SelectionCost_17
-    );
+  const changes = subtract(
+    fieldOf(route_2, 'to', $SelectionCost_7),
+    fieldOf(route_2, 'from', $SelectionCost_8),
+    $SelectionCost_9
+  );
   return add(
     changes,
     equals(fieldOf(op, 'shows', $SelectionCost_1), 'count', $SelectionCost_2)
@@ -7384,10 +7973,7 @@ export function keyCount(iface: ArchetypeInterface, leases: Value, id: Value): V
   );
 }
 
-/**
- * LeasedKeys, RaftLeases.tla
- * The keys of a lease, in order.
- */
+/** LeasedKeys, RaftLeases.tla */
 export function leasedKeys(iface: ArchetypeInterface, leases: Value, id: Value): Value {
   const skipped = lazy(
     () => rank(
@@ -7396,7 +7982,7 @@ export function leasedKeys(iface: ArchetypeInterface, leases: Value, id: Value):
       makeTuple(id, noValue(iface))
     )
   );
-  return makeFunction(
+  return setMap(
     interval(1, keyCount(iface, leases, id), $LeasedKeys_1),
     (n) => applyFunction(
       keyAt(
@@ -7544,12 +8130,78 @@ export function expired(iface: ArchetypeInterface, xsm: Value, stamps: Value): V
 }
 
 /**
+ * WithTakeover, RaftLeases.tla
+ * Keeps only those that are the first after some lease's stamp.
+ */
+export function withTakeover(iface: ArchetypeInterface, takeovers: Value, leases: Value, now: Value): Value {
+  const all = mergeFunctions(
+    takeovers,
+    singletonFunction(fieldOf(leases, 'stamp', $WithTakeover_12), now),
+    $WithTakeover_13
+  );
+  const UpTo = (s: Value): Value => rank(
+    iface,
+    domain(fieldOf(leases, 'renewals', $WithTakeover_9), $WithTakeover_10),
+    add(s, 1, $WithTakeover_11)
+  );
+  const Before = (s: Value): Value => {
+    const n = rank(iface, domain(all, $WithTakeover_8), s);
+    return equals(n, 0, $WithTakeover_6) ? 0 : keyAt(iface, domain(all, $WithTakeover_7), n);
+  };
+  return makeRestriction(
+    setFilter(
+      domain(all, $WithTakeover_1),
+      (t) => greaterThan(UpTo(t), UpTo(Before(t)), $WithTakeover_2),
+      $WithTakeover_3
+    ),
+    () => all,
+    (s) => applyFunction(all, s, $WithTakeover_4),
+    $WithTakeover_5
+  );
+}
+
+/**
+ * KnownSince, RaftLeases.tla
+ * A time at which this server knew the stamp.
+ */
+export function knownSince(iface: ArchetypeInterface, takeovers: Value, stamp: Value, now: Value): Value {
+  const n = rank(iface, domain(takeovers, $KnownSince_7), stamp);
+  return equals(n, cardinality(domain(takeovers, $KnownSince_1), $KnownSince_2), $KnownSince_3)
+    ? now
+    : applyFunction(
+      takeovers,
+      keyAt(iface, domain(takeovers, $KnownSince_4), add(n, 1, $KnownSince_5)),
+      $KnownSince_6
+    );
+}
+
+/**
+ * NextTimed, RaftLeases.tla
+ * One step times the stamps after `timed` up to this one.
+ */
+export function nextTimed(iface: ArchetypeInterface, leases: Value, timed: Value): Value {
+  const last = add(
+    rank(iface, domain(fieldOf(leases, 'renewals', $NextTimed_8), $NextTimed_9), add(timed, 1, $NextTimed_10)),
+    maxApply(iface),
+    $NextTimed_11
+  );
+  return lessThan(
+    last,
+    cardinality(domain(fieldOf(leases, 'renewals', $NextTimed_1), $NextTimed_2), $NextTimed_3),
+    $NextTimed_4
+  )
+    ? keyAt(iface, domain(fieldOf(leases, 'renewals', $NextTimed_5), $NextTimed_6), last)
+    : fieldOf(leases, 'stamp', $NextTimed_7);
+}
+
+/**
  * WithDeadlines, RaftLeases.tla
- * Adds deadlines for the stamps after `timed`. Those of outdated stamps are dropped once they are the majority.
+ * Adds their deadlines. Those of outdated stamps are dropped once they are the majority.
  */
 export function withDeadlines(
   iface: ArchetypeInterface,
   deadlines: Value,
+  takeovers: Value,
   leases: Value,
   timed: Value,
   now: Value
@@ -7558,7 +8210,7 @@ export function withDeadlines(
   const new_ = setMap(
     interval(
       add(rank(iface, stamps, add(timed, 1, $WithDeadlines_17)), 1, $WithDeadlines_18),
-      cardinality(stamps, $WithDeadlines_19),
+      rank(iface, stamps, add(nextTimed(iface, leases, timed), 1, $WithDeadlines_19)),
       $WithDeadlines_20
     ),
     (n) => keyAt(iface, stamps, n),
@@ -7575,33 +8227,27 @@ export function withDeadlines(
       $WithDeadlines_16
     )
     : deadlines;
+  const Ticks = (s: Value): Value => multiply(
+    ticksPerSecond(iface),
+    fieldOf(
+      applyFunction(
+        fieldOf(leases, 'granted', $WithDeadlines_4),
+        applyFunction(fieldOf(leases, 'renewals', $WithDeadlines_5), s, $WithDeadlines_6),
+        $WithDeadlines_7
+      ),
+      'ttl',
+      $WithDeadlines_8
+    ),
+    $WithDeadlines_9
+  );
   return union(
     current,
     setMap(
       new_,
-      (s) => makeTuple(
-        add(
-          now,
-          multiply(
-            ticksPerSecond(iface),
-            fieldOf(
-              applyFunction(
-                fieldOf(leases, 'granted', $WithDeadlines_1),
-                applyFunction(fieldOf(leases, 'renewals', $WithDeadlines_2), s, $WithDeadlines_3),
-                $WithDeadlines_4
-              ),
-              'ttl',
-              $WithDeadlines_5
-            ),
-            $WithDeadlines_6
-          ),
-          $WithDeadlines_7
-        ),
-        s
-      ),
-      $WithDeadlines_8
+      (s) => makeTuple(add(knownSince(iface, takeovers, s, now), Ticks(s), $WithDeadlines_1), s),
+      $WithDeadlines_2
     ),
-    $WithDeadlines_9
+    $WithDeadlines_3
   );
 }
 
@@ -7632,6 +8278,69 @@ export function overdue(iface: ArchetypeInterface, deadlines: Value, now: Value)
 }
 
 /**
+ * ExpiryWeight, RaftLeases.tla
+ * The weight of the changes that a stamp's expiry makes, or some weight above `most`.
+ */
+export function expiryWeight(iface: ArchetypeInterface, xsm: Value, stamp: Value, most: Value): Value {
+  const id = lazy(
+    () => applyFunction(
+      fieldOf(fieldOf(xsm, 'leases', $ExpiryWeight_15), 'renewals', $ExpiryWeight_16),
+      stamp,
+      $ExpiryWeight_17
+    )
+  );
+  const rows_2 = lazy(
+    () => multiply(
+      keyCount(iface, fieldOf(xsm, 'leases', $ExpiryWeight_13), id()),
+      changeWeight(iface),
+      $ExpiryWeight_14
+    )
+  );
+  return !inDomain(
+    stamp,
+    fieldOf(fieldOf(xsm, 'leases', $ExpiryWeight_1), 'renewals', $ExpiryWeight_2),
+    $ExpiryWeight_3,
+    $ExpiryWeight_4
+  )
+    ? 0
+    : greaterThan(rows_2(), most, $ExpiryWeight_5)
+      ? rows_2()
+      : add(
+        rows_2(),
+        sumOver(
+          iface,
+          inOrder(iface, leasedKeys(iface, fieldOf(xsm, 'leases', $ExpiryWeight_6), id())),
+          (key) => add(
+            len(key, $ExpiryWeight_7),
+            len(applyFunction(fieldOf(xsm, 'data', $ExpiryWeight_8), key, $ExpiryWeight_9), $ExpiryWeight_10),
+            $ExpiryWeight_11
+          )
+        ),
+        $ExpiryWeight_12
+      );
+}
+
+/** Bearable, RaftLeases.tla */
+export function bearable(iface: ArchetypeInterface, overdue_2: Value, xsm: Value, n: Value, most: Value): Value {
+  const rest = lazy(
+    () => subtract(
+      most,
+      expiryWeight(
+        iface,
+        xsm,
+        applyFunction(applyFunction(overdue_2, add(n, 1, $Bearable_7), $Bearable_8), 2, $Bearable_9),
+        most
+      ),
+      $Bearable_10
+    )
+  );
+  return equals(n, len(overdue_2, $Bearable_1), $Bearable_2) ||
+    (lessThan(rest(), 0, $Bearable_3) && greaterThan(n, 0, $Bearable_4))
+    ? subSeq(overdue_2, 1, n, $Bearable_5)
+    : bearable$lazy(iface, overdue_2, () => xsm, add(n, 1, $Bearable_6), rest);
+}
+
+/**
  * CurrentStamps, RaftLeases.tla
  * The stamps of those deadlines that their leases still have.
  */
@@ -7650,143 +8359,6 @@ export function currentStamps(_iface: ArchetypeInterface, overdue_2: Value, leas
     ),
     $CurrentStamps_9
   );
-}
-
-/**
- * RevisionsPerMillisecond, RaftRecovery.tla
- * No store writes faster than this on average.
- */
-export function revisionsPerMillisecond(_iface: ArchetypeInterface): Value {
-  return 500;
-}
-
-/**
- * BlindJump, RaftRecovery.tla
- * The jump of a store that is ahead of the clock, which must have been wrong then or now.
- */
-export function blindJump(_iface: ArchetypeInterface): Value {
-  return 1000000000;
-}
-
-/**
- * RevisionAt, RaftRecovery.tla
- * A Unix time beyond the year 2096 is wrong too, and would leave no room to count on.
- */
-export function revisionAt(iface: ArchetypeInterface, time: Value): Value {
-  return multiply(
-    revisionsPerMillisecond(iface),
-    lessThan(divide(time, 1000000, $RevisionAt_1), 4000000, $RevisionAt_2) ? time : 0,
-    $RevisionAt_3
-  );
-}
-
-/** GapOf, RaftRecovery.tla */
-export function gapOf(_iface: ArchetypeInterface, xsm: Value): Value {
-  return inDomain('gap', fieldOf(xsm, 'history', $GapOf_1), $GapOf_2, $GapOf_3)
-    ? fieldOf(fieldOf(xsm, 'history', $GapOf_4), 'gap', $GapOf_5)
-    : literal$59f5;
-}
-
-/**
- * WithGap, RaftRecovery.tla
- * An earlier gap that is still in the history becomes part of the new one.
- */
-export function withGap(iface: ArchetypeInterface, xsm: Value, time: Value): Value {
-  const to = lazy(
-    () => greaterThan(
-      revisionAt(iface, time),
-      add(fieldOf(xsm, 'revision', $WithGap_11), 1, $WithGap_12),
-      $WithGap_13
-    )
-      ? revisionAt(iface, time)
-      : add(fieldOf(xsm, 'revision', $WithGap_14), blindJump(iface), $WithGap_15)
-  );
-  const from_ = lazy(
-    () => lessOrEqual(
-      fieldOf(fieldOf(xsm, 'history', $WithGap_5), 'oldest', $WithGap_6),
-      fieldOf(gapOf(iface, xsm), 'to', $WithGap_7),
-      $WithGap_8
-    )
-      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9)
-      : fieldOf(xsm, 'revision', $WithGap_10)
-  );
-  return except(
-    except(xsm, 'revision', () => to(), $WithGap_1),
-    'history',
-    (old) => mergeFunctions(
-      record$7bf3(
-        /* gap: */ record$9303(
-          /* from: */ from_(),
-          /* to: */ to(),
-          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_2), 'stamp', $WithGap_3)
-        )
-      ),
-      old,
-      $WithGap_4
-    ),
-    $WithGap_1
-  );
-}
-
-/** IsSkipped, RaftRecovery.tla */
-export function isSkipped(iface: ArchetypeInterface, xsm: Value, revision: Value): boolean {
-  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
-    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision, $IsSkipped_5) &&
-    lessThan(revision, fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
-}
-
-/**
- * Unskipped, RaftRecovery.tla
- * This revision, or the next one that exists.
- */
-export function unskipped(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
-  return isSkipped(iface, xsm, revision) ? fieldOf(gapOf(iface, xsm), 'to', $Unskipped_1) : revision;
-}
-
-/**
- * ReachOf, RaftRecovery.tla
- * The last revision that a watch from `start` on can reach.
- */
-export function reachOf(iface: ArchetypeInterface, xsm: Value, start: Value): Value {
-  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $ReachOf_1), $ReachOf_2)
-    ? fieldOf(gapOf(iface, xsm), 'from', $ReachOf_3)
-    : fieldOf(xsm, 'revision', $ReachOf_4);
-}
-
-/**
- * IsAtGap, RaftRecovery.tla
- * A watch from `start` on has nothing left to report before the gap.
- */
-export function isAtGap(iface: ArchetypeInterface, xsm: Value, start: Value): boolean {
-  return lessThan(start, fieldOf(gapOf(iface, xsm), 'to', $IsAtGap_1), $IsAtGap_2) &&
-    greaterThan(
-      greater(iface, start, fieldOf(fieldOf(xsm, 'history', $IsAtGap_3), 'oldest', $IsAtGap_4)),
-      fieldOf(gapOf(iface, xsm), 'from', $IsAtGap_5),
-      $IsAtGap_6
-    );
-}
-
-/** IsRenewable, RaftRecovery.tla */
-export function isRenewable(iface: ArchetypeInterface, xsm: Value, id: Value): boolean {
-  return inDomain(
-    id,
-    fieldOf(fieldOf(xsm, 'leases', $IsRenewable_1), 'granted', $IsRenewable_2),
-    $IsRenewable_3,
-    $IsRenewable_4
-  ) &&
-    greaterThan(
-      fieldOf(
-        applyFunction(
-          fieldOf(fieldOf(xsm, 'leases', $IsRenewable_5), 'granted', $IsRenewable_6),
-          id,
-          $IsRenewable_7
-        ),
-        'stamp',
-        $IsRenewable_8
-      ),
-      fieldOf(gapOf(iface, xsm), 'stamp', $IsRenewable_9),
-      $IsRenewable_10
-    );
 }
 
 /** NoSuchKey, RaftOperations.tla */
@@ -7890,7 +8462,7 @@ export function foundLease(iface: ArchetypeInterface, xsm: Value, id: Value, wit
     /* ttl: */ fieldOf(lease, 'ttl', $FoundLease_2),
     /* at: */ fieldOf(lease, 'at', $FoundLease_3),
     /* keys: */ asBoolean(withKeys, $FoundLease_4)
-      ? leasedKeys(iface, fieldOf(xsm, 'leases', $FoundLease_5), id)
+      ? inOrder(iface, leasedKeys(iface, fieldOf(xsm, 'leases', $FoundLease_5), id))
       : emptyTuple
   );
 }
@@ -7914,36 +8486,6 @@ export function foundHistory(iface: ArchetypeInterface, xsm: Value): Value {
         )
       )
     )
-  );
-}
-
-/** SumFrom, RaftOperations.tla */
-export function sumFrom(_iface: ArchetypeInterface, numbers: Value, n: Value, sum: Value): Value {
-  let next_n = n;
-  let next_sum = sum;
-  for (;;) {
-    const n = next_n;
-    const sum = next_sum;
-    if (greaterThan(n, len(numbers, $SumFrom_1), $SumFrom_2)) {
-      return sum;
-    }
-    next_n = add(n, 1, $SumFrom_3);
-    next_sum = add(sum, applyFunction(numbers, n, $SumFrom_4), $SumFrom_5);
-    continue;
-  }
-}
-
-/** SumOver, RaftOperations.tla */
-export function sumOver(iface: ArchetypeInterface, items: Value, Of: (x1: Value) => Value): Value {
-  return sumFrom(
-    iface,
-    makeFunction(
-      interval(1, len(items, $SumOver_1), $SumOver_2),
-      (n) => Of(applyFunction(items, n, $SumOver_3)),
-      $SumOver_4
-    ),
-    1,
-    0
   );
 }
 
@@ -7987,19 +8529,11 @@ export function weightOf(iface: ArchetypeInterface, result: Value): Value {
  * A comparison holds if all pairs of its range pass. An empty range counts as NoPair, but has no value to compare.
  */
 export function holds(iface: ArchetypeInterface, comparison_2: Value, xsm: Value): boolean {
-  const keys = keysIn(iface, domain(fieldOf(xsm, 'data', $Holds_8), $Holds_9), comparison_2);
-  return equals(keys, emptyTuple, $Holds_1)
+  const keys = keysIn(iface, domain(fieldOf(xsm, 'data', $Holds_5), $Holds_6), comparison_2);
+  return equals(keys, emptySet, $Holds_1)
     ? notEquals(fieldOf(comparison_2, 'field', $Holds_2), 'value', $Holds_3) &&
       passes$lazy(iface, lazy(() => noPair(iface)), comparison_2)
-    : forAll(
-      interval(1, len(keys, $Holds_4), $Holds_5),
-      (n) => passes$lazy(
-        iface,
-        lazy(() => pairAt(iface, xsm, applyFunction(keys, n, $Holds_6))),
-        comparison_2
-      ),
-      $Holds_7
-    );
+    : forAll(keys, (key) => passes$lazy(iface, lazy(() => pairAt(iface, xsm, key)), comparison_2), $Holds_4);
 }
 
 /** Decided, RaftOperations.tla */
@@ -8085,74 +8619,64 @@ export function faultOf(iface: ArchetypeInterface, op: Value, xsm: Value): Value
   if (equals(fieldOf(op, 'op', $FaultOf_6), 'range', $FaultOf_7)) {
     return greaterThan(fieldOf(op, 'revision', $FaultOf_8), fieldOf(xsm, 'revision', $FaultOf_9), $FaultOf_10)
       ? futureRevision(iface)
-      : isSkipped$lazy(iface, xsm, lazy(() => fieldOf(op, 'revision', $FaultOf_11)))
+      : greaterThan(fieldOf(op, 'revision', $FaultOf_11), 0, $FaultOf_12) &&
+        isLost(iface, xsm, fieldOf(op, 'revision', $FaultOf_13))
         ? pastRevision(iface)
-        : greaterThan(fieldOf(op, 'revision', $FaultOf_12), 0, $FaultOf_13) &&
-          lessThan(
-            fieldOf(op, 'revision', $FaultOf_14),
-            greater(
-              iface,
-              subtract(fieldOf(fieldOf(xsm, 'history', $FaultOf_15), 'oldest', $FaultOf_16), 1, $FaultOf_17),
-              fieldOf(fieldOf(xsm, 'history', $FaultOf_18), 'compacted', $FaultOf_19)
-            ),
-            $FaultOf_20
-          )
-          ? pastRevision(iface)
-          : noValue(iface);
+        : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_21), 'list', $FaultOf_22)) {
+  if (equals(fieldOf(op, 'op', $FaultOf_14), 'list', $FaultOf_15)) {
     const Nth = (n: Value): Value => lacksKey(
       iface,
-      applyFunction(fieldOf(op, 'ops', $FaultOf_35), n, $FaultOf_36),
+      applyFunction(fieldOf(op, 'ops', $FaultOf_28), n, $FaultOf_29),
       xsm
     )
       ? noSuchKey(iface)
-      : faultOf(iface, applyFunction(fieldOf(op, 'ops', $FaultOf_37), n, $FaultOf_38), xsm);
+      : faultOf(iface, applyFunction(fieldOf(op, 'ops', $FaultOf_30), n, $FaultOf_31), xsm);
     const faults = selectSeq(
       makeFunction(
-        interval(1, len(fieldOf(op, 'ops', $FaultOf_29), $FaultOf_30), $FaultOf_31),
+        interval(1, len(fieldOf(op, 'ops', $FaultOf_22), $FaultOf_23), $FaultOf_24),
         (n) => Nth(n),
-        $FaultOf_32
+        $FaultOf_25
       ),
-      (f) => notEquals(f, noValue(iface), $FaultOf_33),
-      $FaultOf_34
+      (f) => notEquals(f, noValue(iface), $FaultOf_26),
+      $FaultOf_27
     );
     return head(
       concat(
         concat(
           selectSeq(
             faults,
-            (f) => equals(f, noSuchKey(iface), $FaultOf_23) || equals(f, noSuchLease(iface), $FaultOf_24),
-            $FaultOf_25
+            (f) => equals(f, noSuchKey(iface), $FaultOf_16) || equals(f, noSuchLease(iface), $FaultOf_17),
+            $FaultOf_18
           ),
           faults,
-          $FaultOf_26
+          $FaultOf_19
         ),
         makeTuple(noValue(iface)),
-        $FaultOf_27
+        $FaultOf_20
       ),
-      $FaultOf_28
+      $FaultOf_21
     );
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_39), 'compact', $FaultOf_40)) {
+  if (equals(fieldOf(op, 'op', $FaultOf_32), 'compact', $FaultOf_33)) {
     return lessOrEqual(
-      fieldOf(op, 'revision', $FaultOf_41),
-      fieldOf(fieldOf(xsm, 'history', $FaultOf_42), 'compacted', $FaultOf_43),
-      $FaultOf_44
+      fieldOf(op, 'revision', $FaultOf_34),
+      fieldOf(fieldOf(xsm, 'history', $FaultOf_35), 'compacted', $FaultOf_36),
+      $FaultOf_37
     )
       ? pastRevision(iface)
-      : greaterThan(fieldOf(op, 'revision', $FaultOf_45), fieldOf(xsm, 'revision', $FaultOf_46), $FaultOf_47)
+      : greaterThan(fieldOf(op, 'revision', $FaultOf_38), fieldOf(xsm, 'revision', $FaultOf_39), $FaultOf_40)
         ? futureRevision(iface)
         : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_48), 'grant', $FaultOf_49)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_50)) ? leaseExists(iface) : noValue(iface);
+  if (equals(fieldOf(op, 'op', $FaultOf_41), 'grant', $FaultOf_42)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_43)) ? leaseExists(iface) : noValue(iface);
   }
-  if (equals(fieldOf(op, 'op', $FaultOf_51), 'renew', $FaultOf_52)) {
-    return isRenewable(iface, xsm, fieldOf(op, 'id', $FaultOf_53)) ? noValue(iface) : noSuchLease(iface);
+  if (equals(fieldOf(op, 'op', $FaultOf_44), 'renew', $FaultOf_45)) {
+    return isRenewable(iface, xsm, fieldOf(op, 'id', $FaultOf_46)) ? noValue(iface) : noSuchLease(iface);
   }
-  if (memberOf(fieldOf(op, 'op', $FaultOf_54), literal$f5be, $FaultOf_55)) {
-    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_56)) ? noValue(iface) : noSuchLease(iface);
+  if (memberOf(fieldOf(op, 'op', $FaultOf_47), literal$f5be, $FaultOf_48)) {
+    return hasLease(iface, xsm, fieldOf(op, 'id', $FaultOf_49)) ? noValue(iface) : noSuchLease(iface);
   }
   return noValue(iface);
 }
@@ -8213,7 +8737,7 @@ export function performed(iface: ArchetypeInterface, op: Value, start: Value, xs
       found(
         iface,
         after,
-        len(keys, $Performed_26),
+        cardinality(keys, $Performed_26),
         asBoolean(fieldOf(op, 'withPairs', $Performed_27), $Performed_27)
           ? pairsAt(iface, xsm, keys)
           : emptyTuple,
@@ -8849,10 +9373,10 @@ export function withoutValue(iface: ArchetypeInterface, xsm: Value, key: Value):
     ? deleted$lazy(
       iface,
       xsm,
-      makeTuple(key),
-      lazy(() => add(fieldOf(xsm, 'revision', $WithoutValue_1), 1, $WithoutValue_2))
+      makeSet([key], $WithoutValue_1),
+      lazy(() => add(fieldOf(xsm, 'revision', $WithoutValue_2), 1, $WithoutValue_3))
     )
-    : except(xsm, 'data', (old) => withoutKey(iface, old, key), $WithoutValue_3);
+    : except(xsm, 'data', (old) => withoutKey(iface, old, key), $WithoutValue_4);
 }
 
 /** IsAsExpected, RaftStateMachine.tla */
@@ -9549,11 +10073,571 @@ export function levelMayChange(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * MaxWatchLag, RaftWatches.tla
- * A held request is answered after this many revisions, so that its client's position stays within the history.
+ * Stride, RaftPast.tla
+ * About the number of rows or pairs that a short step visits.
  */
-export function maxWatchLag(_iface: ArchetypeInterface): Value {
-  return 5000;
+export function stride(_iface: ArchetypeInterface): Value {
+  return 512;
+}
+
+/**
+ * NoPast, RaftPast.tla
+ * The pins are charged for the changes up to `revision`, at which the history had `size`.
+ */
+export function noPast(_iface: ArchetypeInterface): Value {
+  return literal$a762;
+}
+
+/** WithPast, RaftPast.tla */
+export function withPast(_iface: ArchetypeInterface, xsm: Value, past: Value): Value {
+  return mergeFunctions(xsm, record$c507(/* past: */ past), $WithPast_1);
+}
+
+/** RevisionsIn, RaftPast.tla */
+export function revisionsIn(iface: ArchetypeInterface, ops: Value): Value {
+  return unionOfMap(
+    interval(1, len(ops, $RevisionsIn_1), $RevisionsIn_2),
+    (n) => equals(
+      fieldOf(applyFunction(ops, n, $RevisionsIn_11), 'op', $RevisionsIn_12),
+      'range',
+      $RevisionsIn_13
+    )
+      ? differenceWith(
+        makeSet(
+          [fieldOf(applyFunction(ops, n, $RevisionsIn_14), 'revision', $RevisionsIn_15)],
+          $RevisionsIn_16
+        ),
+        0,
+        $RevisionsIn_17
+      )
+      : equals(fieldOf(applyFunction(ops, n, $RevisionsIn_3), 'op', $RevisionsIn_4), 'txn', $RevisionsIn_5)
+        ? revisionsIn(
+          iface,
+          concat(
+            fieldOf(applyFunction(ops, n, $RevisionsIn_6), 'success', $RevisionsIn_7),
+            fieldOf(applyFunction(ops, n, $RevisionsIn_8), 'failure', $RevisionsIn_9),
+            $RevisionsIn_10
+          )
+        )
+        : emptySet,
+    $RevisionsIn_18,
+    $RevisionsIn_19
+  );
+}
+
+/** Unindexed, RaftPast.tla */
+export function unindexed(iface: ArchetypeInterface, ops: Value, xsm: Value): Value {
+  return setFilter(
+    revisionsIn(iface, ops),
+    (r) => {
+      const route_2 = route(iface, xsm, r);
+      return greaterThan(
+        subtract(fieldOf(route_2, 'to', $Unindexed_1), fieldOf(route_2, 'from', $Unindexed_2), $Unindexed_3),
+        stride(iface),
+        $Unindexed_4
+      );
+    },
+    $Unindexed_5
+  );
+}
+
+/**
+ * Indexed, RaftPast.tla
+ * The past with one more view on the way to such a revision.
+ */
+export function indexed(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
+  const route_2 = lazy(() => route(iface, xsm, revision));
+  const position = lazy(
+    () => multiply(
+      divide(subtract(fieldOf(route_2(), 'to', $Indexed_7), 1, $Indexed_8), stride(iface), $Indexed_9),
+      stride(iface),
+      $Indexed_10
+    )
+  );
+  return except(
+    fieldOf(xsm, 'past', $Indexed_1),
+    'views',
+    (old) => mergeWithPair(
+      position(),
+      undone(
+        iface,
+        fieldOf(route_2(), 'view', $Indexed_2),
+        rows$lazy(
+          iface,
+          lazy(() => fieldOf(xsm, 'history', $Indexed_3)),
+          position(),
+          fieldOf(route_2(), 'to', $Indexed_4)
+        )
+      ),
+      old,
+      $Indexed_5
+    ),
+    $Indexed_6
+  );
+}
+
+/** MaxPins, RaftPast.tla */
+export function maxPins(_iface: ArchetypeInterface): Value {
+  return 16;
+}
+
+/**
+ * MaxPinned, RaftPast.tla
+ * The most weight of all pins together.
+ */
+export function maxPinned(iface: ArchetypeInterface, history: Value): Value {
+  return multiply(4, lesser(iface, fieldOf(history, 'room', $MaxPinned_1), maxHistory(iface)), $MaxPinned_2);
+}
+
+/**
+ * MaxUnused, RaftPast.tla
+ * A pin ends after changes of this weight without a page.
+ */
+export function maxUnused(iface: ArchetypeInterface): Value {
+  return (iface.memo[25] ??= multiply(16, maxHistory(iface), $MaxUnused_1));
+}
+
+/** WithinLimits, RaftPast.tla */
+export function withinLimits(iface: ArchetypeInterface, pins: Value, history: Value): Value {
+  let next_pins = pins;
+  for (;;) {
+    const pins = next_pins;
+    if (lessOrEqual(
+      cardinality(domain(pins, $WithinLimits_1), $WithinLimits_2),
+      maxPins(iface),
+      $WithinLimits_3
+    ) &&
+      lessOrEqual(
+        sumOver(
+          iface,
+          inOrder(iface, domain(pins, $WithinLimits_4)),
+          (r) => fieldOf(applyFunction(pins, r, $WithinLimits_5), 'weight', $WithinLimits_6)
+        ),
+        maxPinned(iface, history),
+        $WithinLimits_7
+      )) {
+      return pins;
+    }
+    const idlest = applyFunction(
+      keyAt(
+        iface,
+        setMap(
+          domain(pins, $WithinLimits_8),
+          (r) => makeTuple(
+            asBoolean(
+              fieldOf(applyFunction(pins, r, $WithinLimits_9), 'isPaging', $WithinLimits_10),
+              $WithinLimits_10
+            )
+              ? 1
+              : 0,
+            fieldOf(applyFunction(pins, r, $WithinLimits_11), 'used', $WithinLimits_12),
+            r
+          ),
+          $WithinLimits_13
+        ),
+        1
+      ),
+      3,
+      $WithinLimits_14
+    );
+    next_pins = withoutKey(iface, pins, idlest);
+    continue;
+  }
+}
+
+/** NewPin, RaftPast.tla */
+export function newPin(iface: ArchetypeInterface, xsm: Value, revision: Value): Value {
+  const route_2 = route(iface, xsm, revision);
+  const history = fieldOf(xsm, 'history', $NewPin_8);
+  return record$e7a2(
+    /* view: */ undone(
+      iface,
+      fieldOf(route_2, 'view', $NewPin_1),
+      rows(iface, history, fieldOf(route_2, 'from', $NewPin_2), fieldOf(route_2, 'to', $NewPin_3))
+    ),
+    /* since: */ fieldOf(xsm, 'revision', $NewPin_4),
+    /* unweighed: */ 0,
+    /* weight: */ subtract(
+      fieldOf(history, 'size', $NewPin_5),
+      offsetAt(iface, history, positionOf$lazy(iface, history, lazy(() => add(revision, 1, $NewPin_6)))),
+      $NewPin_7
+    )
+  );
+}
+
+/** IsPage, RaftPast.tla */
+export function isPage(iface: ArchetypeInterface, op: Value, result: Value): boolean {
+  return equals(fieldOf(op, 'op', $IsPage_1), 'range', $IsPage_2) &&
+    equals(fieldOf(result, 'kind', $IsPage_3), 'pairs', $IsPage_4) &&
+    isInKeyOrder(iface, op);
+}
+
+/** AfterPages, RaftPast.tla */
+export function afterPages(iface: ArchetypeInterface, xsm: Value, ops: Value, results: Value, n: Value): Value {
+  let next_xsm = xsm;
+  let next_n = n;
+  for (;;) {
+    const xsm = next_xsm;
+    const n = next_n;
+    const revision = lazy(
+      () => equals(
+        fieldOf(applyFunction(ops, n, $AfterPages_23), 'revision', $AfterPages_24),
+        0,
+        $AfterPages_25
+      )
+        ? fieldOf(xsm, 'revision', $AfterPages_26)
+        : fieldOf(applyFunction(ops, n, $AfterPages_27), 'revision', $AfterPages_28)
+    );
+    const pin = lazy(
+      () => mergeFunctions(
+        record$d139(
+          /* used: */ fieldOf(fieldOf(xsm, 'history', $AfterPages_12), 'size', $AfterPages_13),
+          /* isPaging: */ asBoolean(
+            fieldOf(applyFunction(results, n, $AfterPages_14), 'more', $AfterPages_15),
+            $AfterPages_15
+          ) &&
+            notEquals(
+              fieldOf(applyFunction(ops, n, $AfterPages_16), 'revision', $AfterPages_17),
+              0,
+              $AfterPages_18
+            )
+        ),
+        isPinned$lazy(iface, xsm, revision)
+          ? applyFunction(
+            fieldOf(fieldOf(xsm, 'past', $AfterPages_19), 'pins', $AfterPages_20),
+            revision(),
+            $AfterPages_21
+          )
+          : newPin(iface, xsm, revision()),
+        $AfterPages_22
+      )
+    );
+    if (equals(n, 0, $AfterPages_1)) {
+      return except(
+        fieldOf(xsm, 'past', $AfterPages_2),
+        'pins',
+        (old) => withinLimits$lazy(iface, old, lazy(() => fieldOf(xsm, 'history', $AfterPages_3))),
+        $AfterPages_4
+      );
+    }
+    next_xsm = isPage$lazy(
+      iface,
+      applyFunction(ops, n, $AfterPages_5),
+      lazy(() => applyFunction(results, n, $AfterPages_6))
+    ) &&
+      (asBoolean(fieldOf(applyFunction(results, n, $AfterPages_7), 'more', $AfterPages_8), $AfterPages_8) ||
+        isPinned$lazy(iface, xsm, revision))
+      ? exceptPath(
+        xsm,
+        ['past', 'pins'],
+        (old) => mergeWithPair(revision(), pin(), old, $AfterPages_9),
+        $AfterPages_10
+      )
+      : xsm;
+    next_n = subtract(n, 1, $AfterPages_11);
+    continue;
+  }
+}
+
+/**
+ * Aged, RaftPast.tla
+ * The past once the state machine is xsm. It is revised after each MaxAnswer of changes.
+ */
+export function aged(iface: ArchetypeInterface, past: Value, xsm: Value): Value {
+  const history = fieldOf(xsm, 'history', $Aged_52);
+  const from_ = lazy(
+    () => positionOf$lazy(iface, history, lazy(() => add(fieldOf(past, 'revision', $Aged_50), 1, $Aged_51)))
+  );
+  const isGone = lessThan(
+    add(fieldOf(past, 'revision', $Aged_46), 1, $Aged_47),
+    fieldOf(history, 'oldest', $Aged_48),
+    $Aged_49
+  );
+  const rows_2 = lazy(
+    () => selectSeq(
+      rows(iface, history, from_(), fieldOf(history, 'next', $Aged_42)),
+      (row) => greaterThan(fieldOf(row, 'oldVersion', $Aged_43), 0, $Aged_44),
+      $Aged_45
+    )
+  );
+  const Charged = (pin: Value): Value => isGone ||
+    greaterThan(subtract(fieldOf(history, 'next', $Aged_28), from_(), $Aged_29), maxCost(iface), $Aged_30)
+    ? except(pin, 'unweighed', (old) => add(old, 1, $Aged_31), $Aged_32)
+    : except(
+      pin,
+      'weight',
+      (old) => add(
+        old,
+        sumOver(
+          iface,
+          selectSeq(
+            rows_2(),
+            (row) => lessOrEqual(
+              fieldOf(row, 'oldRevision', $Aged_33),
+              fieldOf(pin, 'since', $Aged_34),
+              $Aged_35
+            ),
+            $Aged_36
+          ),
+          (row) => subtract(rowWeight(iface, row), len(fieldOf(row, 'value', $Aged_37), $Aged_38), $Aged_39)
+        ),
+        $Aged_40
+      ),
+      $Aged_41
+    );
+  const pins = lazy(
+    () => makeFunction(
+      domain(fieldOf(past, 'pins', $Aged_23), $Aged_24),
+      (r) => Charged(applyFunction(fieldOf(past, 'pins', $Aged_25), r, $Aged_26)),
+      $Aged_27,
+      true
+    )
+  );
+  const ended = lazy(
+    () => setFilter(
+      domain(pins(), $Aged_13),
+      (r) => greaterThan(fieldOf(applyFunction(pins(), r, $Aged_14), 'unweighed', $Aged_15), 1, $Aged_16) ||
+        greaterThan(
+          subtract(
+            fieldOf(history, 'size', $Aged_17),
+            fieldOf(applyFunction(pins(), r, $Aged_18), 'used', $Aged_19),
+            $Aged_20
+          ),
+          maxUnused(iface),
+          $Aged_21
+        ),
+      $Aged_22
+    )
+  );
+  return !isGone &&
+    lessThan(
+      subtract(fieldOf(history, 'size', $Aged_1), fieldOf(past, 'size', $Aged_2), $Aged_3),
+      maxAnswer(iface),
+      $Aged_4
+    )
+    ? past
+    : record$17cd(
+      /* views: */ withoutKeys(
+        iface,
+        fieldOf(past, 'views', $Aged_5),
+        setFilter(
+          domain(fieldOf(past, 'views', $Aged_6), $Aged_7),
+          (position) => lessThan(position, fieldOf(history, 'first', $Aged_8), $Aged_9),
+          $Aged_10
+        )
+      ),
+      /* pins: */ withinLimits(iface, withoutKeys(iface, pins(), ended()), history),
+      /* revision: */ fieldOf(xsm, 'revision', $Aged_11),
+      /* size: */ fieldOf(history, 'size', $Aged_12)
+    );
+}
+
+/** MaxSweeps, RaftSweeps.tla */
+export function maxSweeps(_iface: ArchetypeInterface): Value {
+  return 8;
+}
+
+/**
+ * IsSwept, RaftSweeps.tla
+ * Between two states of the machine, there was a sweep, or several entries that together weigh as much.
+ */
+export function isSwept(_iface: ArchetypeInterface, before: Value, after: Value): boolean {
+  return lessThan(
+    add(fieldOf(before, 'revision', $IsSwept_1), 1, $IsSwept_2),
+    fieldOf(fieldOf(after, 'history', $IsSwept_3), 'oldest', $IsSwept_4),
+    $IsSwept_5
+  ) ||
+    greaterThan(
+      subtract(
+        fieldOf(fieldOf(after, 'history', $IsSwept_6), 'size', $IsSwept_7),
+        fieldOf(fieldOf(before, 'history', $IsSwept_8), 'size', $IsSwept_9),
+        $IsSwept_10
+      ),
+      divide(fieldOf(fieldOf(after, 'history', $IsSwept_11), 'room', $IsSwept_12), 2, $IsSwept_13),
+      $IsSwept_14
+    );
+}
+
+/**
+ * NewsSince, RaftSweeps.tla
+ * The news since a revision, as far as the history knows them.
+ */
+export function newsSince(iface: ArchetypeInterface, revision: Value, xsm: Value): Value {
+  const history = fieldOf(xsm, 'history', $NewsSince_14);
+  return record$c66a(
+    /* isKnown: */ greaterOrEqual(
+      add(revision, 1, $NewsSince_1),
+      fieldOf(history, 'oldest', $NewsSince_2),
+      $NewsSince_3
+    ) &&
+      greaterOrEqual(revision, fieldOf(gapOf(iface, xsm), 'to', $NewsSince_4), $NewsSince_5),
+    /* before: */ emptySet,
+    /* after: */ emptySet,
+    /* written: */ setMap(
+      interval(
+        positionOf$lazy(iface, history, lazy(() => add(revision, 1, $NewsSince_6))),
+        subtract(fieldOf(history, 'next', $NewsSince_7), 1, $NewsSince_8),
+        $NewsSince_9
+      ),
+      (n) => fieldOf(
+        applyFunction(fieldOf(history, 'changes', $NewsSince_10), n, $NewsSince_11),
+        'key',
+        $NewsSince_12
+      ),
+      $NewsSince_13
+    )
+  );
+}
+
+/** MayTouch, RaftSweeps.tla */
+export function mayTouch(iface: ArchetypeInterface, news: Value, range: Value): boolean {
+  return !asBoolean(fieldOf(news, 'isKnown', $MayTouch_1), $MayTouch_1) ||
+    greaterThan(countIn(iface, fieldOf(news, 'written', $MayTouch_2), range), 0, $MayTouch_3) ||
+    (notEquals(fieldOf(news, 'before', $MayTouch_4), emptySet, $MayTouch_5) &&
+      notEquals(
+        countIn(iface, fieldOf(news, 'before', $MayTouch_6), range),
+        countIn(iface, fieldOf(news, 'after', $MayTouch_7), range),
+        $MayTouch_8
+      ));
+}
+
+/** KeysPutBy, RaftSweeps.tla */
+export function keysPutBy(iface: ArchetypeInterface, ops: Value): Value {
+  return unionOfMap(
+    interval(1, len(ops, $KeysPutBy_1), $KeysPutBy_2),
+    (n) => equals(fieldOf(applyFunction(ops, n, $KeysPutBy_11), 'op', $KeysPutBy_12), 'put', $KeysPutBy_13)
+      ? makeSet([fieldOf(applyFunction(ops, n, $KeysPutBy_14), 'key', $KeysPutBy_15)], $KeysPutBy_16)
+      : equals(fieldOf(applyFunction(ops, n, $KeysPutBy_3), 'op', $KeysPutBy_4), 'txn', $KeysPutBy_5)
+        ? keysPutBy(
+          iface,
+          concat(
+            fieldOf(applyFunction(ops, n, $KeysPutBy_6), 'success', $KeysPutBy_7),
+            fieldOf(applyFunction(ops, n, $KeysPutBy_8), 'failure', $KeysPutBy_9),
+            $KeysPutBy_10
+          )
+        )
+        : emptySet,
+    $KeysPutBy_17,
+    $KeysPutBy_18
+  );
+}
+
+/**
+ * NewsOf, RaftSweeps.tla
+ * The news of one command, without the history.
+ */
+export function newsOf(iface: ArchetypeInterface, cmd: Value, before: Value, after: Value): Value {
+  return record$c66a(
+    /* isKnown: */ memberOf(
+      fieldOf(cmd, 'type', $NewsOf_1),
+      makeSet([batch(iface), expire(iface), put(iface), compareAndSet(iface), delete_(iface)], $NewsOf_2),
+      $NewsOf_3
+    ),
+    /* before: */ domain(fieldOf(before, 'data', $NewsOf_4), $NewsOf_5),
+    /* after: */ domain(fieldOf(after, 'data', $NewsOf_6), $NewsOf_7),
+    /* written: */ equals(fieldOf(cmd, 'type', $NewsOf_12), batch(iface), $NewsOf_13)
+      ? keysPutBy(iface, fieldOf(cmd, 'ops', $NewsOf_14))
+      : equals(fieldOf(cmd, 'type', $NewsOf_10), expire(iface), $NewsOf_11)
+        ? emptySet
+        : makeSet([fieldOf(cmd, 'key', $NewsOf_8)], $NewsOf_9)
+  );
+}
+
+/**
+ * WithSweep, RaftSweeps.tla
+ * A sweep has the `history` and the `revision` before it, its `last` revision, and its `news`. It is kept until other
+ * entries than sweeps have filled the history again, at the size `until`.
+ */
+export function withSweep(iface: ArchetypeInterface, sweeps: Value, news: Value, before: Value, after: Value): Value {
+  const growth = lazy(
+    () => subtract(
+      fieldOf(fieldOf(after, 'history', $WithSweep_19), 'size', $WithSweep_20),
+      fieldOf(fieldOf(before, 'history', $WithSweep_21), 'size', $WithSweep_22),
+      $WithSweep_23
+    )
+  );
+  const kept = lessThan(len(sweeps, $WithSweep_16), maxSweeps(iface), $WithSweep_17)
+    ? sweeps
+    : tail(sweeps, $WithSweep_18);
+  return append(
+    makeFunction(
+      interval(1, len(kept, $WithSweep_1), $WithSweep_2),
+      (n) => except(
+        applyFunction(kept, n, $WithSweep_3),
+        'until',
+        (old) => add(old, growth(), $WithSweep_4),
+        $WithSweep_5
+      ),
+      $WithSweep_6
+    ),
+    record$e8d8(
+      /* history: */ fieldOf(before, 'history', $WithSweep_7),
+      /* revision: */ fieldOf(before, 'revision', $WithSweep_8),
+      /* last: */ fieldOf(after, 'revision', $WithSweep_9),
+      /* news: */ news,
+      /* until: */ add(
+        fieldOf(fieldOf(after, 'history', $WithSweep_10), 'size', $WithSweep_11),
+        fieldOf(fieldOf(after, 'history', $WithSweep_12), 'room', $WithSweep_13),
+        $WithSweep_14
+      )
+    ),
+    $WithSweep_15
+  );
+}
+
+/** Recent, RaftSweeps.tla */
+export function recent(_iface: ArchetypeInterface, sweeps: Value, xsm: Value): Value {
+  return selectSeq(
+    sweeps,
+    (sweep) => lessOrEqual(
+      fieldOf(fieldOf(xsm, 'history', $Recent_1), 'size', $Recent_2),
+      fieldOf(sweep, 'until', $Recent_3),
+      $Recent_4
+    ),
+    $Recent_5
+  );
+}
+
+/**
+ * MaxScan, RaftWatches.tla
+ * The most rows of the history that a result covers, unless one revision has more.
+ */
+export function maxScan(iface: ArchetypeInterface): Value {
+  return (iface.memo[26] ??= multiply(16, stride(iface), $MaxScan_1));
+}
+
+/** RevisionAtWeight, RaftWatches.tla */
+export function revisionAtWeight(
+  iface: ArchetypeInterface,
+  rows_2: Value,
+  n: Value,
+  weight: Value,
+  last: Value
+): Value {
+  let next_n = n;
+  let next_weight = weight;
+  for (;;) {
+    const n = next_n;
+    const weight = next_weight;
+    if (lessOrEqual(weight, 0, $RevisionAtWeight_1)) {
+      return fieldOf(applyFunction(rows_2, n, $RevisionAtWeight_2), 'revision', $RevisionAtWeight_3);
+    }
+    if (equals(n, len(rows_2, $RevisionAtWeight_4), $RevisionAtWeight_5)) {
+      return last;
+    }
+    next_n = add(n, 1, $RevisionAtWeight_6);
+    next_weight = subtract(
+      weight,
+      rowWeight(iface, applyFunction(rows_2, add(n, 1, $RevisionAtWeight_7), $RevisionAtWeight_8)),
+      $RevisionAtWeight_9
+    );
+    continue;
+  }
+}
+
+/** FoundChanges, RaftWatches.tla */
+export function foundChanges(_iface: ArchetypeInterface, revision: Value, changes: Value): Value {
+  return record$95bb(/* kind: */ 'changes', /* revision: */ revision, /* changes: */ changes);
 }
 
 /**
@@ -9576,50 +10660,65 @@ export function foundGap(iface: ArchetypeInterface, xsm: Value): Value {
 
 /**
  * WatchResult, RaftWatches.tla
- * A result covers whole revisions, as far as MaxAnswer allows. A running watch ignores `compacted`, as in etcd.
+ * A result covers whole revisions, as far as MaxAnswer allows. Changes of other ranges do not count for that, so their
+ * size cannot leave a watcher behind. A running watch ignores `compacted`, as in etcd. A "lean" one gets no old pairs.
  */
 export function watchResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
-  const history = lazy(() => fieldOf(xsm, 'history', $WatchResult_23));
+  const history = lazy(() => fieldOf(xsm, 'history', $WatchResult_27));
   const first = lazy(
-    () => positionOf$lazy(iface, history(), lazy(() => fieldOf(cmd, 'start', $WatchResult_22)))
+    () => positionOf$lazy(iface, history(), lazy(() => fieldOf(cmd, 'start', $WatchResult_26)))
   );
-  const beyond = lazy(
-    () => equals(first(), fieldOf(history(), 'next', $WatchResult_14), $WatchResult_15)
-      ? first()
-      : search$lazy(
-        iface,
-        lazy(() => fieldOf(history(), 'changes', $WatchResult_16)),
-        () => 'offset',
-        lazy(
-          () => add(
-            fieldOf(
-              applyFunction(fieldOf(history(), 'changes', $WatchResult_17), first(), $WatchResult_18),
-              'offset',
-              $WatchResult_19
-            ),
-            maxAnswer(iface),
-            $WatchResult_20
-          )
-        ),
-        first(),
-        fieldOf(history(), 'next', $WatchResult_21)
-      )
+  const isAll = lazy(
+    () => lessOrEqual(
+      subtract(fieldOf(history(), 'next', $WatchResult_23), first(), $WatchResult_24),
+      maxScan(iface),
+      $WatchResult_25
+    )
   );
-  const fitting_2 = lazy(
-    () => equals(beyond(), fieldOf(history(), 'next', $WatchResult_7), $WatchResult_8)
-      ? fieldOf(xsm, 'revision', $WatchResult_9)
+  const scanned = lazy(
+    () => isAll()
+      ? fieldOf(xsm, 'revision', $WatchResult_17)
       : fieldOf(
         applyFunction(
-          fieldOf(history(), 'changes', $WatchResult_10),
-          subtract(beyond(), 1, $WatchResult_11),
-          $WatchResult_12
+          fieldOf(history(), 'changes', $WatchResult_18),
+          add(first(), subtract(maxScan(iface), 1, $WatchResult_19), $WatchResult_20),
+          $WatchResult_21
         ),
         'revision',
-        $WatchResult_13
+        $WatchResult_22
       )
   );
+  const found_2 = lazy(
+    () => rowsIn$lazy(
+      iface,
+      history,
+      () => cmd,
+      first(),
+      isAll()
+        ? fieldOf(history(), 'next', $WatchResult_15)
+        : positionOf$lazy(iface, history(), lazy(() => add(scanned(), 1, $WatchResult_16)))
+    )
+  );
   const last = lazy(
-    () => lesser(iface, fitting_2(), reachOf(iface, xsm, fieldOf(cmd, 'start', $WatchResult_6)))
+    () => lesser(
+      iface,
+      revisionAtWeight$lazy(iface, found_2(), 0, maxAnswer(iface), scanned),
+      reachOf(iface, xsm, fieldOf(cmd, 'start', $WatchResult_14))
+    )
+  );
+  const rows_2 = lazy(
+    () => selectSeq(
+      found_2(),
+      (row) => lessOrEqual(fieldOf(row, 'revision', $WatchResult_11), last(), $WatchResult_12),
+      $WatchResult_13
+    )
+  );
+  const Shown = (row: Value): Value => changeOf(
+    iface,
+    row,
+    equals(fieldOf(cmd, 'value', $WatchResult_9), 'lean', $WatchResult_10)
+      ? noPair(iface)
+      : pairBefore(iface, row)
   );
   return isAtGap(iface, xsm, fieldOf(cmd, 'start', $WatchResult_1))
     ? foundGap(iface, xsm)
@@ -9629,17 +10728,66 @@ export function watchResult(iface: ArchetypeInterface, cmd: Value, xsm: Value): 
       $WatchResult_4
     )
       ? foundHistory(iface, xsm)
-      : record$95bb(
-        /* kind: */ 'changes',
-        /* revision: */ last(),
-        /* changes: */ changesIn$lazy(
-          iface,
-          history(),
-          () => cmd,
-          lazy(() => fieldOf(cmd, 'start', $WatchResult_5)),
-          last
+      : foundChanges(
+        iface,
+        last(),
+        makeFunction(
+          interval(1, len(rows_2(), $WatchResult_5), $WatchResult_6),
+          (n) => Shown(applyFunction(rows_2(), n, $WatchResult_7)),
+          $WatchResult_8
         )
       );
+}
+
+/** ResultAcross, RaftWatches.tla */
+export function resultAcross(iface: ArchetypeInterface, sweeps: Value, cmd: Value, xsm: Value): Value {
+  let next_sweeps = sweeps;
+  for (;;) {
+    const sweeps = next_sweeps;
+    if (equals(sweeps, emptyTuple, $ResultAcross_1)) {
+      return watchResult(iface, cmd, xsm);
+    }
+    const sweep = head(sweeps, $ResultAcross_17);
+    if (inInterval(
+      fieldOf(cmd, 'start', $ResultAcross_2),
+      fieldOf(fieldOf(sweep, 'history', $ResultAcross_3), 'oldest', $ResultAcross_4),
+      fieldOf(sweep, 'revision', $ResultAcross_5),
+      $ResultAcross_6,
+      $ResultAcross_7
+    )) {
+      return watchResult(iface, cmd, sweep);
+    }
+    if (inInterval(
+      fieldOf(cmd, 'start', $ResultAcross_8),
+      add(fieldOf(sweep, 'revision', $ResultAcross_9), 1, $ResultAcross_10),
+      fieldOf(sweep, 'last', $ResultAcross_11),
+      $ResultAcross_12,
+      $ResultAcross_13
+    ) &&
+      !mayTouch(iface, fieldOf(sweep, 'news', $ResultAcross_14), cmd)) {
+      return foundChanges(iface, fieldOf(sweep, 'last', $ResultAcross_15), emptyTuple);
+    }
+    next_sweeps = tail(sweeps, $ResultAcross_16);
+    continue;
+  }
+}
+
+/**
+ * IsFar, RaftWatches.tla
+ * The result needs a sweep, or a step of its own.
+ */
+export function isFar(iface: ArchetypeInterface, cmd: Value, xsm: Value): boolean {
+  const history = fieldOf(xsm, 'history', $IsFar_14);
+  const edge = lazy(
+    () => subtract(subtract(fieldOf(history, 'next', $IsFar_11), stride(iface), $IsFar_12), 1, $IsFar_13)
+  );
+  return lessThan(fieldOf(cmd, 'start', $IsFar_1), fieldOf(history, 'oldest', $IsFar_2), $IsFar_3) ||
+    (greaterOrEqual(edge(), fieldOf(history, 'first', $IsFar_4), $IsFar_5) &&
+      lessOrEqual(
+        fieldOf(cmd, 'start', $IsFar_6),
+        fieldOf(applyFunction(fieldOf(history, 'changes', $IsFar_7), edge(), $IsFar_8), 'revision', $IsFar_9),
+        $IsFar_10
+      ));
 }
 
 /** IsNothingNew, RaftWatches.tla */
@@ -9676,51 +10824,148 @@ export function quietUpTo(iface: ArchetypeInterface, request: Value, revision: V
 }
 
 /**
- * DueWatchers, RaftWatches.tla
- * `watchers` maps clients to held requests, whose ranges have no changes up to revision `watched`. These are due now.
+ * Touched, RaftWatches.tla
+ * The clients whose ranges may have changed, by the news that led to xsm.
  */
-export function dueWatchers(iface: ArchetypeInterface, watchers: Value, watched: Value, xsm: Value): Value {
-  const history = lazy(() => fieldOf(xsm, 'history', $DueWatchers_27));
-  const changed = lazy(
-    () => setMap(
-      interval(
-        positionOf$lazy(iface, history(), lazy(() => add(watched, 1, $DueWatchers_19))),
-        subtract(fieldOf(history(), 'next', $DueWatchers_20), 1, $DueWatchers_21),
-        $DueWatchers_22
+export function touched(iface: ArchetypeInterface, watchers: Value, news: Value, xsm: Value): Value {
+  return setFilter(
+    domain(watchers, $Touched_1),
+    (c) => lessOrEqual(
+      fieldOf(fieldOf(applyFunction(watchers, c, $Touched_2), 'mcmd', $Touched_3), 'start', $Touched_4),
+      fieldOf(xsm, 'revision', $Touched_5),
+      $Touched_6
+    ) &&
+      mayTouch$lazy(
+        iface,
+        news,
+        lazy(() => fieldOf(applyFunction(watchers, c, $Touched_7), 'mcmd', $Touched_8))
       ),
-      (n) => fieldOf(
-        applyFunction(fieldOf(history(), 'changes', $DueWatchers_23), n, $DueWatchers_24),
-        'key',
-        $DueWatchers_25
+    $Touched_9
+  );
+}
+
+/**
+ * MaxWatchLag, RaftWatches.tla
+ * A held request is answered after changes of this weight, so that the next leader's history has its client's position.
+ */
+export function maxWatchLag(_iface: ArchetypeInterface, history: Value): Value {
+  return divide(fieldOf(history, 'room', $MaxWatchLag_1), 8, $MaxWatchLag_2);
+}
+
+/** Lagging, RaftWatches.tla */
+export function lagging(iface: ArchetypeInterface, watchers: Value, xsm: Value): Value {
+  const history = lazy(() => fieldOf(xsm, 'history', $Lagging_20));
+  const recent_2 = lazy(
+    () => search$lazy(
+      iface,
+      lazy(() => fieldOf(history(), 'changes', $Lagging_15)),
+      () => 'offset',
+      lazy(
+        () => subtract(fieldOf(history(), 'size', $Lagging_16), maxWatchLag(iface, history()), $Lagging_17)
       ),
-      $DueWatchers_26
+      fieldOf(history(), 'first', $Lagging_18),
+      fieldOf(history(), 'next', $Lagging_19)
     )
   );
-  const IsDue = (cmd: Value): boolean => lessOrEqual(
-    fieldOf(cmd, 'start', $DueWatchers_5),
-    fieldOf(xsm, 'revision', $DueWatchers_6),
-    $DueWatchers_7
-  ) &&
-    (lessThan(add(watched, 1, $DueWatchers_8), fieldOf(history(), 'oldest', $DueWatchers_9), $DueWatchers_10) ||
-      lessThan(
-        fieldOf(cmd, 'start', $DueWatchers_11),
-        fieldOf(gapOf(iface, xsm), 'to', $DueWatchers_12),
-        $DueWatchers_13
-      ) ||
-      greaterOrEqual(
-        subtract(
-          fieldOf(xsm, 'revision', $DueWatchers_14),
-          fieldOf(cmd, 'start', $DueWatchers_15),
-          $DueWatchers_16
+  const stale = lazy(
+    () => equals(recent_2(), fieldOf(history(), 'first', $Lagging_7), $Lagging_8)
+      ? subtract(fieldOf(history(), 'oldest', $Lagging_9), 1, $Lagging_10)
+      : fieldOf(
+        applyFunction(
+          fieldOf(history(), 'changes', $Lagging_11),
+          subtract(recent_2(), 1, $Lagging_12),
+          $Lagging_13
         ),
-        maxWatchLag(iface),
-        $DueWatchers_17
-      ) ||
-      greaterThan(countIn(iface, changed(), cmd), 0, $DueWatchers_18));
+        'revision',
+        $Lagging_14
+      )
+  );
   return setFilter(
-    domain(watchers, $DueWatchers_1),
-    (client) => IsDue(fieldOf(applyFunction(watchers, client, $DueWatchers_2), 'mcmd', $DueWatchers_3)),
-    $DueWatchers_4
+    domain(watchers, $Lagging_1),
+    (c) => lessOrEqual(
+      fieldOf(fieldOf(applyFunction(watchers, c, $Lagging_2), 'mcmd', $Lagging_3), 'start', $Lagging_4),
+      stale(),
+      $Lagging_5
+    ),
+    $Lagging_6
+  );
+}
+
+/** RangeOf, RaftWatches.tla */
+export function rangeOf(_iface: ArchetypeInterface, cmd: Value): Value {
+  return record$7ffd(/* key: */ fieldOf(cmd, 'key', $RangeOf_1), /* end: */ fieldOf(cmd, 'end', $RangeOf_2));
+}
+
+/** IsQuiet, RaftWatches.tla */
+export function isQuiet(iface: ArchetypeInterface, cmd: Value, quiet: Value): boolean {
+  return inDomain(rangeOf(iface, cmd), quiet, $IsQuiet_1, $IsQuiet_2) &&
+    lessOrEqual(
+      fieldOf(applyFunction(quiet, rangeOf(iface, cmd), $IsQuiet_3), 'from', $IsQuiet_4),
+      fieldOf(cmd, 'start', $IsQuiet_5),
+      $IsQuiet_6
+    );
+}
+
+/** WithQuiet, RaftWatches.tla */
+export function withQuiet(iface: ArchetypeInterface, quiet: Value, requests: Value, xsm: Value): Value {
+  let next_quiet = quiet;
+  let next_requests = requests;
+  for (;;) {
+    const quiet = next_quiet;
+    const requests = next_requests;
+    if (equals(requests, emptyTuple, $WithQuiet_1) ||
+      greaterThan(cardinality(domain(quiet, $WithQuiet_2), $WithQuiet_3), maxSessions(iface), $WithQuiet_4)) {
+      return quiet;
+    }
+    const cmd = fieldOf(head(requests, $WithQuiet_12), 'mcmd', $WithQuiet_13);
+    const from_ = isQuiet(iface, cmd, quiet)
+      ? fieldOf(applyFunction(quiet, rangeOf(iface, cmd), $WithQuiet_9), 'from', $WithQuiet_10)
+      : fieldOf(cmd, 'start', $WithQuiet_11);
+    next_quiet = mergeWithPair(
+      rangeOf(iface, cmd),
+      record$ed70(
+        /* from: */ from_,
+        /* size: */ fieldOf(fieldOf(xsm, 'history', $WithQuiet_5), 'size', $WithQuiet_6)
+      ),
+      quiet,
+      $WithQuiet_7
+    );
+    next_requests = tail(requests, $WithQuiet_8);
+    continue;
+  }
+}
+
+/** StillQuiet, RaftWatches.tla */
+export function stillQuiet(iface: ArchetypeInterface, quiet: Value, news: Value, xsm: Value): Value {
+  return withoutKeys(
+    iface,
+    quiet,
+    setFilter(
+      domain(quiet, $StillQuiet_1),
+      (r) => mayTouch(iface, news, r) ||
+        greaterThan(
+          subtract(
+            fieldOf(fieldOf(xsm, 'history', $StillQuiet_2), 'size', $StillQuiet_3),
+            fieldOf(applyFunction(quiet, r, $StillQuiet_4), 'size', $StillQuiet_5),
+            $StillQuiet_6
+          ),
+          maxUnused(iface),
+          $StillQuiet_7
+        ),
+      $StillQuiet_8
+    )
+  );
+}
+
+/**
+ * RequestsOf, RaftWatches.tla
+ * The requests of some clients, whose ranges have no changes up to a revision.
+ */
+export function requestsOf(iface: ArchetypeInterface, watchers: Value, clients: Value, revision: Value): Value {
+  return makeFunction(
+    interval(1, cardinality(clients, $RequestsOf_1), $RequestsOf_2),
+    (n) => quietUpTo(iface, applyFunction(watchers, keyAt(iface, clients, n), $RequestsOf_3), revision),
+    $RequestsOf_4
   );
 }
 
@@ -9749,7 +10994,7 @@ export function abandoned(_iface: ArchetypeInterface): Value {
  * A leader gives these as the value of a response without success.
  */
 export function refusals(iface: ArchetypeInterface): Value {
-  return (iface.memo[25] ??= makeSet([storeFull(iface), keyReused(iface), notUpgraded(iface)], $Refusals_1));
+  return (iface.memo[27] ??= makeSet([storeFull(iface), keyReused(iface), notUpgraded(iface)], $Refusals_1));
 }
 
 /**
@@ -9921,6 +11166,130 @@ export function readResponse(
 }
 
 /**
+ * QuickResponse, RaftClients.tla
+ * <<the response>> to a read that is little work and needs nothing of RaftPast, or else <<>>.
+ */
+export function quickResponse(iface: ArchetypeInterface, request: Value, xsm: Value, xsmDomain: Value): Value {
+  const cmd = fieldOf(request, 'mcmd', $QuickResponse_36);
+  const ops = lazy(() => fieldOf(cmd, 'ops', $QuickResponse_35));
+  const areGets = lazy(
+    () => forAll(
+      interval(1, len(ops(), $QuickResponse_29), $QuickResponse_30),
+      (n) => equals(
+        fieldOf(applyFunction(ops(), n, $QuickResponse_31), 'op', $QuickResponse_32),
+        'get',
+        $QuickResponse_33
+      ),
+      $QuickResponse_34
+    )
+  );
+  const executed_2 = lazy(() => executedAll(iface, ops(), xsm));
+  const results = lazy(() => applyFunction(executed_2(), 2, $QuickResponse_28));
+  const response = lazy(
+    () => readResponse(
+      iface,
+      cmd,
+      xsm,
+      xsmDomain,
+      fieldOf(request, 'mdest', $QuickResponse_26),
+      fieldOf(request, 'msource', $QuickResponse_27)
+    )
+  );
+  return equals(fieldOf(cmd, 'type', $QuickResponse_19), get_(iface), $QuickResponse_20)
+    ? lessOrEqual(
+      len(
+        fieldOf(fieldOf(response(), 'mresponse', $QuickResponse_21), 'value', $QuickResponse_22),
+        $QuickResponse_23
+      ),
+      multiply(stride(iface), pairWeight(iface), $QuickResponse_24),
+      $QuickResponse_25
+    )
+      ? makeTuple(response())
+      : emptyTuple
+    : equals(fieldOf(cmd, 'type', $QuickResponse_15), list(iface), $QuickResponse_16)
+      ? lessOrEqual(fieldOf(cmd, 'limit', $QuickResponse_17), stride(iface), $QuickResponse_18)
+        ? makeTuple(response())
+        : emptyTuple
+      : (areGets() ||
+        (equals(revisionsIn(iface, ops()), emptySet, $QuickResponse_1) &&
+          lessOrEqual(sumOver(iface, ops(), (op) => costOf(iface, op, xsm)), stride(iface), $QuickResponse_2))) &&
+        lessOrEqual(
+          applyFunction(executed_2(), 3, $QuickResponse_3),
+          multiply(stride(iface), pairWeight(iface), $QuickResponse_4),
+          $QuickResponse_5
+        ) &&
+        (areGets() ||
+          forAll(
+            interval(1, len(results(), $QuickResponse_6), $QuickResponse_7),
+            (n) => !isPage$lazy(
+              iface,
+              applyFunction(ops(), n, $QuickResponse_8),
+              lazy(() => applyFunction(results(), n, $QuickResponse_9))
+            ) ||
+              !asBoolean(
+                fieldOf(applyFunction(results(), n, $QuickResponse_10), 'more', $QuickResponse_11),
+                $QuickResponse_11
+              ),
+            $QuickResponse_12
+          ))
+        ? makeTuple(
+          resultsResponse$lazy(
+            iface,
+            cmd,
+            results,
+            fieldOf(request, 'mdest', $QuickResponse_13),
+            fieldOf(request, 'msource', $QuickResponse_14)
+          )
+        )
+        : emptyTuple;
+}
+
+/** IsSameRequest, RaftClients.tla */
+export function isSameRequest(_iface: ArchetypeInterface, a: Value, b: Value): boolean {
+  return equals(
+    fieldOf(a, 'msource', $IsSameRequest_1),
+    fieldOf(b, 'msource', $IsSameRequest_2),
+    $IsSameRequest_3
+  ) &&
+    equals(
+      fieldOf(fieldOf(a, 'mcmd', $IsSameRequest_4), 'session', $IsSameRequest_5),
+      fieldOf(fieldOf(b, 'mcmd', $IsSameRequest_6), 'session', $IsSameRequest_7),
+      $IsSameRequest_8
+    ) &&
+    equals(
+      fieldOf(fieldOf(a, 'mcmd', $IsSameRequest_9), 'idx', $IsSameRequest_10),
+      fieldOf(fieldOf(b, 'mcmd', $IsSameRequest_11), 'idx', $IsSameRequest_12),
+      $IsSameRequest_13
+    );
+}
+
+/**
+ * Enqueued, RaftClients.tla
+ * A client has one place in a queue, however often it asks.
+ */
+export function enqueued(iface: ArchetypeInterface, queue: Value, request: Value): Value {
+  return exists(
+    interval(1, len(queue, $Enqueued_1), $Enqueued_2),
+    (n) => isSameRequest(iface, applyFunction(queue, n, $Enqueued_3), request),
+    $Enqueued_4
+  )
+    ? queue
+    : append(
+      selectSeq(
+        queue,
+        (other) => notEquals(
+          fieldOf(other, 'msource', $Enqueued_5),
+          fieldOf(request, 'msource', $Enqueued_6),
+          $Enqueued_7
+        ),
+        $Enqueued_8
+      ),
+      request,
+      $Enqueued_9
+    );
+}
+
+/**
  * OpenedResponse, RaftClients.tla
  * The response to OpenSession. `session` is Nil if the cluster cannot open sessions yet.
  */
@@ -10032,6 +11401,39 @@ export function appliedResponse(
 }
 
 /**
+ * Unanswered, RaftClients.tla
+ * The entries of its own term for which a leader's clients still wait.
+ */
+export function unanswered(iface: ArchetypeInterface, xlog: Value, committed: Value, term: Value): Value {
+  return selectSeq(
+    entriesFrom(iface, xlog, add(committed, 1, $Unanswered_1), lastIndex(iface, xlog)),
+    (entry) => equals(fieldOf(entry, 'term', $Unanswered_2), term, $Unanswered_3) &&
+      notEquals(fieldOf(entry, 'client', $Unanswered_4), nil(iface), $Unanswered_5) &&
+      notEquals(fieldOf(entry, 'client', $Unanswered_6), clusterClient(iface), $Unanswered_7),
+    $Unanswered_8
+  );
+}
+
+/**
+ * IsWithoutEffect, RaftClients.tla
+ * Nothing of this entry is in the state machine, or it does no harm to repeat it.
+ */
+export function isWithoutEffect(iface: ArchetypeInterface, entry: Value, xsm: Value): boolean {
+  return isRead(iface, fieldOf(entry, 'cmd', $IsWithoutEffect_1)) ||
+    equals(
+      fieldOf(fieldOf(entry, 'cmd', $IsWithoutEffect_2), 'type', $IsWithoutEffect_3),
+      openSession(iface),
+      $IsWithoutEffect_4
+    ) ||
+    isNewRequest(
+      iface,
+      fieldOf(entry, 'cmd', $IsWithoutEffect_5),
+      fieldOf(entry, 'client', $IsWithoutEffect_6),
+      fieldOf(xsm, 'sessions', $IsWithoutEffect_7)
+    );
+}
+
+/**
  * WithServers, RaftClients.tla
  * Adds the servers' addresses to a response, if the client's configuration file may lack some.
  */
@@ -10116,12 +11518,12 @@ export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean 
  * A cluster may gain servers and clients that a configuration file does not list.
  */
 export function serverId(iface: ArchetypeInterface): Value {
-  return (iface.memo[26] ??= interval(1, maxServerId(iface), $ServerId_1));
+  return (iface.memo[28] ??= interval(1, maxServerId(iface), $ServerId_1));
 }
 
 /** ClientId, RaftTypes.tla */
 export function clientId(iface: ArchetypeInterface): Value {
-  return (iface.memo[27] ??= setFilter(
+  return (iface.memo[29] ??= setFilter(
     Nat,
     (id) => greaterThan(id, maxServerId(iface), $ClientId_1),
     $ClientId_2
@@ -10152,7 +11554,7 @@ export function finiteMap(_iface: ArchetypeInterface, Keys: Value, S: Value): Va
  * A configuration has an incarnation for each server, and at least one voter. Only members vote.
  */
 export function configuration(iface: ArchetypeInterface): Value {
-  return (iface.memo[28] ??= setFilter(
+  return (iface.memo[30] ??= setFilter(
     makeRecordSet(
       ['index', 'cluster', 'servers', 'incarnations', 'voters', 'leaving'],
       [
@@ -10178,12 +11580,12 @@ export function configuration(iface: ArchetypeInterface): Value {
 
 /** RangeEnd, RaftTypes.tla */
 export function rangeEnd(iface: ArchetypeInterface): Value {
-  return (iface.memo[29] ??= atMostOne(iface, Str));
+  return (iface.memo[31] ??= atMostOne(iface, Str));
 }
 
 /** LeaseId, RaftTypes.tla */
 export function leaseId(iface: ArchetypeInterface): Value {
-  return (iface.memo[30] ??= differenceWith(Str, noLease(iface), $LeaseId_1));
+  return (iface.memo[32] ??= differenceWith(Str, noLease(iface), $LeaseId_1));
 }
 
 /** Relation, RaftTypes.tla */
@@ -10198,7 +11600,7 @@ export function counter(_iface: ArchetypeInterface): Value {
 
 /** Comparison, RaftTypes.tla */
 export function comparison(iface: ArchetypeInterface): Value {
-  return (iface.memo[31] ??= union(
+  return (iface.memo[33] ??= union(
     makeRecordSet(
       ['key', 'end', 'field', 'relation', 'operand'],
       [Str, rangeEnd(iface), counter(iface), relation(iface), Int],
@@ -10215,7 +11617,7 @@ export function comparison(iface: ArchetypeInterface): Value {
 
 /** KeyRead, RaftTypes.tla */
 export function keyRead(iface: ArchetypeInterface): Value {
-  return (iface.memo[32] ??= union(
+  return (iface.memo[34] ??= union(
     makeRecordSet(['op', 'key'], [literal$8f6d, Str], $KeyRead_1),
     makeRecordSet(
       ['op', 'key', 'end', 'revision', 'limit', 'shows', 'order', 'isDescending', 'filters'],
@@ -10244,7 +11646,7 @@ export function keyRead(iface: ArchetypeInterface): Value {
  * `withPairs` asks for the pairs that the write replaces.
  */
 export function keyWrite(iface: ArchetypeInterface): Value {
-  return (iface.memo[33] ??= union(
+  return (iface.memo[35] ??= union(
     makeRecordSet(
       ['op', 'key', 'value', 'lease', 'keepsValue', 'keepsLease', 'withPairs'],
       [literal$a566, Str, Str, Str, Bool, Bool, Bool],
@@ -10257,7 +11659,7 @@ export function keyWrite(iface: ArchetypeInterface): Value {
 
 /** LeaseRead, RaftTypes.tla */
 export function leaseRead(iface: ArchetypeInterface): Value {
-  return (iface.memo[34] ??= union(
+  return (iface.memo[36] ??= union(
     makeRecordSet(['op', 'id', 'withKeys'], [literal$ef7c, Str, Bool], $LeaseRead_1),
     makeRecordSet(['op'], [literal$94c3], $LeaseRead_2),
     $LeaseRead_3
@@ -10266,7 +11668,7 @@ export function leaseRead(iface: ArchetypeInterface): Value {
 
 /** LeaseWrite, RaftTypes.tla */
 export function leaseWrite(iface: ArchetypeInterface): Value {
-  return (iface.memo[35] ??= union(
+  return (iface.memo[37] ??= union(
     union(
       makeRecordSet(['op', 'id', 'ttl', 'at'], [literal$0f30, leaseId(iface), Nat, Nat], $LeaseWrite_1),
       makeRecordSet(['op', 'id', 'at'], [literal$ccc8, Str, Nat], $LeaseWrite_2),
@@ -10296,47 +11698,47 @@ export function transactionOf(iface: ArchetypeInterface, Ops: Value): Value {
  * Transactions nest up to eight deep.
  */
 export function keyOperation(iface: ArchetypeInterface): Value {
-  return (iface.memo[36] ??= union(keyRead(iface), keyWrite(iface), $KeyOperation_1));
+  return (iface.memo[38] ??= union(keyRead(iface), keyWrite(iface), $KeyOperation_1));
 }
 
 /** Nested1, RaftTypes.tla */
 export function nested1(iface: ArchetypeInterface): Value {
-  return (iface.memo[37] ??= union(keyOperation(iface), transactionOf(iface, keyOperation(iface)), $Nested1_1));
+  return (iface.memo[39] ??= union(keyOperation(iface), transactionOf(iface, keyOperation(iface)), $Nested1_1));
 }
 
 /** Nested2, RaftTypes.tla */
 export function nested2(iface: ArchetypeInterface): Value {
-  return (iface.memo[38] ??= union(keyOperation(iface), transactionOf(iface, nested1(iface)), $Nested2_1));
+  return (iface.memo[40] ??= union(keyOperation(iface), transactionOf(iface, nested1(iface)), $Nested2_1));
 }
 
 /** Nested3, RaftTypes.tla */
 export function nested3(iface: ArchetypeInterface): Value {
-  return (iface.memo[39] ??= union(keyOperation(iface), transactionOf(iface, nested2(iface)), $Nested3_1));
+  return (iface.memo[41] ??= union(keyOperation(iface), transactionOf(iface, nested2(iface)), $Nested3_1));
 }
 
 /** Nested4, RaftTypes.tla */
 export function nested4(iface: ArchetypeInterface): Value {
-  return (iface.memo[40] ??= union(keyOperation(iface), transactionOf(iface, nested3(iface)), $Nested4_1));
+  return (iface.memo[42] ??= union(keyOperation(iface), transactionOf(iface, nested3(iface)), $Nested4_1));
 }
 
 /** Nested5, RaftTypes.tla */
 export function nested5(iface: ArchetypeInterface): Value {
-  return (iface.memo[41] ??= union(keyOperation(iface), transactionOf(iface, nested4(iface)), $Nested5_1));
+  return (iface.memo[43] ??= union(keyOperation(iface), transactionOf(iface, nested4(iface)), $Nested5_1));
 }
 
 /** Nested6, RaftTypes.tla */
 export function nested6(iface: ArchetypeInterface): Value {
-  return (iface.memo[42] ??= union(keyOperation(iface), transactionOf(iface, nested5(iface)), $Nested6_1));
+  return (iface.memo[44] ??= union(keyOperation(iface), transactionOf(iface, nested5(iface)), $Nested6_1));
 }
 
 /** Nested7, RaftTypes.tla */
 export function nested7(iface: ArchetypeInterface): Value {
-  return (iface.memo[43] ??= union(keyOperation(iface), transactionOf(iface, nested6(iface)), $Nested7_1));
+  return (iface.memo[45] ??= union(keyOperation(iface), transactionOf(iface, nested6(iface)), $Nested7_1));
 }
 
 /** ReadOperation, RaftTypes.tla */
 export function readOperation(iface: ArchetypeInterface): Value {
-  return (iface.memo[44] ??= union(
+  return (iface.memo[46] ??= union(
     union(
       union(keyRead(iface), transactionOf(iface, keyRead(iface)), $ReadOperation_1),
       leaseRead(iface),
@@ -10349,7 +11751,7 @@ export function readOperation(iface: ArchetypeInterface): Value {
 
 /** AnyOperation, RaftTypes.tla */
 export function anyOperation(iface: ArchetypeInterface): Value {
-  return (iface.memo[45] ??= union(
+  return (iface.memo[47] ??= union(
     union(
       union(
         union(
@@ -10370,7 +11772,7 @@ export function anyOperation(iface: ArchetypeInterface): Value {
 
 /** StoredPair, RaftTypes.tla */
 export function storedPair(iface: ArchetypeInterface): Value {
-  return (iface.memo[46] ??= makeRecordSet(
+  return (iface.memo[48] ??= makeRecordSet(
     ['key', 'value', 'created', 'modified', 'version', 'lease'],
     [Str, Str, Nat, Nat, Nat, Str],
     $StoredPair_1
@@ -10379,7 +11781,7 @@ export function storedPair(iface: ArchetypeInterface): Value {
 
 /** Change, RaftTypes.tla */
 export function change(iface: ArchetypeInterface): Value {
-  return (iface.memo[47] ??= makeRecordSet(
+  return (iface.memo[49] ??= makeRecordSet(
     ['offset', 'revision', 'before', 'pair'],
     [Nat, Nat, storedPair(iface), storedPair(iface)],
     $Change_1
@@ -10388,7 +11790,7 @@ export function change(iface: ArchetypeInterface): Value {
 
 /** KeyResult, RaftTypes.tla */
 export function keyResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[48] ??= union(
+  return (iface.memo[50] ??= union(
     makeRecordSet(['kind', 'revision'], [literal$e6d6, Nat], $KeyResult_1),
     makeRecordSet(
       ['kind', 'revision', 'count', 'pairs', 'more'],
@@ -10410,7 +11812,7 @@ export function transactionResultOf(_iface: ArchetypeInterface, Results: Value):
 
 /** NestedResult1, RaftTypes.tla */
 export function nestedResult1(iface: ArchetypeInterface): Value {
-  return (iface.memo[49] ??= union(
+  return (iface.memo[51] ??= union(
     keyResult(iface),
     transactionResultOf(iface, keyResult(iface)),
     $NestedResult1_1
@@ -10419,7 +11821,7 @@ export function nestedResult1(iface: ArchetypeInterface): Value {
 
 /** NestedResult2, RaftTypes.tla */
 export function nestedResult2(iface: ArchetypeInterface): Value {
-  return (iface.memo[50] ??= union(
+  return (iface.memo[52] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult1(iface)),
     $NestedResult2_1
@@ -10428,7 +11830,7 @@ export function nestedResult2(iface: ArchetypeInterface): Value {
 
 /** NestedResult3, RaftTypes.tla */
 export function nestedResult3(iface: ArchetypeInterface): Value {
-  return (iface.memo[51] ??= union(
+  return (iface.memo[53] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult2(iface)),
     $NestedResult3_1
@@ -10437,7 +11839,7 @@ export function nestedResult3(iface: ArchetypeInterface): Value {
 
 /** NestedResult4, RaftTypes.tla */
 export function nestedResult4(iface: ArchetypeInterface): Value {
-  return (iface.memo[52] ??= union(
+  return (iface.memo[54] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult3(iface)),
     $NestedResult4_1
@@ -10446,7 +11848,7 @@ export function nestedResult4(iface: ArchetypeInterface): Value {
 
 /** NestedResult5, RaftTypes.tla */
 export function nestedResult5(iface: ArchetypeInterface): Value {
-  return (iface.memo[53] ??= union(
+  return (iface.memo[55] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult4(iface)),
     $NestedResult5_1
@@ -10455,7 +11857,7 @@ export function nestedResult5(iface: ArchetypeInterface): Value {
 
 /** NestedResult6, RaftTypes.tla */
 export function nestedResult6(iface: ArchetypeInterface): Value {
-  return (iface.memo[54] ??= union(
+  return (iface.memo[56] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult5(iface)),
     $NestedResult6_1
@@ -10464,7 +11866,7 @@ export function nestedResult6(iface: ArchetypeInterface): Value {
 
 /** NestedResult7, RaftTypes.tla */
 export function nestedResult7(iface: ArchetypeInterface): Value {
-  return (iface.memo[55] ??= union(
+  return (iface.memo[57] ??= union(
     keyResult(iface),
     transactionResultOf(iface, nestedResult6(iface)),
     $NestedResult7_1
@@ -10473,7 +11875,7 @@ export function nestedResult7(iface: ArchetypeInterface): Value {
 
 /** OtherResult, RaftTypes.tla */
 export function otherResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[56] ??= union(
+  return (iface.memo[58] ??= union(
     union(
       union(
         union(
@@ -10529,7 +11931,7 @@ export function otherResult(iface: ArchetypeInterface): Value {
 
 /** AnyResult, RaftTypes.tla */
 export function anyResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[57] ??= union(
+  return (iface.memo[59] ??= union(
     union(keyResult(iface), transactionResultOf(iface, nestedResult7(iface)), $AnyResult_1),
     otherResult(iface),
     $AnyResult_2
@@ -10547,7 +11949,7 @@ export function simpleCommand(_iface: ArchetypeInterface, Types: Value): Value {
 
 /** Version1Command, RaftTypes.tla */
 export function version1Command(iface: ArchetypeInterface): Value {
-  return (iface.memo[58] ??= simpleCommand(iface, makeSet([get_(iface), put(iface)], $Version1Command_1)));
+  return (iface.memo[60] ??= simpleCommand(iface, makeSet([get_(iface), put(iface)], $Version1Command_1)));
 }
 
 /**
@@ -10555,7 +11957,7 @@ export function version1Command(iface: ArchetypeInterface): Value {
  * These are logged as the client sent them.
  */
 export function version2Command(iface: ArchetypeInterface): Value {
-  return (iface.memo[59] ??= union(
+  return (iface.memo[61] ??= union(
     union(
       simpleCommand(iface, makeSet([delete_(iface), openSession(iface)], $Version2Command_1)),
       makeRecordSet(
@@ -10576,12 +11978,12 @@ export function version2Command(iface: ArchetypeInterface): Value {
 
 /** Once, RaftTypes.tla */
 export function once(iface: ArchetypeInterface): Value {
-  return (iface.memo[60] ??= makeRecordSet(['key', 'digest'], [Str, Str], $Once_1));
+  return (iface.memo[62] ??= makeRecordSet(['key', 'digest'], [Str, Str], $Once_1));
 }
 
 /** KeyedCommand, RaftTypes.tla */
 export function keyedCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[61] ??= union(
+  return (iface.memo[63] ??= union(
     makeRecordSet(
       ['type', 'session', 'idx', 'key', 'value', 'once'],
       [makeSet([put(iface), delete_(iface)], $KeyedCommand_1), Int, Nat, Str, Str, once(iface)],
@@ -10615,7 +12017,7 @@ export function batched(_iface: ArchetypeInterface, Ops: Value): Value {
 
 /** RevisionsCommand, RaftTypes.tla */
 export function revisionsCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[62] ??= union(
+  return (iface.memo[64] ??= union(
     union(
       union(
         makeRecordSet(
@@ -10674,7 +12076,7 @@ export function revisionsCommand(iface: ArchetypeInterface): Value {
 
 /** ChangeRequest, RaftTypes.tla */
 export function changeRequest(iface: ArchetypeInterface): Value {
-  return (iface.memo[63] ??= makeRecordSet(
+  return (iface.memo[65] ??= makeRecordSet(
     ['type', 'session', 'idx', 'key', 'value', 'server'],
     [makeSet([changeServer(iface)], $ChangeRequest_1), Int, Nat, Str, Str, Nat],
     $ChangeRequest_2
@@ -10683,7 +12085,7 @@ export function changeRequest(iface: ArchetypeInterface): Value {
 
 /** LeaderCommand, RaftTypes.tla */
 export function leaderCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[64] ??= union(
+  return (iface.memo[66] ??= union(
     union(
       union(
         union(
@@ -10759,7 +12161,7 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
 
 /** LogEntry, RaftTypes.tla */
 export function logEntry(iface: ArchetypeInterface): Value {
-  return (iface.memo[65] ??= makeRecordSet(
+  return (iface.memo[67] ??= makeRecordSet(
     ['term', 'client', 'cmd'],
     [
       Nat,
@@ -10784,7 +12186,7 @@ export function logEntry(iface: ArchetypeInterface): Value {
 
 /** SessionTable, RaftTypes.tla */
 export function sessionTable(iface: ArchetypeInterface): Value {
-  return (iface.memo[66] ??= finiteMap$lazy(
+  return (iface.memo[68] ??= finiteMap$lazy(
     iface,
     clientId(iface),
     lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $SessionTable_1))
@@ -10793,7 +12195,7 @@ export function sessionTable(iface: ArchetypeInterface): Value {
 
 /** ReceiptTable, RaftTypes.tla */
 export function receiptTable(iface: ArchetypeInterface): Value {
-  return (iface.memo[67] ??= finiteMap$lazy(
+  return (iface.memo[69] ??= finiteMap$lazy(
     iface,
     Str,
     lazy(
@@ -10808,7 +12210,7 @@ export function receiptTable(iface: ArchetypeInterface): Value {
 
 /** ResultTable, RaftTypes.tla */
 export function resultTable(iface: ArchetypeInterface): Value {
-  return (iface.memo[68] ??= finiteMap$lazy(
+  return (iface.memo[70] ??= finiteMap$lazy(
     iface,
     clientId(iface),
     lazy(
@@ -10823,7 +12225,7 @@ export function resultTable(iface: ArchetypeInterface): Value {
 
 /** ReceiptsPart, RaftTypes.tla */
 export function receiptsPart(iface: ArchetypeInterface): Value {
-  return (iface.memo[69] ??= makeRecordSet(
+  return (iface.memo[71] ??= makeRecordSet(
     ['count', 'recent', 'earlier'],
     [Nat, receiptTable(iface), receiptTable(iface)],
     $ReceiptsPart_1
@@ -10832,7 +12234,7 @@ export function receiptsPart(iface: ArchetypeInterface): Value {
 
 /** HistoryRow, RaftTypes.tla */
 export function historyRow(iface: ArchetypeInterface): Value {
-  return (iface.memo[70] ??= makeRecordSet(
+  return (iface.memo[72] ??= makeRecordSet(
     [
       'offset',
       'revision',
@@ -10853,7 +12255,7 @@ export function historyRow(iface: ArchetypeInterface): Value {
 
 /** StorePart, RaftTypes.tla */
 export function storePart(iface: ArchetypeInterface): Value {
-  return (iface.memo[71] ??= makeRecordSet(
+  return (iface.memo[73] ??= makeRecordSet(
     ['revision', 'created', 'updated', 'history', 'leases', 'results'],
     [
       Nat,
@@ -10913,7 +12315,7 @@ export function storePart(iface: ArchetypeInterface): Value {
 
 /** SnapshotContent, RaftTypes.tla */
 export function snapshotContent(iface: ArchetypeInterface): Value {
-  return (iface.memo[72] ??= union(
+  return (iface.memo[74] ??= union(
     union(
       union(
         makeRecordSet(
@@ -10965,7 +12367,7 @@ export function snapshotContent(iface: ArchetypeInterface): Value {
 
 /** ElectionMessage, RaftTypes.tla */
 export function electionMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[73] ??= union(
+  return (iface.memo[75] ??= union(
     union(
       union(
         union(
@@ -11092,7 +12494,7 @@ export function electionMessage(iface: ArchetypeInterface): Value {
 
 /** ReplicationMessage, RaftTypes.tla */
 export function replicationMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[74] ??= union(
+  return (iface.memo[76] ??= union(
     union(
       union(
         union(
@@ -11223,7 +12625,7 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
 
 /** SnapshotMessage, RaftTypes.tla */
 export function snapshotMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[75] ??= union(
+  return (iface.memo[77] ??= union(
     union(
       union(
         makeRecordSet(
@@ -11322,7 +12724,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
 
 /** JoinMessage, RaftTypes.tla */
 export function joinMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[76] ??= union(
+  return (iface.memo[78] ??= union(
     union(
       union(
         makeRecordSet(
@@ -11381,7 +12783,7 @@ export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Val
 
 /** RequestMessage, RaftTypes.tla */
 export function requestMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[77] ??= union(
+  return (iface.memo[79] ??= union(
     union(
       requestOf(
         iface,
@@ -11410,7 +12812,7 @@ export function requestMessage(iface: ArchetypeInterface): Value {
 
 /** SimpleResult, RaftTypes.tla */
 export function simpleResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[78] ??= makeRecordSet(
+  return (iface.memo[80] ??= makeRecordSet(
     ['session', 'idx', 'key', 'value', 'ok'],
     [Int, Nat, Str, Str, Bool],
     $SimpleResult_1
@@ -11419,7 +12821,7 @@ export function simpleResult(iface: ArchetypeInterface): Value {
 
 /** CommandResult, RaftTypes.tla */
 export function commandResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[79] ??= union(
+  return (iface.memo[81] ??= union(
     union(
       union(
         simpleResult(iface),
@@ -11476,7 +12878,7 @@ export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Val
  * A server sends itself a message only to step down. Nobody may write to the cluster's own session.
  */
 export function messageToServer(iface: ArchetypeInterface): Value {
-  return (iface.memo[80] ??= setFilter(
+  return (iface.memo[82] ??= setFilter(
     union(
       union(
         union(
@@ -11503,7 +12905,7 @@ export function messageToServer(iface: ArchetypeInterface): Value {
 
 /** MessageToClient, RaftTypes.tla */
 export function messageToClient(iface: ArchetypeInterface): Value {
-  return (iface.memo[81] ??= union(
+  return (iface.memo[83] ??= union(
     responseOf(
       iface,
       makeSet([clientPutResponse(iface), clientGetResponse(iface)], $MessageToClient_1),
@@ -11588,7 +12990,7 @@ export function silentServers(_iface: ArchetypeInterface): Value {
  * The level of the servers that are not outdated.
  */
 export function newLevel(iface: ArchetypeInterface): Value {
-  return (iface.memo[82] ??= keysLevel(iface));
+  return (iface.memo[84] ??= keysLevel(iface));
 }
 
 /**
@@ -11606,7 +13008,7 @@ export function initialTerm(_iface: ArchetypeInterface): Value {
 
 /** InitialLogs, ModelEnvironment.tla */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[83] ??= perServer(iface, emptyLog(iface)));
+  return (iface.memo[85] ??= perServer(iface, emptyLog(iface)));
 }
 
 /** Always, ModelEnvironment.tla */
@@ -11636,7 +13038,7 @@ export function thirdServer(_iface: ArchetypeInterface): Value {
 
 /** AllServers, ModelEnvironment.tla */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[84] ??= serverSet(iface));
+  return (iface.memo[86] ??= serverSet(iface));
 }
 
 /** OneOperator, ModelEnvironment.tla */
@@ -11656,7 +13058,7 @@ export function oneReceipt(_iface: ArchetypeInterface): Value {
 
 /** InitialPersistentLogs, ModelEnvironment.tla */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[85] ??= makeFunction(
+  return (iface.memo[87] ??= makeFunction(
     serverSet(iface),
     (i) => record$b7ab(
       /* dropped: */ fieldOf(
@@ -11676,7 +13078,7 @@ export function initialPersistentLogs(iface: ArchetypeInterface): Value {
 
 /** InitialConfigurations, ModelEnvironment.tla */
 export function initialConfigurations(iface: ArchetypeInterface): Value {
-  return (iface.memo[86] ??= makeFunction(
+  return (iface.memo[88] ??= makeFunction(
     serverSet(iface),
     (i) => lastMembers$lazy(
       iface,
@@ -11689,7 +13091,7 @@ export function initialConfigurations(iface: ArchetypeInterface): Value {
 
 /** InitialIncarnations, ModelEnvironment.tla */
 export function initialIncarnations(iface: ArchetypeInterface): Value {
-  return (iface.memo[87] ??= makeFunction(
+  return (iface.memo[89] ??= makeFunction(
     serverSet(iface),
     (i) => concat('directory', toStringOf(i), $InitialIncarnations_1),
     $InitialIncarnations_2
@@ -11698,7 +13100,7 @@ export function initialIncarnations(iface: ArchetypeInterface): Value {
 
 /** InitialLevels, ModelEnvironment.tla */
 export function initialLevels(iface: ArchetypeInterface): Value {
-  return (iface.memo[88] ??= makeFunction(
+  return (iface.memo[90] ??= makeFunction(
     serverSet(iface),
     (i) => memberOf(i, outdatedServers(iface), $InitialLevels_1) ? firstLevel(iface) : newLevel(iface),
     $InitialLevels_2,
@@ -11708,14 +13110,14 @@ export function initialLevels(iface: ArchetypeInterface): Value {
 
 /** InitialVersions, ModelEnvironment.tla */
 export function initialVersions(iface: ArchetypeInterface): Value {
-  return (iface.memo[89] ??= allAreNew(iface)
+  return (iface.memo[91] ??= allAreNew(iface)
     ? record$9b1c(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
     : record$9b1c(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
 }
 
 /** InitialKnownServers, ModelEnvironment.tla */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[90] ??= perServer$lazy(
+  return (iface.memo[92] ??= perServer$lazy(
     iface,
     lazy(
       () => record$f25c(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
@@ -11735,7 +13137,7 @@ export function key2(_iface: ArchetypeInterface): Value {
 
 /** KeySet, ModelEnvironment.tla */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[91] ??= makeSet([key1(iface), key2(iface)], $KeySet_1));
+  return (iface.memo[93] ??= makeSet([key1(iface), key2(iface)], $KeySet_1));
 }
 
 /** Value1, ModelEnvironment.tla */
@@ -11995,7 +13397,7 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[92] !== undefined) return iface.memo[92];
+  if (iface.memo[94] !== undefined) return iface.memo[94];
   const Entry = (term: Value, number_: Value): Value => record$e858(
     /* term: */ term,
     /* client: */ add(multiply(6, numServers(iface), $DivergedLogs_5), 1, $DivergedLogs_6),
@@ -12007,7 +13409,7 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
       /* value: */ concat('old', toStringOf(number_), $DivergedLogs_7)
     )
   );
-  return (iface.memo[92] ??= makeFunction(
+  return (iface.memo[94] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -12033,7 +13435,7 @@ export function foundedTerm(_iface: ArchetypeInterface): Value {
 
 /** FoundedLogs, ModelEnvironment.tla */
 export function foundedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[93] !== undefined) return iface.memo[93];
+  if (iface.memo[95] !== undefined) return iface.memo[95];
   const first = lazy(
     () => mergeFunctions(
       command(iface, members(iface)),
@@ -12041,7 +13443,7 @@ export function foundedLogs(iface: ArchetypeInterface): Value {
       $FoundedLogs_2
     )
   );
-  return (iface.memo[93] ??= perServer$lazy(
+  return (iface.memo[95] ??= perServer$lazy(
     iface,
     lazy(() => appendToLog$lazy(iface, emptyLog(iface), lazy(() => internalEntry(iface, 1, first()))))
   ));
@@ -12052,7 +13454,7 @@ export function foundedLogs(iface: ArchetypeInterface): Value {
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[94] ??= makeFunction(
+  return (iface.memo[96] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -12097,7 +13499,7 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[95] !== undefined) return iface.memo[95];
+  if (iface.memo[97] !== undefined) return iface.memo[97];
   const grown = lazy(
     () => record$f9c8(
       /* index: */ 1,
@@ -12108,7 +13510,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[95] ??= makeFunction(
+  return (iface.memo[97] ??= makeFunction(
     serverSet(iface),
     (i) => equals(i, 1, $LogsAfterGrowth_1)
       ? emptyLog(iface)
@@ -12259,6 +13661,40 @@ function search$lazy(
   }
 }
 
+/** KeptFrom, with arguments that are evaluated only when needed. */
+function keptFrom$lazy(_iface: ArchetypeInterface, history: Value, first: () => Value): Value {
+  const rows_2 = lazy(() => fieldOf(history, 'changes', $KeptFrom_11));
+  return except(
+    except(
+      except(
+        history,
+        'changes',
+        () => makeRestriction(
+          interval(first(), subtract(fieldOf(history, 'next', $KeptFrom_1), 1, $KeptFrom_2), $KeptFrom_3),
+          () => rows_2(),
+          (n) => applyFunction(rows_2(), n, $KeptFrom_4),
+          $KeptFrom_5
+        ),
+        $KeptFrom_6
+      ),
+      'first',
+      () => first(),
+      $KeptFrom_6
+    ),
+    'oldest',
+    () => add(
+      fieldOf(
+        applyFunction(rows_2(), subtract(first(), 1, $KeptFrom_7), $KeptFrom_8),
+        'revision',
+        $KeptFrom_9
+      ),
+      1,
+      $KeptFrom_10
+    ),
+    $KeptFrom_6
+  );
+}
+
 /** Reattached, with arguments that are evaluated only when needed. */
 function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Value, from_: Value, to: Value): Value {
   const detached = equals(from_, noLease(iface), $Reattached_4)
@@ -12275,39 +13711,46 @@ function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Va
 }
 
 /** WithRows, with arguments that are evaluated only when needed. */
-function withRows$lazy(iface: ArchetypeInterface, history: Value, rows: () => Value): Value {
+function withRows$lazy(iface: ArchetypeInterface, history: Value, rows_2: () => Value): Value {
   const last = lazy(() => subtract(fieldOf(history, 'next', $WithRows_14), 1, $WithRows_15));
-  return trimmed(
-    iface,
+  return except(
     except(
       except(
-        except(
-          history,
-          'changes',
-          (old) => mergeFunctions(
-            old,
-            makeFunction(
-              interval(
-                add(last(), 1, $WithRows_1),
-                add(last(), len(rows(), $WithRows_2), $WithRows_3),
-                $WithRows_4
-              ),
-              (n) => applyFunction(rows(), subtract(n, last(), $WithRows_5), $WithRows_6),
-              $WithRows_7
+        history,
+        'changes',
+        (old) => mergeFunctions(
+          old,
+          makeFunction(
+            interval(
+              add(last(), 1, $WithRows_1),
+              add(last(), len(rows_2(), $WithRows_2), $WithRows_3),
+              $WithRows_4
             ),
-            $WithRows_8
+            (n) => applyFunction(rows_2(), subtract(n, last(), $WithRows_5), $WithRows_6),
+            $WithRows_7
           ),
-          $WithRows_9
+          $WithRows_8
         ),
-        'next',
-        (old) => add(old, len(rows(), $WithRows_10), $WithRows_11),
         $WithRows_9
       ),
-      'size',
-      () => offsetAfter(iface, applyFunction(rows(), len(rows(), $WithRows_12), $WithRows_13)),
+      'next',
+      (old) => add(old, len(rows_2(), $WithRows_10), $WithRows_11),
       $WithRows_9
-    )
+    ),
+    'size',
+    () => offsetAfter(iface, applyFunction(rows_2(), len(rows_2(), $WithRows_12), $WithRows_13)),
+    $WithRows_9
   );
+}
+
+/** IsLess, with arguments that are evaluated only when needed. */
+function isLess$lazy(iface: ArchetypeInterface, field: Value, a: Value, b: () => Value): boolean {
+  return equals(field, 'lease', $IsLess_1) &&
+    notEquals(isNegative(iface, a), isNegative(iface, b()), $IsLess_2)
+    ? isNegative(iface, a)
+    : equals(field, 'value', $IsLess_3) || equals(field, 'lease', $IsLess_4)
+      ? precedes(iface, a, b())
+      : lessThan(a, b(), $IsLess_5);
 }
 
 /** PositionOf, with arguments that are evaluated only when needed. */
@@ -12322,108 +13765,46 @@ function positionOf$lazy(iface: ArchetypeInterface, history: Value, revision: ()
   );
 }
 
-/** IsLess, with arguments that are evaluated only when needed. */
-function isLess$lazy(iface: ArchetypeInterface, field: Value, a: Value, b: () => Value): boolean {
-  return equals(field, 'lease', $IsLess_1) &&
-    notEquals(isNegative(iface, a), isNegative(iface, b()), $IsLess_2)
-    ? isNegative(iface, a)
-    : equals(field, 'key', $IsLess_3) || equals(field, 'value', $IsLess_4) ||
-      equals(field, 'lease', $IsLess_5)
-      ? precedes(iface, a, b())
-      : lessThan(a, b(), $IsLess_6);
-}
-
-/** Undone, with arguments that are evaluated only when needed. */
-function undone$lazy(_iface: ArchetypeInterface, view: Value, changes: () => Value, n: Value): Value {
-  let next_view = view;
-  let next_n = n;
-  for (;;) {
-    const view = next_view;
-    const n = next_n;
-    if (equals(n, 0, $Undone_1)) {
-      return view;
-    }
-    const key = fieldOf(
-      fieldOf(applyFunction(changes(), n, $Undone_13), 'pair', $Undone_14),
-      'key',
-      $Undone_15
-    );
-    const before = fieldOf(applyFunction(changes(), n, $Undone_11), 'before', $Undone_12);
-    next_view = record$8d0d(
-      /* keys: */ equals(fieldOf(before, 'version', $Undone_2), 0, $Undone_3)
-        ? differenceWith(fieldOf(view, 'keys', $Undone_4), key, $Undone_5)
-        : unionWith(fieldOf(view, 'keys', $Undone_6), key, $Undone_7),
-      /* pairs: */ mergeWithPair(key, before, fieldOf(view, 'pairs', $Undone_8), $Undone_9)
-    );
-    next_n = subtract(n, 1, $Undone_10);
-    continue;
-  }
-}
-
-/** ChangesIn, with arguments that are evaluated only when needed. */
-function changesIn$lazy(
+/** RowsIn, with arguments that are evaluated only when needed. */
+function rowsIn$lazy(
   iface: ArchetypeInterface,
-  history: Value,
+  history: () => Value,
   range: () => Value,
-  first: () => Value,
-  last: () => Value
+  from_: Value,
+  to: Value
 ): Value {
-  const skipped = subtract(positionOf$lazy(iface, history, first), 1, $ChangesIn_15);
-  const all = makeFunction(
-    interval(
-      1,
-      subtract(
-        subtract(positionOf$lazy(iface, history, lazy(() => add(last(), 1, $ChangesIn_7))), 1, $ChangesIn_8),
-        skipped,
-        $ChangesIn_9
-      ),
-      $ChangesIn_10
-    ),
-    (n) => applyFunction(
-      fieldOf(history, 'changes', $ChangesIn_11),
-      add(skipped, n, $ChangesIn_12),
-      $ChangesIn_13
-    ),
-    $ChangesIn_14
-  );
-  const rows = selectSeq(
-    all,
-    (row) => isInRange(iface, fieldOf(row, 'key', $ChangesIn_5), range()),
-    $ChangesIn_6
-  );
-  return makeFunction(
-    interval(1, len(rows, $ChangesIn_1), $ChangesIn_2),
-    (n) => changeOf(iface, applyFunction(rows, n, $ChangesIn_3)),
-    $ChangesIn_4
+  return selectSeq(
+    rows$lazy(iface, history, from_, to),
+    (row) => isInRange(iface, fieldOf(row, 'key', $RowsIn_1), range()),
+    $RowsIn_2
   );
 }
 
 /** PageEnd, with arguments that are evaluated only when needed. */
-function pageEnd$lazy(iface: ArchetypeInterface, pairs: Value, n: Value, length: () => Value): Value {
-  return equals(n, len(pairs, $PageEnd_1), $PageEnd_2) || greaterOrEqual(length(), maxPage(iface), $PageEnd_3)
-    ? n
-    : pageEnd$lazy(
-      iface,
-      pairs,
-      add(n, 1, $PageEnd_4),
-      lazy(
-        () => add(
-          add(
-            length(),
-            len(
-              fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_5), $PageEnd_6), 'key', $PageEnd_7),
-              $PageEnd_8
-            ),
-            $PageEnd_9
-          ),
-          len(
-            fieldOf(applyFunction(pairs, add(n, 1, $PageEnd_10), $PageEnd_11), 'value', $PageEnd_12),
-            $PageEnd_13
-          ),
-          $PageEnd_14
-        )
-      )
+function pageEnd$lazy(iface: ArchetypeInterface, pairs: () => Value, n: Value, length: Value): Value {
+  let next_n = n;
+  let next_length = length;
+  for (;;) {
+    const n = next_n;
+    const length = next_length;
+    if (greaterOrEqual(length, maxPage(iface), $PageEnd_1) || equals(n, len(pairs(), $PageEnd_2), $PageEnd_3)) {
+      return n;
+    }
+    next_n = add(n, 1, $PageEnd_4);
+    next_length = add(
+      add(
+        length,
+        len(fieldOf(applyFunction(pairs(), add(n, 1, $PageEnd_5), $PageEnd_6), 'key', $PageEnd_7), $PageEnd_8),
+        $PageEnd_9
+      ),
+      len(
+        fieldOf(applyFunction(pairs(), add(n, 1, $PageEnd_10), $PageEnd_11), 'value', $PageEnd_12),
+        $PageEnd_13
+      ),
+      $PageEnd_14
     );
+    continue;
+  }
 }
 
 /** Stamped, with arguments that are evaluated only when needed. */
@@ -12455,70 +13836,77 @@ function stamped$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, le
 }
 
 /** Deleted, with arguments that are evaluated only when needed. */
-function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: () => Value): Value {
-  const gone = lazy(
-    () => setMap(
-      interval(1, len(keys, $Deleted_20), $Deleted_21),
-      (n) => applyFunction(keys, n, $Deleted_22),
-      $Deleted_23
-    )
-  );
-  const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $Deleted_16), gone(), $Deleted_17),
-    () => f,
-    (key) => applyFunction(f, key, $Deleted_18),
-    $Deleted_19
-  );
-  return lessOrEqual(
-    multiply(len(keys, $Deleted_1), changeWeight(iface), $Deleted_2),
-    fieldOf(fieldOf(xsm, 'history', $Deleted_3), 'room', $Deleted_4),
-    $Deleted_5
-  )
-    ? deletedFrom$lazy(iface, xsm, keys, 1, revision)
+function deleted$lazy(iface: ArchetypeInterface, xsm: Value, gone: Value, revision: () => Value): Value {
+  return equals(gone, emptySet, $Deleted_1)
+    ? xsm
     : except(
       exceptPath(
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $Deleted_6),
+              except(xsm, 'revision', () => revision(), $Deleted_2),
               'data',
-              (old) => Rest(old),
-              $Deleted_6
+              (old) => withoutKeys(iface, old, gone),
+              $Deleted_2
             ),
             'created',
-            (old) => Rest(old),
-            $Deleted_6
+            (old) => withoutKeys(iface, old, gone),
+            $Deleted_2
           ),
           'updated',
-          (old) => Rest(old),
-          $Deleted_6
+          (old) => withoutKeys(iface, old, gone),
+          $Deleted_2
         ),
         ['leases', 'attached'],
-        (old) => makeFunction(
-          setFilter(
-            domain(old, $Deleted_7),
-            (r) => notMemberOf(applyFunction(r, 2, $Deleted_8), gone(), $Deleted_9),
-            $Deleted_10
-          ),
-          () => true,
-          $Deleted_11
-        ),
-        $Deleted_6
+        (old) => withoutKeys(iface, old, attachmentsOf(iface, xsm, gone)),
+        $Deleted_2
       ),
       'history',
-      (old) => except(
-        except(
-          except(old, 'changes', emptyTuple, $Deleted_12),
-          'first',
-          () => fieldOf(fieldOf(xsm, 'history', $Deleted_13), 'next', $Deleted_14),
-          $Deleted_12
+      (old) => lessOrEqual(
+        multiply(cardinality(gone, $Deleted_3), changeWeight(iface), $Deleted_4),
+        fieldOf(old, 'room', $Deleted_5),
+        $Deleted_6
+      )
+        ? withDeletions$lazy(iface, old, () => xsm, gone, 0, revision)
+        : except(
+          except(
+            except(old, 'changes', emptyTuple, $Deleted_7),
+            'first',
+            () => fieldOf(fieldOf(xsm, 'history', $Deleted_8), 'next', $Deleted_9),
+            $Deleted_7
+          ),
+          'oldest',
+          () => add(revision(), 1, $Deleted_10),
+          $Deleted_7
         ),
-        'oldest',
-        () => add(revision(), 1, $Deleted_15),
-        $Deleted_12
-      ),
-      $Deleted_6
+      $Deleted_2
     );
+}
+
+/** Bearable, with arguments that are evaluated only when needed. */
+function bearable$lazy(
+  iface: ArchetypeInterface,
+  overdue_2: Value,
+  xsm: () => Value,
+  n: Value,
+  most: () => Value
+): Value {
+  const rest = lazy(
+    () => subtract(
+      most(),
+      expiryWeight$lazy(
+        iface,
+        xsm(),
+        applyFunction(applyFunction(overdue_2, add(n, 1, $Bearable_7), $Bearable_8), 2, $Bearable_9),
+        most
+      ),
+      $Bearable_10
+    )
+  );
+  return equals(n, len(overdue_2, $Bearable_1), $Bearable_2) ||
+    (lessThan(rest(), 0, $Bearable_3) && greaterThan(n, 0, $Bearable_4))
+    ? subSeq(overdue_2, 1, n, $Bearable_5)
+    : bearable$lazy(iface, overdue_2, xsm, add(n, 1, $Bearable_6), rest);
 }
 
 /** Unskipped, with arguments that are evaluated only when needed. */
@@ -12555,13 +13943,6 @@ function passes$lazy(iface: ArchetypeInterface, pair_2: () => Value, test: Value
             lazy(() => applyFunction(pair_2(), fieldOf(test, 'field', $Passes_6), $Passes_7))
           )
           : fail('case-without-match', 'no arm of this CASE applies', [], $Passes_1);
-}
-
-/** IsSkipped, with arguments that are evaluated only when needed. */
-function isSkipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): boolean {
-  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
-    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision(), $IsSkipped_5) &&
-    lessThan(revision(), fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
 }
 
 /** Granted, with arguments that are evaluated only when needed. */
@@ -12890,10 +14271,10 @@ function withoutValue$lazy(iface: ArchetypeInterface, xsm: Value, key: () => Val
     ? deleted$lazy(
       iface,
       xsm,
-      makeTuple(key()),
-      lazy(() => add(fieldOf(xsm, 'revision', $WithoutValue_1), 1, $WithoutValue_2))
+      makeSet([key()], $WithoutValue_1),
+      lazy(() => add(fieldOf(xsm, 'revision', $WithoutValue_2), 1, $WithoutValue_3))
     )
-    : except(xsm, 'data', (old) => withoutKey(iface, old, key()), $WithoutValue_3);
+    : except(xsm, 'data', (old) => withoutKey(iface, old, key()), $WithoutValue_4);
 }
 
 /** ApplyLog, with arguments that are evaluated only when needed. */
@@ -12986,6 +14367,126 @@ function withRowsOf$lazy(_iface: ArchetypeInterface, old: () => Value, store: Va
     ),
     $WithRowsOf_3
   );
+}
+
+/** Rows, with arguments that are evaluated only when needed. */
+function rows$lazy(_iface: ArchetypeInterface, history: () => Value, from_: Value, to: Value): Value {
+  return makeFunction(
+    interval(1, subtract(to, from_, $Rows_1), $Rows_2),
+    (n) => applyFunction(
+      fieldOf(history(), 'changes', $Rows_3),
+      add(from_, subtract(n, 1, $Rows_4), $Rows_5),
+      $Rows_6
+    ),
+    $Rows_7
+  );
+}
+
+/** WithinLimits, with arguments that are evaluated only when needed. */
+function withinLimits$lazy(iface: ArchetypeInterface, pins: Value, history: () => Value): Value {
+  let next_pins = pins;
+  for (;;) {
+    const pins = next_pins;
+    if (lessOrEqual(
+      cardinality(domain(pins, $WithinLimits_1), $WithinLimits_2),
+      maxPins(iface),
+      $WithinLimits_3
+    ) &&
+      lessOrEqual(
+        sumOver(
+          iface,
+          inOrder(iface, domain(pins, $WithinLimits_4)),
+          (r) => fieldOf(applyFunction(pins, r, $WithinLimits_5), 'weight', $WithinLimits_6)
+        ),
+        maxPinned(iface, history()),
+        $WithinLimits_7
+      )) {
+      return pins;
+    }
+    const idlest = applyFunction(
+      keyAt(
+        iface,
+        setMap(
+          domain(pins, $WithinLimits_8),
+          (r) => makeTuple(
+            asBoolean(
+              fieldOf(applyFunction(pins, r, $WithinLimits_9), 'isPaging', $WithinLimits_10),
+              $WithinLimits_10
+            )
+              ? 1
+              : 0,
+            fieldOf(applyFunction(pins, r, $WithinLimits_11), 'used', $WithinLimits_12),
+            r
+          ),
+          $WithinLimits_13
+        ),
+        1
+      ),
+      3,
+      $WithinLimits_14
+    );
+    next_pins = withoutKey(iface, pins, idlest);
+    continue;
+  }
+}
+
+/** IsPage, with arguments that are evaluated only when needed. */
+function isPage$lazy(iface: ArchetypeInterface, op: Value, result: () => Value): boolean {
+  return equals(fieldOf(op, 'op', $IsPage_1), 'range', $IsPage_2) &&
+    equals(fieldOf(result(), 'kind', $IsPage_3), 'pairs', $IsPage_4) &&
+    isInKeyOrder(iface, op);
+}
+
+/** IsPinned, with arguments that are evaluated only when needed. */
+function isPinned$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): boolean {
+  return hasPast(iface, xsm) &&
+    inDomain(
+      revision(),
+      fieldOf(fieldOf(xsm, 'past', $IsPinned_1), 'pins', $IsPinned_2),
+      $IsPinned_3,
+      $IsPinned_4
+    );
+}
+
+/** RevisionAtWeight, with arguments that are evaluated only when needed. */
+function revisionAtWeight$lazy(
+  iface: ArchetypeInterface,
+  rows_2: Value,
+  n: Value,
+  weight: Value,
+  last: () => Value
+): Value {
+  let next_n = n;
+  let next_weight = weight;
+  for (;;) {
+    const n = next_n;
+    const weight = next_weight;
+    if (lessOrEqual(weight, 0, $RevisionAtWeight_1)) {
+      return fieldOf(applyFunction(rows_2, n, $RevisionAtWeight_2), 'revision', $RevisionAtWeight_3);
+    }
+    if (equals(n, len(rows_2, $RevisionAtWeight_4), $RevisionAtWeight_5)) {
+      return last();
+    }
+    next_n = add(n, 1, $RevisionAtWeight_6);
+    next_weight = subtract(
+      weight,
+      rowWeight(iface, applyFunction(rows_2, add(n, 1, $RevisionAtWeight_7), $RevisionAtWeight_8)),
+      $RevisionAtWeight_9
+    );
+    continue;
+  }
+}
+
+/** MayTouch, with arguments that are evaluated only when needed. */
+function mayTouch$lazy(iface: ArchetypeInterface, news: Value, range: () => Value): boolean {
+  return !asBoolean(fieldOf(news, 'isKnown', $MayTouch_1), $MayTouch_1) ||
+    greaterThan(countIn(iface, fieldOf(news, 'written', $MayTouch_2), range()), 0, $MayTouch_3) ||
+    (notEquals(fieldOf(news, 'before', $MayTouch_4), emptySet, $MayTouch_5) &&
+      notEquals(
+        countIn(iface, fieldOf(news, 'before', $MayTouch_6), range()),
+        countIn(iface, fieldOf(news, 'after', $MayTouch_7), range()),
+        $MayTouch_8
+      ));
 }
 
 /** ResultsResponse, with arguments that are evaluated only when needed. */
@@ -13453,60 +14954,274 @@ function truncateAndAppend$lazy(
   );
 }
 
-/** DeletedFrom, with arguments that are evaluated only when needed. */
-function deletedFrom$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, n: Value, revision: () => Value): Value {
+/** Touched, with arguments that are evaluated only when needed. */
+function touched$lazy(iface: ArchetypeInterface, watchers: Value, news: () => Value, xsm: () => Value): Value {
+  return setFilter(
+    domain(watchers, $Touched_1),
+    (c) => lessOrEqual(
+      fieldOf(fieldOf(applyFunction(watchers, c, $Touched_2), 'mcmd', $Touched_3), 'start', $Touched_4),
+      fieldOf(xsm(), 'revision', $Touched_5),
+      $Touched_6
+    ) &&
+      mayTouch$lazy(
+        iface,
+        news(),
+        lazy(() => fieldOf(applyFunction(watchers, c, $Touched_7), 'mcmd', $Touched_8))
+      ),
+    $Touched_9
+  );
+}
+
+/** StillQuiet, with arguments that are evaluated only when needed. */
+function stillQuiet$lazy(iface: ArchetypeInterface, quiet: Value, news: () => Value, xsm: () => Value): Value {
+  return withoutKeys(
+    iface,
+    quiet,
+    setFilter(
+      domain(quiet, $StillQuiet_1),
+      (r) => mayTouch(iface, news(), r) ||
+        greaterThan(
+          subtract(
+            fieldOf(fieldOf(xsm(), 'history', $StillQuiet_2), 'size', $StillQuiet_3),
+            fieldOf(applyFunction(quiet, r, $StillQuiet_4), 'size', $StillQuiet_5),
+            $StillQuiet_6
+          ),
+          maxUnused(iface),
+          $StillQuiet_7
+        ),
+      $StillQuiet_8
+    )
+  );
+}
+
+/** Unindexed, with arguments that are evaluated only when needed. */
+function unindexed$lazy(iface: ArchetypeInterface, ops: Value, xsm: () => Value): Value {
+  return setFilter(
+    revisionsIn(iface, ops),
+    (r) => {
+      const route_2 = route(iface, xsm(), r);
+      return greaterThan(
+        subtract(fieldOf(route_2, 'to', $Unindexed_1), fieldOf(route_2, 'from', $Unindexed_2), $Unindexed_3),
+        stride(iface),
+        $Unindexed_4
+      );
+    },
+    $Unindexed_5
+  );
+}
+
+/** Indexed, with arguments that are evaluated only when needed. */
+function indexed$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): Value {
+  const route_2 = lazy(() => route(iface, xsm, revision()));
+  const position = lazy(
+    () => multiply(
+      divide(subtract(fieldOf(route_2(), 'to', $Indexed_7), 1, $Indexed_8), stride(iface), $Indexed_9),
+      stride(iface),
+      $Indexed_10
+    )
+  );
+  return except(
+    fieldOf(xsm, 'past', $Indexed_1),
+    'views',
+    (old) => mergeWithPair(
+      position(),
+      undone(
+        iface,
+        fieldOf(route_2(), 'view', $Indexed_2),
+        rows$lazy(
+          iface,
+          lazy(() => fieldOf(xsm, 'history', $Indexed_3)),
+          position(),
+          fieldOf(route_2(), 'to', $Indexed_4)
+        )
+      ),
+      old,
+      $Indexed_5
+    ),
+    $Indexed_6
+  );
+}
+
+/** AfterPages, with arguments that are evaluated only when needed. */
+function afterPages$lazy(
+  iface: ArchetypeInterface,
+  xsm: Value,
+  ops: () => Value,
+  results: () => Value,
+  n: Value
+): Value {
   let next_xsm = xsm;
   let next_n = n;
   for (;;) {
     const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $DeletedFrom_1), $DeletedFrom_2)) {
-      return xsm;
-    }
-    const key = lazy(() => applyFunction(keys, n, $DeletedFrom_8));
-    const before = lazy(() => pairAt(iface, xsm, key()));
-    const row = lazy(
-      () => rowOf(
-        iface,
-        fieldOf(fieldOf(xsm, 'history', $DeletedFrom_6), 'size', $DeletedFrom_7),
-        before(),
-        key(),
-        noValue(iface),
-        noLease(iface),
-        revision(),
-        0
+    const revision = lazy(
+      () => equals(
+        fieldOf(applyFunction(ops(), n, $AfterPages_23), 'revision', $AfterPages_24),
+        0,
+        $AfterPages_25
+      )
+        ? fieldOf(xsm, 'revision', $AfterPages_26)
+        : fieldOf(applyFunction(ops(), n, $AfterPages_27), 'revision', $AfterPages_28)
+    );
+    const pin = lazy(
+      () => mergeFunctions(
+        record$d139(
+          /* used: */ fieldOf(fieldOf(xsm, 'history', $AfterPages_12), 'size', $AfterPages_13),
+          /* isPaging: */ asBoolean(
+            fieldOf(applyFunction(results(), n, $AfterPages_14), 'more', $AfterPages_15),
+            $AfterPages_15
+          ) &&
+            notEquals(
+              fieldOf(applyFunction(ops(), n, $AfterPages_16), 'revision', $AfterPages_17),
+              0,
+              $AfterPages_18
+            )
+        ),
+        isPinned$lazy(iface, xsm, revision)
+          ? applyFunction(
+            fieldOf(fieldOf(xsm, 'past', $AfterPages_19), 'pins', $AfterPages_20),
+            revision(),
+            $AfterPages_21
+          )
+          : newPin(iface, xsm, revision()),
+        $AfterPages_22
       )
     );
-    const after = except(
-      except(
-        except(
-          except(
-            except(
-              except(xsm, 'revision', () => revision(), $DeletedFrom_4),
-              'data',
-              (old) => withoutKey(iface, old, key()),
-              $DeletedFrom_4
-            ),
-            'created',
-            (old) => withoutKey(iface, old, key()),
-            $DeletedFrom_4
-          ),
-          'updated',
-          (old) => withoutKey(iface, old, key()),
-          $DeletedFrom_4
-        ),
-        'leases',
-        (old) => reattached$lazy(iface, old, key, fieldOf(before(), 'lease', $DeletedFrom_5), noLease(iface)),
-        $DeletedFrom_4
-      ),
-      'history',
-      (old) => withRows$lazy(iface, old, lazy(() => makeTuple(row()))),
-      $DeletedFrom_4
-    );
-    next_xsm = after;
-    next_n = add(n, 1, $DeletedFrom_3);
+    if (equals(n, 0, $AfterPages_1)) {
+      return except(
+        fieldOf(xsm, 'past', $AfterPages_2),
+        'pins',
+        (old) => withinLimits$lazy(iface, old, lazy(() => fieldOf(xsm, 'history', $AfterPages_3))),
+        $AfterPages_4
+      );
+    }
+    next_xsm = isPage$lazy(
+      iface,
+      applyFunction(ops(), n, $AfterPages_5),
+      lazy(() => applyFunction(results(), n, $AfterPages_6))
+    ) &&
+      (asBoolean(fieldOf(applyFunction(results(), n, $AfterPages_7), 'more', $AfterPages_8), $AfterPages_8) ||
+        isPinned$lazy(iface, xsm, revision))
+      ? exceptPath(
+        xsm,
+        ['past', 'pins'],
+        (old) => mergeWithPair(revision(), pin(), old, $AfterPages_9),
+        $AfterPages_10
+      )
+      : xsm;
+    next_n = subtract(n, 1, $AfterPages_11);
     continue;
   }
+}
+
+/** Enqueued, with arguments that are evaluated only when needed. */
+function enqueued$lazy(iface: ArchetypeInterface, queue: Value, request: () => Value): Value {
+  return exists(
+    interval(1, len(queue, $Enqueued_1), $Enqueued_2),
+    (n) => isSameRequest(iface, applyFunction(queue, n, $Enqueued_3), request()),
+    $Enqueued_4
+  )
+    ? queue
+    : append(
+      selectSeq(
+        queue,
+        (other) => notEquals(
+          fieldOf(other, 'msource', $Enqueued_5),
+          fieldOf(request(), 'msource', $Enqueued_6),
+          $Enqueued_7
+        ),
+        $Enqueued_8
+      ),
+      request(),
+      $Enqueued_9
+    );
+}
+
+/** WithDeletions, with arguments that are evaluated only when needed. */
+function withDeletions$lazy(
+  iface: ArchetypeInterface,
+  history: Value,
+  xsm: () => Value,
+  gone: Value,
+  done: Value,
+  revision: () => Value
+): Value {
+  let next_history = history;
+  let next_done = done;
+  for (;;) {
+    const history = next_history;
+    const done = next_done;
+    if (equals(done, cardinality(gone, $WithDeletions_1), $WithDeletions_2)) {
+      return trimmedByRow(iface, history, fieldOf(history, 'first', $WithDeletions_3));
+    }
+    const last = lesser(iface, cardinality(gone, $WithDeletions_6), add(done, 64, $WithDeletions_7));
+    next_history = withRows$lazy(
+      iface,
+      history,
+      lazy(
+        () => deletionRows(
+          iface,
+          xsm(),
+          gone,
+          add(done, 1, $WithDeletions_4),
+          last,
+          revision(),
+          fieldOf(history, 'size', $WithDeletions_5),
+          emptyTuple
+        )
+      )
+    );
+    next_done = last;
+    continue;
+  }
+}
+
+/** ExpiryWeight, with arguments that are evaluated only when needed. */
+function expiryWeight$lazy(iface: ArchetypeInterface, xsm: Value, stamp: Value, most: () => Value): Value {
+  const id = lazy(
+    () => applyFunction(
+      fieldOf(fieldOf(xsm, 'leases', $ExpiryWeight_15), 'renewals', $ExpiryWeight_16),
+      stamp,
+      $ExpiryWeight_17
+    )
+  );
+  const rows_2 = lazy(
+    () => multiply(
+      keyCount(iface, fieldOf(xsm, 'leases', $ExpiryWeight_13), id()),
+      changeWeight(iface),
+      $ExpiryWeight_14
+    )
+  );
+  return !inDomain(
+    stamp,
+    fieldOf(fieldOf(xsm, 'leases', $ExpiryWeight_1), 'renewals', $ExpiryWeight_2),
+    $ExpiryWeight_3,
+    $ExpiryWeight_4
+  )
+    ? 0
+    : greaterThan(rows_2(), most(), $ExpiryWeight_5)
+      ? rows_2()
+      : add(
+        rows_2(),
+        sumOver(
+          iface,
+          inOrder(iface, leasedKeys(iface, fieldOf(xsm, 'leases', $ExpiryWeight_6), id())),
+          (key) => add(
+            len(key, $ExpiryWeight_7),
+            len(applyFunction(fieldOf(xsm, 'data', $ExpiryWeight_8), key, $ExpiryWeight_9), $ExpiryWeight_10),
+            $ExpiryWeight_11
+          )
+        ),
+        $ExpiryWeight_12
+      );
+}
+
+/** IsSkipped, with arguments that are evaluated only when needed. */
+function isSkipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => Value): boolean {
+  return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_1), $IsSkipped_2, $IsSkipped_3) &&
+    lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_4), revision(), $IsSkipped_5) &&
+    lessThan(revision(), fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_6), $IsSkipped_7);
 }
 
 /** InSession, with arguments that are evaluated only when needed. */
@@ -15511,6 +17226,9 @@ class AServerExpireLeasesFrame extends Frame {
   term: Value = defaultInitValue;
   timed: Value = defaultInitValue;
   deadlines: Value = defaultInitValue;
+  ending: Value = defaultInitValue;
+  led: Value = defaultInitValue;
+  takeovers: Value = defaultInitValue;
   resized: Value = defaultInitValue;
 }
 
@@ -15518,6 +17236,9 @@ function AServerExpireLeases_preAmble(_iface: ArchetypeInterface, frame: AServer
   frame.term = 0;
   frame.timed = 0;
   frame.deadlines = emptySet;
+  frame.ending = emptyTuple;
+  frame.led = 0;
+  frame.takeovers = emptyTuple;
   frame.resized = 0;
 }
 
@@ -15529,6 +17250,9 @@ function AServerExpireLeases_serverExpireLeasesLoop(
   let term = frame.term;
   let timed = frame.timed;
   let deadlines = frame.deadlines;
+  let ending = frame.ending;
+  let led = frame.led;
+  let takeovers = frame.takeovers;
   let resized = frame.resized;
   // if (ExploreFail) { await netEnabled[srvId]; }  (macro StopIfCrashed)
   if (asBoolean(exploreFail(iface), $StopIfCrashed_1)) {
@@ -15537,10 +17261,15 @@ function AServerExpireLeases_serverExpireLeasesLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $StopIfCrashed_2)) return BLOCKED;
   }
-  // await state[srvId] = Leader
+  // if (state[srvId] # Leader) { await currentTerm[srvId] > led; }
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $serverExpireLeasesLoop_1)) return BLOCKED;
+  if (notEquals(state, leader(iface), $serverExpireLeasesLoop_1)) {
+    // await currentTerm[srvId] > led
+    const currentTerm = iface.readAt(frame.currentTerm, srvId);
+    if (currentTerm === undefined) return BLOCKED;
+    if (!greaterThan(currentTerm, led, $serverExpireLeasesLoop_2)) return BLOCKED;
+  }
   // with (leases = LeasesOf(sm[srvId]), ownTerm = currentTerm[srvId], kno...
   const sm = iface.readAt(frame.sm, srvId);
   if (sm === undefined) return BLOCKED;
@@ -15550,91 +17279,202 @@ function AServerExpireLeases_serverExpireLeasesLoop(
     if (ownTerm === undefined) return BLOCKED;
     const term_2 = term;
     const timed_2 = timed;
-    const known = lazy(() => equals(term_2, ownTerm, $serverExpireLeasesLoop_2) ? timed_2 : 0);
-    // either
-    switch (iface.choose(0, 3)) {
-      case 0: {
-        // await leases.stamp > known
-        if (!greaterThan(
-          fieldOf(leases(), 'stamp', $serverExpireLeasesLoop_3),
-          known(),
-          $serverExpireLeasesLoop_4
-        ))
-          return BLOCKED;
-        // deadlines := WithDeadlines(IF term = ownTerm THEN deadlines ELSE {}, ...
+    const known = lazy(() => equals(term_2, ownTerm, $serverExpireLeasesLoop_3) ? timed_2 : 0);
+    // if (state[srvId] # Leader \/ (leases.stamp > 0 /\ ownTerm > led))
+    const state_2 = iface.readAt(frame.state, srvId);
+    if (state_2 === undefined) return BLOCKED;
+    if (notEquals(state_2, leader(iface), $serverExpireLeasesLoop_4) ||
+      (greaterThan(fieldOf(leases(), 'stamp', $serverExpireLeasesLoop_5), 0, $serverExpireLeasesLoop_6) &&
+        greaterThan(ownTerm, led, $serverExpireLeasesLoop_7))) {
+      // await leases.stamp > 0
+      if (!greaterThan(fieldOf(leases(), 'stamp', $serverExpireLeasesLoop_8), 0, $serverExpireLeasesLoop_9))
+        return BLOCKED;
+      // with (latest = IF state[srvId] = Leader THEN ownTerm ELSE LastTerm(lo...
+      const state_3 = iface.readAt(frame.state, srvId);
+      if (state_3 === undefined) return BLOCKED;
+      const log = iface.readAt(frame.log, srvId);
+      if (log === undefined) return BLOCKED;
+      const latest = equals(state_3, leader(iface), $serverExpireLeasesLoop_10)
+        ? ownTerm
+        : lastTerm(iface, log);
+      // await latest > led
+      if (!greaterThan(latest, led, $serverExpireLeasesLoop_11)) return BLOCKED;
+      // if (led > 0) { takeovers := WithTakeover(takeovers, leases, clock); }
+      if (greaterThan(led, 0, $serverExpireLeasesLoop_12)) {
+        // takeovers := WithTakeover(takeovers, leases, clock)
         const clock = iface.read(frame.clock);
         if (clock === undefined) return BLOCKED;
-        deadlines = withDeadlines(
-          iface,
-          equals(term, ownTerm, $serverExpireLeasesLoop_5) ? deadlines : emptySet,
-          leases(),
-          known(),
-          clock
-        );
-        // term := ownTerm
-        term = ownTerm;
-        // timed := leases.stamp
-        timed = fieldOf(leases(), 'stamp', $serverExpireLeasesLoop_6);
-        break;
+        takeovers = withTakeover(iface, takeovers, leases(), clock);
       }
-      case 1: {
-        // await term = ownTerm /\ deadlines # {}
-        if (!(equals(term, ownTerm, $serverExpireLeasesLoop_7) &&
-          notEquals(deadlines, emptySet, $serverExpireLeasesLoop_8)))
-          return BLOCKED;
-        // await ~isHandingOver[srvId]
-        const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
-        if (isHandingOver === undefined) return BLOCKED;
-        if (!!asBoolean(isHandingOver, $serverExpireLeasesLoop_9)) return BLOCKED;
-        // with (now = clock)
-        const now = iface.read(frame.clock);
-        if (now === undefined) return BLOCKED;
-        // await now > KeyAt(deadlines, 1)[1]
-        if (!timedComparison(
-          iface,
-          rates$216f,
-          greaterThan,
-          now,
-          applyFunction(keyAt(iface, deadlines, 1), 1, $serverExpireLeasesLoop_10),
-          $serverExpireLeasesLoop_11
-        ))
-          return BLOCKED;
-        // with (overdue = Overdue(deadlines, now), stamps = CurrentStamps(overd...
-        const found_2 = emptyTuple;
-        const OverdueAfter = (found_3: Value): Value => {
-          if (equals(
-            len(found_3, $OverdueAfter_1),
-            lesser(iface, maxApply(iface), cardinality(deadlines, $OverdueAfter_2)),
-            $OverdueAfter_3
-          )) {
-            return found_3;
-          }
-          const next = keyAt(iface, deadlines, add(len(found_3, $OverdueAfter_7), 1, $OverdueAfter_8));
-          return timedComparison(
+      // led := latest
+      led = latest;
+      // ending := <<>>
+      ending = emptyTuple;
+    } else {
+      // either
+      switch (iface.choose(0, 3)) {
+        case 0: {
+          // await leases.stamp > known
+          if (!greaterThan(
+            fieldOf(leases(), 'stamp', $serverExpireLeasesLoop_13),
+            known(),
+            $serverExpireLeasesLoop_14
+          ))
+            return BLOCKED;
+          // deadlines := WithDeadlines(IF term = ownTerm THEN deadlines ELSE {}, ...
+          const clock = iface.read(frame.clock);
+          if (clock === undefined) return BLOCKED;
+          deadlines = withDeadlines(
+            iface,
+            equals(term, ownTerm, $serverExpireLeasesLoop_15) ? deadlines : emptySet,
+            takeovers,
+            leases(),
+            known(),
+            clock
+          );
+          // term := ownTerm
+          term = ownTerm;
+          // timed := NextTimed(leases, known)
+          timed = nextTimed(iface, leases(), known());
+          break;
+        }
+        case 1: {
+          // await term = ownTerm /\ deadlines # {}
+          if (!(equals(term, ownTerm, $serverExpireLeasesLoop_16) &&
+            notEquals(deadlines, emptySet, $serverExpireLeasesLoop_17)))
+            return BLOCKED;
+          // await ~isHandingOver[srvId]
+          const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+          if (isHandingOver === undefined) return BLOCKED;
+          if (!!asBoolean(isHandingOver, $serverExpireLeasesLoop_18)) return BLOCKED;
+          // with (now = clock)
+          const now = iface.read(frame.clock);
+          if (now === undefined) return BLOCKED;
+          // await now > KeyAt(deadlines, 1)[1]
+          if (!timedComparison(
             iface,
             rates$216f,
             greaterThan,
             now,
-            applyFunction(next, 1, $OverdueAfter_4),
-            $OverdueAfter_5
-          )
-            ? OverdueAfter(append(found_3, next, $OverdueAfter_6))
-            : found_3;
-        };
-        const overdue_2 = OverdueAfter(found_2);
-        const stamps = currentStamps$lazy(iface, overdue_2, leases);
-        // deadlines := deadlines \ {overdue[n] : n \in 1..Len(overdue)}
-        deadlines = difference(
-          deadlines,
-          setMap(
-            interval(1, len(overdue_2, $serverExpireLeasesLoop_12), $serverExpireLeasesLoop_13),
-            (n) => applyFunction(overdue_2, n, $serverExpireLeasesLoop_14),
-            $serverExpireLeasesLoop_15
-          ),
-          $serverExpireLeasesLoop_16
-        );
-        // if (stamps # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> st...
-        if (notEquals(stamps, emptyTuple, $serverExpireLeasesLoop_17)) {
+            applyFunction(keyAt(iface, deadlines, 1), 1, $serverExpireLeasesLoop_19),
+            $serverExpireLeasesLoop_20
+          ))
+            return BLOCKED;
+          // await \A n \in 1..Len(ending) : ending[n] \notin DOMAIN leases.renewals
+          if (!forAll(
+            interval(1, len(ending, $serverExpireLeasesLoop_21), $serverExpireLeasesLoop_22),
+            (n) => !inDomain(
+              applyFunction(ending, n, $serverExpireLeasesLoop_23),
+              fieldOf(leases(), 'renewals', $serverExpireLeasesLoop_24),
+              $serverExpireLeasesLoop_25,
+              $serverExpireLeasesLoop_26
+            ),
+            $serverExpireLeasesLoop_27
+          ))
+            return BLOCKED;
+          // with (overdue = Bearable(Overdue(deadlines, now), sm[srvId], 0, MaxAn...
+          const sm_2 = iface.readAt(frame.sm, srvId);
+          if (sm_2 === undefined) return BLOCKED;
+          const found_2 = emptyTuple;
+          const OverdueAfter = (found_3: Value): Value => {
+            if (equals(
+              len(found_3, $OverdueAfter_1),
+              lesser(iface, maxApply(iface), cardinality(deadlines, $OverdueAfter_2)),
+              $OverdueAfter_3
+            )) {
+              return found_3;
+            }
+            const next = keyAt(iface, deadlines, add(len(found_3, $OverdueAfter_7), 1, $OverdueAfter_8));
+            return timedComparison(
+              iface,
+              rates$216f,
+              greaterThan,
+              now,
+              applyFunction(next, 1, $OverdueAfter_4),
+              $OverdueAfter_5
+            )
+              ? OverdueAfter(append(found_3, next, $OverdueAfter_6))
+              : found_3;
+          };
+          const overdue_2 = bearable(iface, OverdueAfter(found_2), sm_2, 0, maxAnswer(iface));
+          // deadlines := deadlines \ {overdue[n] : n \in 1..Len(overdue)}
+          deadlines = difference(
+            deadlines,
+            setMap(
+              interval(1, len(overdue_2, $serverExpireLeasesLoop_28), $serverExpireLeasesLoop_29),
+              (n) => applyFunction(overdue_2, n, $serverExpireLeasesLoop_30),
+              $serverExpireLeasesLoop_31
+            ),
+            $serverExpireLeasesLoop_32
+          );
+          // ending := CurrentStamps(overdue, leases)
+          ending = currentStamps$lazy(iface, overdue_2, leases);
+          // if (ending # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> en...
+          if (notEquals(ending, emptyTuple, $serverExpireLeasesLoop_33)) {
+            // log[srvId] := AppendToLog(log[srvId], InternalEntry(currentTerm[srvId...  (macro AppendInternal)
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.log,
+              srvId,
+              appendToLog$lazy(
+                iface,
+                log,
+                lazy(
+                  () => internalEntry(
+                    iface,
+                    currentTerm,
+                    mergeFunctions(
+                      command(iface, expire(iface)),
+                      record$527c(/* stamps: */ ending),
+                      $serverExpireLeasesLoop_34
+                    )
+                  )
+                )
+              )
+            ))
+              return BLOCKED;
+            // appendEntriesCh[srvId] := FALSE
+            if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+          }
+          break;
+        }
+        default: {
+          // with (xsm = sm[srvId], room = RoomFor(quota))
+          const xsm = iface.readAt(frame.sm, srvId);
+          if (xsm === undefined) return BLOCKED;
+          const quota = iface.read(frame.quota);
+          if (quota === undefined) return BLOCKED;
+          const room = lazy(
+            () => timedComparison(iface, rates$6c16, lessThan, quota, 0, $RoomFor_1)
+              ? negate(quota, $RoomFor_2)
+              : lesser(
+                iface,
+                maxHistory(iface),
+                greater(
+                  iface,
+                  minHistory(iface),
+                  timedDivision(iface, rates$8373, divide, quota, 3, $RoomFor_3)
+                )
+              )
+          );
+          // await resized # ownTerm /\ HasRevisions(xsm) /\ xsm.history.room # room
+          if (!(notEquals(resized, ownTerm, $serverExpireLeasesLoop_35) && hasRevisions(iface, xsm) &&
+            timedComparison(
+              iface,
+              rates$bb5c,
+              notEquals,
+              fieldOf(fieldOf(xsm, 'history', $serverExpireLeasesLoop_36), 'room', $serverExpireLeasesLoop_37),
+              room(),
+              $serverExpireLeasesLoop_38
+            )))
+            return BLOCKED;
+          // await ~isHandingOver[srvId]
+          const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+          if (isHandingOver === undefined) return BLOCKED;
+          if (!!asBoolean(isHandingOver, $serverExpireLeasesLoop_39)) return BLOCKED;
           // log[srvId] := AppendToLog(log[srvId], InternalEntry(currentTerm[srvId...  (macro AppendInternal)
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
@@ -15651,9 +17491,9 @@ function AServerExpireLeases_serverExpireLeasesLoop(
                   iface,
                   currentTerm,
                   mergeFunctions(
-                    command(iface, expire(iface)),
-                    record$527c(/* stamps: */ stamps),
-                    $serverExpireLeasesLoop_18
+                    command(iface, resize(iface)),
+                    record$efeb(/* room: */ room()),
+                    $serverExpireLeasesLoop_40
                   )
                 )
               )
@@ -15662,74 +17502,18 @@ function AServerExpireLeases_serverExpireLeasesLoop(
             return BLOCKED;
           // appendEntriesCh[srvId] := FALSE
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+          // resized := ownTerm
+          resized = ownTerm;
         }
-        break;
-      }
-      default: {
-        // with (xsm = sm[srvId], room = RoomFor(quota))
-        const xsm = iface.readAt(frame.sm, srvId);
-        if (xsm === undefined) return BLOCKED;
-        const quota = iface.read(frame.quota);
-        if (quota === undefined) return BLOCKED;
-        const room = lazy(
-          () => {
-            const a = maxHistory(iface);
-            const a_2 = minHistory(iface);
-            const b_2 = timedDivision(iface, rates$cd1f, divide, quota, 3, $RoomFor_1);
-            const b = timedComparison(iface, rates$568b, greaterThan, a_2, b_2, $Greater_1) ? a_2 : b_2;
-            return timedComparison(iface, rates$2577, lessThan, a, b, $Lesser_1) ? a : b;
-          }
-        );
-        // await resized # ownTerm /\ HasRevisions(xsm) /\ xsm.history.room # room
-        if (!(notEquals(resized, ownTerm, $serverExpireLeasesLoop_19) && hasRevisions(iface, xsm) &&
-          timedComparison(
-            iface,
-            rates$2577,
-            notEquals,
-            fieldOf(fieldOf(xsm, 'history', $serverExpireLeasesLoop_20), 'room', $serverExpireLeasesLoop_21),
-            room(),
-            $serverExpireLeasesLoop_22
-          )))
-          return BLOCKED;
-        // await ~isHandingOver[srvId]
-        const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
-        if (isHandingOver === undefined) return BLOCKED;
-        if (!!asBoolean(isHandingOver, $serverExpireLeasesLoop_23)) return BLOCKED;
-        // log[srvId] := AppendToLog(log[srvId], InternalEntry(currentTerm[srvId...  (macro AppendInternal)
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.log,
-          srvId,
-          appendToLog$lazy(
-            iface,
-            log,
-            lazy(
-              () => internalEntry(
-                iface,
-                currentTerm,
-                mergeFunctions(
-                  command(iface, resize(iface)),
-                  record$efeb(/* room: */ room()),
-                  $serverExpireLeasesLoop_24
-                )
-              )
-            )
-          )
-        ))
-          return BLOCKED;
-        // appendEntriesCh[srvId] := FALSE
-        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        // resized := ownTerm
-        resized = ownTerm;
       }
     }
   }
   frame.term = term;
   frame.timed = timed;
   frame.deadlines = deadlines;
+  frame.ending = ending;
+  frame.led = led;
+  frame.takeovers = takeovers;
   frame.resized = resized;
   return label$AServerExpireLeases_serverExpireLeasesLoop;
 }
@@ -15965,14 +17749,14 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
-        const indexed = except(
+        const indexed_2 = except(
           except(config(), 'cluster', incarnation, $serverReconfigureLoop_14),
           'index',
           () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
           $AppendMembers_2
         );
         // members[srvId] := indexed
-        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
         // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
@@ -15986,7 +17770,11 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               () => record$e858(
                 /* term: */ currentTerm,
                 /* client: */ clusterClient(iface),
-                /* cmd: */ mergeFunctions(command_2(), record$e909(/* members: */ indexed), $AppendMembers_3)
+                /* cmd: */ mergeFunctions(
+                  command_2(),
+                  record$e909(/* members: */ indexed_2),
+                  $AppendMembers_3
+                )
               )
             )
           )
@@ -15998,7 +17786,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $AppendMembers_4), $AppendMembers_5), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5), 0)
         ))
           return BLOCKED;
         // nextIndex[srvId] := Padded(nextIndex[srvId], Len(indexed.servers), 1)
@@ -16007,7 +17795,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $AppendMembers_6), $AppendMembers_7), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7), 1)
         ))
           return BLOCKED;
       }
@@ -16079,7 +17867,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
-            const indexed = except(
+            const indexed_2 = except(
               isDue()
                 ? withServer$lazy(
                   iface,
@@ -16093,7 +17881,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               $AppendMembers_2
             );
             // members[srvId] := indexed
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
             // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
@@ -16113,7 +17901,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                         record$2add(/* refusal: */ refusal_2()),
                         $serverReconfigureLoop_26
                       ),
-                      record$e909(/* members: */ indexed),
+                      record$e909(/* members: */ indexed_2),
                       $AppendMembers_3
                     )
                   )
@@ -16130,7 +17918,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 matchIndex,
-                len(fieldOf(indexed, 'servers', $AppendMembers_4), $AppendMembers_5),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5),
                 0
               )
             ))
@@ -16144,7 +17932,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 nextIndex,
-                len(fieldOf(indexed, 'servers', $AppendMembers_6), $AppendMembers_7),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7),
                 1
               )
             ))
@@ -16242,14 +18030,14 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
-            const indexed = except(
+            const indexed_2 = except(
               exceptPath(config(), ['incarnations', j], () => accepted(), $serverReconfigureLoop_40),
               'index',
               () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
               $AppendMembers_2
             );
             // members[srvId] := indexed
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
             // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
@@ -16265,7 +18053,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$e909(/* members: */ indexed),
+                      record$e909(/* members: */ indexed_2),
                       $AppendMembers_3
                     )
                   )
@@ -16282,7 +18070,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 matchIndex,
-                len(fieldOf(indexed, 'servers', $AppendMembers_4), $AppendMembers_5),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5),
                 0
               )
             ))
@@ -16296,7 +18084,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 nextIndex,
-                len(fieldOf(indexed, 'servers', $AppendMembers_6), $AppendMembers_7),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7),
                 1
               )
             ))
@@ -16369,7 +18157,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
-            const indexed = except(
+            const indexed_2 = except(
               except(
                 config(),
                 'voters',
@@ -16381,7 +18169,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               $AppendMembers_2
             );
             // members[srvId] := indexed
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
             // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
@@ -16397,7 +18185,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$e909(/* members: */ indexed),
+                      record$e909(/* members: */ indexed_2),
                       $AppendMembers_3
                     )
                   )
@@ -16414,7 +18202,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 matchIndex_2,
-                len(fieldOf(indexed, 'servers', $AppendMembers_4), $AppendMembers_5),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5),
                 0
               )
             ))
@@ -16428,7 +18216,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               padded(
                 iface,
                 nextIndex,
-                len(fieldOf(indexed, 'servers', $AppendMembers_6), $AppendMembers_7),
+                len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7),
                 1
               )
             ))
@@ -16491,14 +18279,14 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
-              const indexed = except(
+              const indexed_2 = except(
                 config(),
                 'index',
                 () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
                 $AppendMembers_2
               );
               // members[srvId] := indexed
-              if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+              if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
               // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
@@ -16514,7 +18302,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                       /* client: */ clusterClient(iface),
                       /* cmd: */ mergeFunctions(
                         command_2(),
-                        record$e909(/* members: */ indexed),
+                        record$e909(/* members: */ indexed_2),
                         $AppendMembers_3
                       )
                     )
@@ -16531,7 +18319,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 padded(
                   iface,
                   matchIndex,
-                  len(fieldOf(indexed, 'servers', $AppendMembers_4), $AppendMembers_5),
+                  len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5),
                   0
                 )
               ))
@@ -16545,7 +18333,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 padded(
                   iface,
                   nextIndex,
-                  len(fieldOf(indexed, 'servers', $AppendMembers_6), $AppendMembers_7),
+                  len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7),
                   1
                 )
               ))
@@ -17442,6 +19230,16 @@ class AServerFrame extends Frame {
   watchers: Value = defaultInitValue;
   watched: Value = defaultInitValue;
   due: Value = defaultInitValue;
+  shared: Value = defaultInitValue;
+  seen: Value = defaultInitValue;
+  trail: Value = defaultInitValue;
+  past: Value = defaultInitValue;
+  sweeps: Value = defaultInitValue;
+  quiet: Value = defaultInitValue;
+  backlog: Value = defaultInitValue;
+  beforeBacklog: Value = defaultInitValue;
+  beforeDue: Value = defaultInitValue;
+  owed: Value = defaultInitValue;
   successor: Value = defaultInitValue;
   incoming: Value = defaultInitValue;
 }
@@ -17457,7 +19255,17 @@ function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void 
   frame.unasked = emptySet;
   frame.watchers = emptyTuple;
   frame.watched = 0;
-  frame.due = emptySet;
+  frame.due = emptyTuple;
+  frame.shared = emptyTuple;
+  frame.seen = emptyTuple;
+  frame.trail = emptyLog(iface);
+  frame.past = noPast(iface);
+  frame.sweeps = emptyTuple;
+  frame.quiet = emptyTuple;
+  frame.backlog = emptyTuple;
+  frame.beforeBacklog = 0;
+  frame.beforeDue = 0;
+  frame.owed = emptyTuple;
   frame.successor = nil(iface);
   frame.incoming = noParts(iface, 0, 0);
 }
@@ -17477,6 +19285,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let watchers = frame.watchers;
   let watched = frame.watched;
   let due = frame.due;
+  let shared = frame.shared;
+  let seen = frame.seen;
+  let trail = frame.trail;
+  let past = frame.past;
+  let sweeps = frame.sweeps;
+  let quiet = frame.quiet;
+  let backlog = frame.backlog;
+  let beforeBacklog = frame.beforeBacklog;
+  let beforeDue = frame.beforeDue;
+  let owed = frame.owed;
   let successor = frame.successor;
   let incoming = frame.incoming;
   // if (ExploreFail) { await netEnabled[srvId]; }  (macro StopIfCrashed)
@@ -17487,14 +19305,24 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (!asBoolean(netEnabled, $StopIfCrashed_2)) return BLOCKED;
   }
   // either
-  switch (iface.choose(0, 6)) {
+  switch (iface.choose(0, 7)) {
     case 0: {
       // m := net[srvId]
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
+      // if (backlog # <<>>) { beforeBacklog := beforeBacklog + 1; }
+      if (notEquals(backlog, emptyTuple, $serverLoop_1)) {
+        // beforeBacklog := beforeBacklog + 1
+        beforeBacklog = add(beforeBacklog, 1, $serverLoop_2);
+      }
+      // if (due # <<>>) { beforeDue := beforeDue + 1; }
+      if (notEquals(due, emptyTuple, $serverLoop_3)) {
+        // beforeDue := beforeDue + 1
+        beforeDue = add(beforeDue, 1, $serverLoop_4);
+      }
       // if (m.mtype \in ClientRequests) { with (config = members[srvId]) { On...
-      if (memberOf(fieldOf(m, 'mtype', $serverLoop_1), clientRequests(iface), $serverLoop_2)) {
+      if (memberOf(fieldOf(m, 'mtype', $serverLoop_5), clientRequests(iface), $serverLoop_6)) {
         // with (config = members[srvId]) { OnClientRequest(config); }
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
@@ -17583,146 +19411,127 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 $OnClientRequest_32
               ) &&
                 !isFirst()) {
-                // with (from = m.msource, isHeld = from \in DOMAIN watchers, result = W...  (macro OnWatch)
-                const from_ = fieldOf(m, 'msource', $OnWatch_1);
-                const isHeld = inDomain(from_, watchers, $OnWatch_2, $OnWatch_3);
-                const result = lazy(() => watchResult(iface, fieldOf(m, 'mcmd', $OnWatch_4), xsm));
-                // if (isHeld /\ watchers[from].mcmd.session = m.mcmd.session /\ watcher...
-                if (isHeld &&
-                  equals(
-                    fieldOf(
-                      fieldOf(applyFunction(watchers, from_, $OnWatch_5), 'mcmd', $OnWatch_6),
-                      'session',
-                      $OnWatch_7
+                // if (seen = <<>>)  (macro StartObserving)
+                if (equals(seen, emptyTuple, $StartObserving_1)) {
+                  // seen := <<commitIndex[srvId], xsm>>
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
+                  seen = makeTuple(commitIndex, xsm);
+                  // watched := xsm.revision
+                  watched = fieldOf(xsm, 'revision', $StartObserving_2);
+                  // past := [NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.histor...
+                  past = except(
+                    except(
+                      noPast(iface),
+                      'revision',
+                      () => fieldOf(xsm, 'revision', $StartObserving_3),
+                      $StartObserving_4
                     ),
-                    fieldOf(fieldOf(m, 'mcmd', $OnWatch_8), 'session', $OnWatch_9),
-                    $OnWatch_10
-                  ) &&
-                  equals(
-                    fieldOf(
-                      fieldOf(applyFunction(watchers, from_, $OnWatch_11), 'mcmd', $OnWatch_12),
-                      'idx',
-                      $OnWatch_13
-                    ),
-                    fieldOf(fieldOf(m, 'mcmd', $OnWatch_14), 'idx', $OnWatch_15),
-                    $OnWatch_16
-                  )) {
-                  // due := due \cup {QuietUpTo(watchers[c], watched) : c \in clients}  (macro Release)
-                  const watchers_2 = watchers;
-                  const watched_2 = watched;
-                  due = union(
-                    due,
-                    setMap(
-                      makeSet([from_], $OnWatch_17),
-                      (c) => quietUpTo(iface, applyFunction(watchers_2, c, $Release_1), watched_2),
-                      $Release_2
-                    ),
-                    $Release_3
-                  );
-                  // watchers := [c \in DOMAIN watchers \ clients |-> watchers[c]]
-                  const watchers_3 = watchers;
-                  watchers = makeRestriction(
-                    differenceWith(domain(watchers_3, $Release_4), from_, $Release_5),
-                    () => watchers_3,
-                    (c) => applyFunction(watchers_3, c, $Release_6),
-                    $Release_7
-                  );
-                } else if (!isNothingNew(iface, result(), xsm) ||
-                  isUrgent(iface, fieldOf(m, 'mcmd', $OnWatch_18), xsm)) {
-                  // if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm))  (macro OnWatch)
-                  // net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from)
-                  if (!iface.writeAt(
-                    frame.net,
-                    from_,
-                    resultsResponse$lazy(
-                      iface,
-                      fieldOf(m, 'mcmd', $OnWatch_19),
-                      lazy(() => makeTuple(result())),
-                      srvId,
-                      from_
-                    )
-                  ))
-                    return BLOCKED;
-                } else {
-                  // if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watc...
-                  if (greaterThan(
-                    cardinality(domain(watchers, $OnWatch_20), $OnWatch_21),
-                    maxSessions(iface),
-                    $OnWatch_22
-                  )) {
-                    // due := due \cup {QuietUpTo(watchers[c], watched) : c \in clients}  (macro Release)
-                    const watchers_2 = watchers;
-                    const watched_2 = watched;
-                    due = union(
-                      due,
-                      setMap(
-                        domain(watchers_2, $OnWatch_23),
-                        (c) => quietUpTo(iface, applyFunction(watchers_2, c, $Release_1), watched_2),
-                        $Release_2
-                      ),
-                      $Release_3
-                    );
-                    // watchers := [c \in DOMAIN watchers \ clients |-> watchers[c]]
-                    const watchers_3 = watchers;
-                    watchers = makeRestriction(
-                      difference(domain(watchers_3, $Release_4), domain(watchers_3, $OnWatch_23), $Release_5),
-                      () => watchers_3,
-                      (c) => applyFunction(watchers_3, c, $Release_6),
-                      $Release_7
-                    );
-                  }
-                  // if (DOMAIN watchers = {}) { watched := xsm.revision; }  (macro OnWatch)
-                  if (equals(domain(watchers, $OnWatch_24), emptySet, $OnWatch_25)) {
-                    // watched := xsm.revision
-                    watched = fieldOf(xsm, 'revision', $OnWatch_26);
-                  }
-                  // watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers
-                  watchers = mergeWithPair(
-                    from_,
-                    quietUpTo$lazy(iface, m, lazy(() => fieldOf(xsm, 'revision', $OnWatch_27))),
-                    watchers,
-                    $OnWatch_28
+                    'size',
+                    () => fieldOf(fieldOf(xsm, 'history', $StartObserving_5), 'size', $StartObserving_6),
+                    $StartObserving_4
                   );
                 }
+                // with (from = m.msource)  (macro OnWatch)
+                const from_ = fieldOf(m, 'msource', $OnWatch_1);
+                // if (from \in DOMAIN watchers /\ IsSameRequest(watchers[from], m))
+                if (inDomain(from_, watchers, $OnWatch_2, $OnWatch_3) &&
+                  isSameRequest(iface, applyFunction(watchers, from_, $OnWatch_4), m)) {
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(
+                    due,
+                    requestsOf(iface, watchers, makeSet([from_], $OnWatch_5), watched),
+                    $Release_1
+                  );
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, makeSet([from_], $OnWatch_5));
+                } else if (isFar(iface, fieldOf(m, 'mcmd', $OnWatch_6), xsm)) {
+                  // if (IsFar(m.mcmd, xsm))  (macro OnWatch)
+                  // due := Enqueued(due, m)
+                  due = enqueued(iface, due, m);
+                } else {
+                  // with (result = WatchResult(m.mcmd, xsm))
+                  const result = watchResult(iface, fieldOf(m, 'mcmd', $OnWatch_7), xsm);
+                  // if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm) \/ Lagging(fr...
+                  if (!isNothingNew(iface, result, xsm) ||
+                    isUrgent(iface, fieldOf(m, 'mcmd', $OnWatch_8), xsm) ||
+                    notEquals(lagging(iface, singletonFunction(from_, m), xsm), emptySet, $OnWatch_9)) {
+                    // net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from)
+                    if (!iface.writeAt(
+                      frame.net,
+                      from_,
+                      resultsResponse(iface, fieldOf(m, 'mcmd', $OnWatch_10), makeTuple(result), srvId, from_)
+                    ))
+                      return BLOCKED;
+                  } else {
+                    // if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watc...
+                    if (greaterThan(
+                      cardinality(domain(watchers, $OnWatch_11), $OnWatch_12),
+                      maxSessions(iface),
+                      $OnWatch_13
+                    )) {
+                      // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                      due = concat(
+                        due,
+                        requestsOf(iface, watchers, domain(watchers, $OnWatch_14), watched),
+                        $Release_1
+                      );
+                      // watchers := WithoutKeys(watchers, clients)
+                      watchers = withoutKeys(iface, watchers, domain(watchers, $OnWatch_14));
+                    }
+                    // watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers  (macro OnWatch)
+                    watchers = mergeWithPair(
+                      from_,
+                      quietUpTo$lazy(iface, m, lazy(() => fieldOf(xsm, 'revision', $OnWatch_15))),
+                      watchers,
+                      $OnWatch_16
+                    );
+                  }
+                }
               } else if (isRead(iface, fieldOf(m, 'mcmd', $OnClientRequest_33)) && !isFirst() &&
-                equals(termAt(iface, xlog, committed), term, $OnClientRequest_34)) {
-                // if (IsRead(m.mcmd) /\ ~isFirst /\ TermAt(xlog, committed) = term)  (macro OnClientRequest)
+                (equals(
+                  fieldOf(fieldOf(m, 'mcmd', $OnClientRequest_34), 'type', $OnClientRequest_35),
+                  query(iface),
+                  $OnClientRequest_36
+                ) ||
+                  equals(termAt(iface, xlog, committed), term, $OnClientRequest_37))) {
+                // if (IsRead(m.mcmd) /\ ~isFirst /\ (m.mcmd.type = Query \/ TermAt(xlog...  (macro OnClientRequest)
                 // reads := Append(reads, m)
-                reads = append(reads, m, $OnClientRequest_35);
+                reads = append(reads, m, $OnClientRequest_38);
               } else {
                 // if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, xsm))
                 const isFull = iface.readAt(frame.isFull, srvId);
                 if (isFull === undefined) return BLOCKED;
-                if (asBoolean(isFull, $OnClientRequest_36) &&
+                if (asBoolean(isFull, $OnClientRequest_39) &&
                   needsRoom$lazy(
                     iface,
-                    fieldOf(m, 'mcmd', $OnClientRequest_37),
-                    lazy(() => fieldOf(m, 'msource', $OnClientRequest_38)),
+                    fieldOf(m, 'mcmd', $OnClientRequest_40),
+                    lazy(() => fieldOf(m, 'msource', $OnClientRequest_41)),
                     () => xsm
                   )) {
                   // if (ClusterOf(m) # Unknown \/ m.mcmd.session <= xsm.opened)
-                  if (notEquals(clusterOf(iface, m), unknown_(iface), $OnClientRequest_39) ||
+                  if (notEquals(clusterOf(iface, m), unknown_(iface), $OnClientRequest_42) ||
                     lessOrEqual(
-                      fieldOf(fieldOf(m, 'mcmd', $OnClientRequest_40), 'session', $OnClientRequest_41),
-                      fieldOf(xsm, 'opened', $OnClientRequest_42),
-                      $OnClientRequest_43
+                      fieldOf(fieldOf(m, 'mcmd', $OnClientRequest_43), 'session', $OnClientRequest_44),
+                      fieldOf(xsm, 'opened', $OnClientRequest_45),
+                      $OnClientRequest_46
                     )) {
                     // net[m.msource] := FailureResponse(m.mcmd, StoreFull, srvId, m.msource)
                     if (!iface.writeAt(
                       frame.net,
-                      fieldOf(m, 'msource', $OnClientRequest_44),
+                      fieldOf(m, 'msource', $OnClientRequest_47),
                       failureResponse(
                         iface,
-                        fieldOf(m, 'mcmd', $OnClientRequest_45),
+                        fieldOf(m, 'mcmd', $OnClientRequest_48),
                         storeFull(iface),
                         srvId,
-                        fieldOf(m, 'msource', $OnClientRequest_46)
+                        fieldOf(m, 'msource', $OnClientRequest_49)
                       )
                     ))
                       return BLOCKED;
                   }
                 } else if (isFirst() ||
-                  (isKeyed(iface, fieldOf(m, 'mcmd', $OnClientRequest_47)) && !hasReceipts(iface, xsm))) {
+                  (isKeyed(iface, fieldOf(m, 'mcmd', $OnClientRequest_50)) && !hasReceipts(iface, xsm))) {
                   // if (isFirst \/ (IsKeyed(m.mcmd) /\ ~HasReceipts(xsm)))
                   // with (isUpToDate = TermAt(xlog, commitIndex[srvId]) = term,  (macro AppendAtLevel)
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
@@ -17791,41 +19600,57 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     ))
                       return BLOCKED;
                   }
-                } else if (!isLong(iface, fieldOf(m, 'mcmd', $OnClientRequest_48)) ||
+                } else if (!isLong(iface, fieldOf(m, 'mcmd', $OnClientRequest_51)) ||
                   !isPending(iface, m, xlog, committed, term)) {
                   // if (~IsLong(m.mcmd) \/ ~IsPending(m, xlog, committed, term))  (macro OnClientRequest)
                   // with (entry = [term |-> term, client |-> m.msource, cmd |-> m.mcmd],  (macro AppendCommand)
-                  const entry = lazy(
-                    () => record$e858(
-                      /* term: */ term,
-                      /* client: */ fieldOf(m, 'msource', $AppendCommand_1),
-                      /* cmd: */ fieldOf(m, 'mcmd', $AppendCommand_2)
-                    )
-                  );
-                  const matched = iface.readAt(frame.matchIndex, srvId);
-                  if (matched === undefined) return BLOCKED;
-                  const isOnlyVoter = lazy(
-                    () => equals(
-                      cardinality(fieldOf(config, 'voters', $AppendCommand_3), $AppendCommand_4),
-                      1,
-                      $AppendCommand_5
-                    )
-                  );
-                  // log[srvId] := AppendToLog(xlog, entry)
-                  if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry))) return BLOCKED;
-                  // if (\E j \in 1..Len(matched) : matched[j] = LastIndex(xlog) /\ (j # s...
-                  if (exists(
-                    interval(1, len(matched, $AppendCommand_6), $AppendCommand_7),
-                    (j) => equals(
-                      applyFunction(matched, j, $AppendCommand_8),
-                      lastIndex(iface, xlog),
-                      $AppendCommand_9
+                  {
+                    const entry = lazy(
+                      () => record$e858(
+                        /* term: */ term,
+                        /* client: */ fieldOf(m, 'msource', $AppendCommand_1),
+                        /* cmd: */ fieldOf(m, 'mcmd', $AppendCommand_2)
+                      )
+                    );
+                    const matched = iface.readAt(frame.matchIndex, srvId);
+                    if (matched === undefined) return BLOCKED;
+                    const isOnlyVoter = lazy(
+                      () => equals(
+                        cardinality(fieldOf(config, 'voters', $AppendCommand_3), $AppendCommand_4),
+                        1,
+                        $AppendCommand_5
+                      )
+                    );
+                    // log[srvId] := AppendToLog(xlog, entry)
+                    if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry)))
+                      return BLOCKED;
+                    // if (\E j \in 1..Len(matched) : matched[j] = LastIndex(xlog) /\ (j # s...
+                    if (exists(
+                      interval(1, len(matched, $AppendCommand_6), $AppendCommand_7),
+                      (j) => equals(
+                        applyFunction(matched, j, $AppendCommand_8),
+                        lastIndex(iface, xlog),
+                        $AppendCommand_9
+                      ) &&
+                        (notEquals(j, srvId, $AppendCommand_10) || isOnlyVoter()),
+                      $AppendCommand_11
+                    )) {
+                      // appendEntriesCh[srvId] := FALSE
+                      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                    }
+                  }
+                  // if (seen # <<>> /\ xlog.index <= seen[1] /\ IsLong(m.mcmd)) { trail :...  (macro OnClientRequest)
+                  if (notEquals(seen, emptyTuple, $OnClientRequest_52) &&
+                    lessOrEqual(
+                      fieldOf(xlog, 'index', $OnClientRequest_53),
+                      applyFunction(seen, 1, $OnClientRequest_54),
+                      $OnClientRequest_55
                     ) &&
-                      (notEquals(j, srvId, $AppendCommand_10) || isOnlyVoter()),
-                    $AppendCommand_11
-                  )) {
-                    // appendEntriesCh[srvId] := FALSE
-                    if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                    isLong(iface, fieldOf(m, 'mcmd', $OnClientRequest_56))) {
+                    // trail := log[srvId]
+                    const log = iface.readAt(frame.log, srvId);
+                    if (log === undefined) return BLOCKED;
+                    trail = log;
                   }
                 }
               }
@@ -17923,42 +19748,53 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written))) return BLOCKED;
                   }
                 }
-                // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)} \cup {asked[...
-                const reads_2 = reads;
-                const asked_2 = asked;
-                const watchers_2 = watchers;
-                waiting = union(
-                  union(
-                    union(
-                      waiting,
-                      setMap(
-                        interval(1, len(reads_2, $UpdateTerm_5), $UpdateTerm_6),
-                        (k) => applyFunction(reads_2, k, $UpdateTerm_7),
-                        $UpdateTerm_8
-                      ),
-                      $UpdateTerm_9
-                    ),
+                // with (pending = reads \o asked \o backlog) { waiting := waiting \cup ...  (macro ReleaseClients)
+                {
+                  const pending = concat(concat(reads, asked, $ReleaseClients_1), backlog, $ReleaseClients_2);
+                  // waiting := waiting \cup {pending[k] : k \in 1..Len(pending)}
+                  waiting = union(
+                    waiting,
                     setMap(
-                      interval(1, len(asked_2, $UpdateTerm_10), $UpdateTerm_11),
-                      (k) => applyFunction(asked_2, k, $UpdateTerm_12),
-                      $UpdateTerm_13
+                      interval(1, len(pending, $ReleaseClients_3), $ReleaseClients_4),
+                      (k) => applyFunction(pending, k, $ReleaseClients_5),
+                      $ReleaseClients_6
                     ),
-                    $UpdateTerm_14
-                  ),
-                  setMap(
-                    domain(watchers_2, $UpdateTerm_15),
-                    (c) => applyFunction(watchers_2, c, $UpdateTerm_16),
-                    $UpdateTerm_17
-                  ),
-                  $UpdateTerm_18
+                    $ReleaseClients_7
+                  );
+                }
+                // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                due = concat(
+                  due,
+                  requestsOf(iface, watchers, domain(watchers, $ReleaseClients_8), watched),
+                  $Release_1
                 );
+                // watchers := WithoutKeys(watchers, clients)
+                watchers = withoutKeys(iface, watchers, domain(watchers, $ReleaseClients_8));
+                // owed := owed \o Unanswered(log[srvId], commitIndex[srvId], currentTer...  (macro ReleaseClients)
+                const log = iface.readAt(frame.log, srvId);
+                if (log === undefined) return BLOCKED;
+                const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                if (commitIndex === undefined) return BLOCKED;
+                const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+                if (currentTerm_2 === undefined) return BLOCKED;
+                owed = concat(owed, unanswered(iface, log, commitIndex, currentTerm_2), $ReleaseClients_9);
                 // reads := <<>>
                 reads = emptyTuple;
                 // asked := <<>>
                 asked = emptyTuple;
-                // watchers := <<>>
-                watchers = emptyTuple;
-                // transfers[srvId] := <<>>
+                // backlog := <<>>
+                backlog = emptyTuple;
+                // seen := <<>>
+                seen = emptyTuple;
+                // trail := EmptyLog
+                trail = emptyLog(iface);
+                // past := NoPast
+                past = noPast(iface);
+                // sweeps := <<>>
+                sweeps = emptyTuple;
+                // quiet := <<>>
+                quiet = emptyTuple;
+                // transfers[srvId] := <<>>  (macro UpdateTerm)
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
                 // if (Debug) { print x; }  (macro debug)
                 if (asBoolean(debug(iface), $debug_1)) {
@@ -19403,17 +21239,27 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       frame.watchers = watchers;
       frame.watched = watched;
       frame.due = due;
+      frame.seen = seen;
+      frame.trail = trail;
+      frame.past = past;
+      frame.sweeps = sweeps;
+      frame.quiet = quiet;
+      frame.backlog = backlog;
+      frame.beforeBacklog = beforeBacklog;
+      frame.beforeDue = beforeDue;
+      frame.owed = owed;
       frame.successor = successor;
       frame.incoming = incoming;
       return label$AServer_serverLoop;
     }
     case 1: {
-      // await waiting # {}  (macro Redirect)
-      if (!notEquals(waiting, emptySet, $Redirect_1)) return BLOCKED;
-      // with (config = members[srvId], hint \in LeaderHints(srvId, leader[srv...
-      const config = iface.readAt(frame.members, srvId);
-      if (config === undefined) return BLOCKED;
-      {
+      // if (owed = <<>>) { Redirect(); } else either { Settle(); } or { Redir...
+      if (equals(owed, emptyTuple, $serverLoop_7)) {
+        // await waiting # {}  (macro Redirect)
+        if (!notEquals(waiting, emptySet, $Redirect_1)) return BLOCKED;
+        // with (config = members[srvId], hint \in LeaderHints(srvId, leader[srv...
+        const config = iface.readAt(frame.members, srvId);
+        if (config === undefined) return BLOCKED;
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = iface.choices.recall() ?? iface.choices.keep(
@@ -19445,22 +21291,126 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
+      } else {
+        // either { Settle(); } or { Redirect(); }
+        switch (iface.choose(6, 2)) {
+          case 0: {
+            // await TermAt(log[srvId], commitIndex[srvId]) > Head(owed).term  (macro Settle)
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            const commitIndex = iface.readAt(frame.commitIndex, srvId);
+            if (commitIndex === undefined) return BLOCKED;
+            if (!greaterThan(
+              termAt(iface, log, commitIndex),
+              fieldOf(head(owed, $Settle_1), 'term', $Settle_2),
+              $Settle_3
+            ))
+              return BLOCKED;
+            // with (entry = Head(owed), xsm = sm[srvId])
+            const owed_2 = owed;
+            const entry = lazy(() => head(owed_2, $Settle_4));
+            const xsm = iface.readAt(frame.sm, srvId);
+            if (xsm === undefined) return BLOCKED;
+            // owed := Tail(owed)
+            owed = tail(owed, $Settle_5);
+            // if (IsWithoutEffect(entry, xsm))
+            if (isWithoutEffect(iface, entry(), xsm)) {
+              // waiting := waiting \cup {[mcmd |-> entry.cmd, msource |-> entry.clien...
+              waiting = unionWith(
+                waiting,
+                record$00fb(
+                  /* mcmd: */ fieldOf(entry(), 'cmd', $Settle_6),
+                  /* msource: */ fieldOf(entry(), 'client', $Settle_7),
+                  /* mdest: */ srvId
+                ),
+                $Settle_8
+              );
+            } else if (notEquals(
+              fieldOf(fieldOf(entry(), 'cmd', $Settle_9), 'type', $Settle_10),
+              changeServer(iface),
+              $Settle_11
+            )) {
+              // if (entry.cmd.type # ChangeServer) with (answer = AppliedResponse(ent...
+              // with (answer = AppliedResponse(entry, xsm, {}, srvId))
+              const answer_2 = appliedResponse(iface, entry(), xsm, emptySet, srvId);
+              // if (answer # <<>> /\ answer[1].msuccess) { net[entry.client] := answe...
+              if (notEquals(answer_2, emptyTuple, $Settle_12) &&
+                asBoolean(fieldOf(applyFunction(answer_2, 1, $Settle_13), 'msuccess', $Settle_14), $Settle_14)) {
+                // net[entry.client] := answer[1]
+                if (!iface.writeAt(
+                  frame.net,
+                  fieldOf(entry(), 'client', $Settle_15),
+                  applyFunction(answer_2, 1, $Settle_16)
+                ))
+                  return BLOCKED;
+              }
+            }
+            break;
+          }
+          default: {
+            // await waiting # {}  (macro Redirect)
+            if (!notEquals(waiting, emptySet, $Redirect_1)) return BLOCKED;
+            // with (config = members[srvId], hint \in LeaderHints(srvId, leader[srv...
+            const config = iface.readAt(frame.members, srvId);
+            if (config === undefined) return BLOCKED;
+            const leader_2 = iface.readAt(frame.leader, srvId);
+            if (leader_2 === undefined) return BLOCKED;
+            const hint_set = iface.choices.recall() ?? iface.choices.keep(
+              leaderHints(iface, srvId, leader_2, config)
+            );
+            const hint_count = elementCount(hint_set, $Redirect_2);
+            if (hint_count === 0) return BLOCKED;
+            const hint = elementAt(hint_set, iface.choose(7, hint_count), $Redirect_2);
+            // if (hint # srvId) { await ~fd[hint]; } else { await ~isHandingOver[sr...
+            if (notEquals(hint, srvId, $Redirect_3)) {
+              // await ~fd[hint]
+              const fd = iface.readAt(frame.fd, hint);
+              if (fd === undefined) return BLOCKED;
+              if (!!asBoolean(fd, $Redirect_4)) return BLOCKED;
+            } else {
+              // await ~isHandingOver[srvId]
+              const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+              if (isHandingOver === undefined) return BLOCKED;
+              if (!!asBoolean(isHandingOver, $Redirect_5)) return BLOCKED;
+            }
+            // with (request = CHOOSE r \in waiting : TRUE)
+            const request = choose(waiting, () => true, $Redirect_6);
+            // waiting := waiting \ {request}
+            waiting = differenceWith(waiting, request, $Redirect_7);
+            // net[request.msource] := Redirection(request, hint, config)
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(request, 'msource', $Redirect_8),
+              redirection(iface, request, hint, config)
+            ))
+              return BLOCKED;
+          }
+        }
       }
       frame.waiting = waiting;
+      frame.owed = owed;
       return label$AServer_serverLoop;
     }
     case 2: {
       // if (asked = <<>>)
-      if (equals(asked, emptyTuple, $serverLoop_3)) {
+      if (equals(asked, emptyTuple, $serverLoop_8)) {
         // await reads # <<>>
-        if (!notEquals(reads, emptyTuple, $serverLoop_4)) return BLOCKED;
+        if (!notEquals(reads, emptyTuple, $serverLoop_9)) return BLOCKED;
+        // await TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+        if (commitIndex === undefined) return BLOCKED;
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (!equals(termAt(iface, log, commitIndex), currentTerm, $serverLoop_10)) return BLOCKED;
         // with (arrived = netLen[srvId]) { await arrived = 0 \/ Len(reads) >= M...
         const arrived = iface.readAt(frame.netLen, srvId);
         if (arrived === undefined) return BLOCKED;
         {
           // await arrived = 0 \/ Len(reads) >= MaxAppendEntries
-          if (!(equals(arrived, 0, $serverLoop_5) ||
-            greaterOrEqual(len(reads, $serverLoop_6), maxAppendEntries(iface), $serverLoop_7)))
+          if (!(equals(arrived, 0, $serverLoop_11) ||
+            greaterOrEqual(len(reads, $serverLoop_12), maxAppendEntries(iface), $serverLoop_13)))
             return BLOCKED;
         }
         // asked := reads
@@ -19468,21 +21418,21 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         // reads := <<>>
         reads = emptyTuple;
         // round := round + 1
-        round = add(round, 1, $serverLoop_8);
+        round = add(round, 1, $serverLoop_14);
         // confirmed := {srvId}
-        confirmed = makeSet([srvId], $serverLoop_9);
+        confirmed = makeSet([srvId], $serverLoop_15);
         // if (unasked # {}) { askTimeout := LeaderTimeoutReset; }
-        if (notEquals(unasked, emptySet, $serverLoop_10)) {
+        if (notEquals(unasked, emptySet, $serverLoop_16)) {
           // askTimeout := LeaderTimeoutReset
           if (!iface.write(frame.askTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
         // await unasked # {}
-        if (!notEquals(unasked, emptySet, $serverLoop_11)) return BLOCKED;
+        if (!notEquals(unasked, emptySet, $serverLoop_17)) return BLOCKED;
         // await askTimeout
         const askTimeout = iface.read(frame.askTimeout);
         if (askTimeout === undefined) return BLOCKED;
-        if (!asBoolean(askTimeout, $serverLoop_12)) return BLOCKED;
+        if (!asBoolean(askTimeout, $serverLoop_18)) return BLOCKED;
         // unasked := {}
         unasked = emptySet;
       }
@@ -19552,72 +21502,356 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       frame.idx = idx;
       return label$AServer_serverLoop;
     }
-    default: {
-      // if (due # {}) with (request = CHOOSE r \in due : TRUE)  (macro ServeWatchers)
-      if (notEquals(due, emptySet, $ServeWatchers_1)) {
-        // with (request = CHOOSE r \in due : TRUE)
-        const due_2 = due;
-        const request = lazy(() => choose(due_2, () => true, $ServeWatchers_2));
-        // net[request.msource] := ReadResponse(request.mcmd, sm[srvId], {}, srv...
-        const sm = iface.readAt(frame.sm, srvId);
-        if (sm === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.net,
-          fieldOf(request(), 'msource', $ServeWatchers_3),
-          readResponse(
-            iface,
-            fieldOf(request(), 'mcmd', $ServeWatchers_4),
-            sm,
-            emptySet,
-            srvId,
-            fieldOf(request(), 'msource', $ServeWatchers_5)
-          )
-        ))
-          return BLOCKED;
-        // due := due \ {request}
-        due = differenceWith(due, request(), $ServeWatchers_6);
+    case 5: {
+      // await seen # <<>> \/ due # <<>>  (macro ServeWatchers)
+      if (!(notEquals(seen, emptyTuple, $ServeWatchers_1) || notEquals(due, emptyTuple, $ServeWatchers_2)))
+        return BLOCKED;
+      // if (DOMAIN watchers # {} /\ isHandingOver[srvId]) { Release(DOMAIN wa...
+      const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+      if (isHandingOver === undefined) return BLOCKED;
+      if (notEquals(domain(watchers, $ServeWatchers_3), emptySet, $ServeWatchers_4) &&
+        asBoolean(isHandingOver, $ServeWatchers_5)) {
+        // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+        due = concat(
+          due,
+          requestsOf(iface, watchers, domain(watchers, $ServeWatchers_6), watched),
+          $Release_1
+        );
+        // watchers := WithoutKeys(watchers, clients)
+        watchers = withoutKeys(iface, watchers, domain(watchers, $ServeWatchers_6));
       } else {
-        // await DOMAIN watchers # {}
-        if (!notEquals(domain(watchers, $ServeWatchers_7), emptySet, $ServeWatchers_8)) return BLOCKED;
-        // with (xsm = sm[srvId])
-        const xsm = iface.readAt(frame.sm, srvId);
-        if (xsm === undefined) return BLOCKED;
-        // await xsm.revision > watched
-        if (!greaterThan(fieldOf(xsm, 'revision', $ServeWatchers_9), watched, $ServeWatchers_10))
-          return BLOCKED;
-        // with (woken = DueWatchers(watchers, watched, xsm)) { if (woken # {}) ...
-        {
-          const woken = dueWatchers(iface, watchers, watched, xsm);
-          // if (woken # {}) { Release(woken); }
-          if (notEquals(woken, emptySet, $ServeWatchers_11)) {
-            // due := due \cup {QuietUpTo(watchers[c], watched) : c \in clients}  (macro Release)
-            const watchers_2 = watchers;
-            const watched_2 = watched;
-            due = union(
-              due,
-              setMap(
-                woken,
-                (c) => quietUpTo(iface, applyFunction(watchers_2, c, $Release_1), watched_2),
-                $Release_2
+        // either { Observe(); } or { AnswerWatcher(); }  (macro ServeWatchers)
+        switch (iface.choose(8, 2)) {
+          case 0: {
+            // await seen # <<>>  (macro Observe)
+            if (!notEquals(seen, emptyTuple, $Observe_1)) return BLOCKED;
+            // with (committed = commitIndex[srvId], index = seen[1] + 1, before = s...
+            const committed = iface.readAt(frame.commitIndex, srvId);
+            if (committed === undefined) return BLOCKED;
+            const index = add(applyFunction(seen, 1, $Observe_2), 1, $Observe_3);
+            const seen_2 = seen;
+            const before = lazy(() => applyFunction(seen_2, 2, $Observe_4));
+            // await committed >= index
+            if (!greaterOrEqual(committed, index, $Observe_5)) return BLOCKED;
+            // with (xsm = sm[srvId], isSwept = IsSwept(before, xsm))
+            const xsm = iface.readAt(frame.sm, srvId);
+            if (xsm === undefined) return BLOCKED;
+            const isSwept_2 = isSwept(iface, before(), xsm);
+            // if (isSwept) with (xlog = log[srvId]) { if (xlog.index < index) { tra...
+            if (isSwept_2) {
+              // with (xlog = log[srvId]) { if (xlog.index < index) { trail := xlog; }; }
+              const xlog = iface.readAt(frame.log, srvId);
+              if (xlog === undefined) return BLOCKED;
+              // if (xlog.index < index) { trail := xlog; }
+              if (lessThan(fieldOf(xlog, 'index', $Observe_6), index, $Observe_7)) {
+                // trail := xlog
+                trail = xlog;
+              }
+            }
+            // if (~isSwept \/ LastIndex(trail) < index)
+            if (!isSwept_2 || lessThan(lastIndex(iface, trail), index, $Observe_8)) {
+              // if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, w...  (macro Advance)
+              if (notEquals(domain(watchers, $Advance_1), emptySet, $Advance_2) ||
+                notEquals(domain(quiet, $Advance_3), emptySet, $Advance_4)) {
+                // with (news = latest, woken = Touched(watchers, news, xsm))
+                const news = lazy(() => newsSince(iface, watched, xsm));
+                const woken = touched$lazy(iface, watchers, news, () => xsm);
+                // if (woken # {}) { Release(woken); }
+                if (notEquals(woken, emptySet, $Advance_5)) {
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_1);
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, woken);
+                }
+                // quiet := StillQuiet(quiet, news, xsm)  (macro Advance)
+                quiet = stillQuiet$lazy(iface, quiet, news, () => xsm);
+              }
+              // seen := <<index, xsm>>
+              seen = makeTuple(committed, xsm);
+              // watched := xsm.revision
+              watched = fieldOf(xsm, 'revision', $Advance_6);
+              // with (late = Lagging(watchers, xsm))
+              {
+                const late = lagging(iface, watchers, xsm);
+                // if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late,...
+                if (notEquals(late, emptySet, $Advance_7)) {
+                  // quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm)
+                  quiet = withQuiet(iface, quiet, requestsOf(iface, watchers, late, 0), xsm);
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(due, requestsOf(iface, watchers, late, watched), $Release_1);
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, late);
+                }
+              }
+              // past := Aged(past, xsm)  (macro Advance)
+              past = aged(iface, past, xsm);
+              // sweeps := Recent(sweeps, xsm)
+              sweeps = recent(iface, sweeps, xsm);
+              // if (LastIndex(trail) <= index) { trail := EmptyLog; }
+              if (lessOrEqual(lastIndex(iface, trail), committed, $Advance_8)) {
+                // trail := EmptyLog
+                trail = emptyLog(iface);
+              }
+            } else {
+              // with (entry = EntryAt(trail, index), after = IF index = committed THE...  (macro Observe)
+              const trail_2 = trail;
+              const entry = lazy(() => entryAt(iface, trail_2, index));
+              const after = equals(index, committed, $Observe_9) ? xsm : afterEntry(iface, entry(), before());
+              const isSweep = isSwept(iface, before(), after);
+              const watched_2 = watched;
+              const found_2 = lazy(
+                () => isSweep
+                  ? newsOf(iface, fieldOf(entry(), 'cmd', $Observe_10), before(), after)
+                  : newsSince(iface, watched_2, after)
+              );
+              // if (isSweep) { sweeps := WithSweep(sweeps, found, before, after); }
+              if (isSweep) {
+                // sweeps := WithSweep(sweeps, found, before, after)
+                sweeps = withSweep(iface, sweeps, found_2(), before(), after);
+              }
+              // if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, w...  (macro Advance)
+              if (notEquals(domain(watchers, $Advance_1), emptySet, $Advance_2) ||
+                notEquals(domain(quiet, $Advance_3), emptySet, $Advance_4)) {
+                // with (news = latest, woken = Touched(watchers, news, xsm))
+                const news = lazy(() => found_2());
+                const woken = touched$lazy(iface, watchers, news, () => after);
+                // if (woken # {}) { Release(woken); }
+                if (notEquals(woken, emptySet, $Advance_5)) {
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_1);
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, woken);
+                }
+                // quiet := StillQuiet(quiet, news, xsm)  (macro Advance)
+                quiet = stillQuiet$lazy(iface, quiet, news, () => after);
+              }
+              // seen := <<index, xsm>>
+              seen = makeTuple(index, after);
+              // watched := xsm.revision
+              watched = fieldOf(after, 'revision', $Advance_6);
+              // with (late = Lagging(watchers, xsm))
+              {
+                const late = lagging(iface, watchers, after);
+                // if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late,...
+                if (notEquals(late, emptySet, $Advance_7)) {
+                  // quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm)
+                  quiet = withQuiet(iface, quiet, requestsOf(iface, watchers, late, 0), after);
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(due, requestsOf(iface, watchers, late, watched), $Release_1);
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, late);
+                }
+              }
+              // past := Aged(past, xsm)  (macro Advance)
+              past = aged(iface, past, after);
+              // sweeps := Recent(sweeps, xsm)
+              sweeps = recent(iface, sweeps, after);
+              // if (LastIndex(trail) <= index) { trail := EmptyLog; }
+              if (lessOrEqual(lastIndex(iface, trail), index, $Advance_8)) {
+                // trail := EmptyLog
+                trail = emptyLog(iface);
+              }
+            }
+            break;
+          }
+          default: {
+            // await due # <<>>  (macro AnswerWatcher)
+            if (!notEquals(due, emptyTuple, $AnswerWatcher_1)) return BLOCKED;
+            // with (request = Head(due), xsm = sm[srvId],
+            const due_2 = due;
+            const request = lazy(() => head(due_2, $AnswerWatcher_2));
+            const xsm = iface.readAt(frame.sm, srvId);
+            if (xsm === undefined) return BLOCKED;
+            const cmd = fieldOf(
+              quietUpTo$lazy(
+                iface,
+                request(),
+                lazy(() => isQuiet(iface, fieldOf(request(), 'mcmd', $AnswerWatcher_3), quiet) ? watched : -1)
               ),
-              $Release_3
+              'mcmd',
+              $AnswerWatcher_4
             );
-            // watchers := [c \in DOMAIN watchers \ clients |-> watchers[c]]
-            const watchers_3 = watchers;
-            watchers = makeRestriction(
-              difference(domain(watchers_3, $Release_4), woken, $Release_5),
-              () => watchers_3,
-              (c) => applyFunction(watchers_3, c, $Release_6),
-              $Release_7
+            const question = lazy(
+              () => makeTuple(
+                fieldOf(cmd, 'key', $AnswerWatcher_5),
+                fieldOf(cmd, 'end', $AnswerWatcher_6),
+                fieldOf(cmd, 'start', $AnswerWatcher_7),
+                fieldOf(cmd, 'value', $AnswerWatcher_8)
+              )
             );
+            // if (IsFar(cmd, xsm)) { AwaitTurn(beforeDue, xsm); }
+            if (isFar(iface, cmd, xsm)) {
+              // await seen # <<>> => ~IsSwept(seen[2], xsm)  (macro AwaitTurn)
+              if (!(!notEquals(seen, emptyTuple, $AwaitTurn_1) ||
+                !isSwept(iface, applyFunction(seen, 2, $AwaitTurn_2), xsm)))
+                return BLOCKED;
+              // with (arrived = netLen[srvId]) { await arrived = 0 \/ overtaken >= Ma...
+              const arrived = iface.readAt(frame.netLen, srvId);
+              if (arrived === undefined) return BLOCKED;
+              {
+                // await arrived = 0 \/ overtaken >= MaxAppendEntries
+                if (!(equals(arrived, 0, $AwaitTurn_3) ||
+                  greaterOrEqual(beforeDue, maxAppendEntries(iface), $AwaitTurn_4)))
+                  return BLOCKED;
+              }
+              // overtaken := 0
+              beforeDue = 0;
+            }
+            // with (result = IF shared # <<>> /\ shared[1] = question THEN shared[2...  (macro AnswerWatcher)
+            const shared_2 = shared;
+            const result = lazy(
+              () => notEquals(shared_2, emptyTuple, $AnswerWatcher_9) &&
+                equals(applyFunction(shared_2, 1, $AnswerWatcher_10), question(), $AnswerWatcher_11)
+                ? applyFunction(shared_2, 2, $AnswerWatcher_12)
+                : resultAcross(iface, sweeps, cmd, xsm)
+            );
+            // net[request.msource] := ResultsResponse(cmd, <<result>>, srvId, reque...
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(request(), 'msource', $AnswerWatcher_13),
+              resultsResponse$lazy(
+                iface,
+                cmd,
+                lazy(() => makeTuple(result())),
+                srvId,
+                fieldOf(request(), 'msource', $AnswerWatcher_14)
+              )
+            ))
+              return BLOCKED;
+            // due := Tail(due)
+            due = tail(due, $AnswerWatcher_15);
+            // shared := IF due # <<>> /\ result.revision >= cmd.start THEN <<questi...
+            shared = notEquals(due, emptyTuple, $AnswerWatcher_16) &&
+              greaterOrEqual(
+                fieldOf(result(), 'revision', $AnswerWatcher_17),
+                fieldOf(cmd, 'start', $AnswerWatcher_18),
+                $AnswerWatcher_19
+              )
+              ? makeTuple(question(), result())
+              : emptyTuple;
+            // if (due = <<>>) { beforeDue := 0; }
+            if (equals(due, emptyTuple, $AnswerWatcher_20)) {
+              // beforeDue := 0
+              beforeDue = 0;
+            }
           }
         }
-        // watched := xsm.revision  (macro ServeWatchers)
-        watched = fieldOf(xsm, 'revision', $ServeWatchers_12);
       }
       frame.watchers = watchers;
       frame.watched = watched;
       frame.due = due;
+      frame.shared = shared;
+      frame.seen = seen;
+      frame.trail = trail;
+      frame.past = past;
+      frame.sweeps = sweeps;
+      frame.quiet = quiet;
+      frame.beforeDue = beforeDue;
+      return label$AServer_serverLoop;
+    }
+    default: {
+      // await backlog # <<>>  (macro ServeBacklog)
+      if (!notEquals(backlog, emptyTuple, $ServeBacklog_1)) return BLOCKED;
+      // with (request = Head(backlog), cmd = request.mcmd, from = request.mso...
+      {
+        const backlog_2 = backlog;
+        const request = lazy(() => head(backlog_2, $ServeBacklog_2));
+        const cmd = lazy(() => fieldOf(request(), 'mcmd', $ServeBacklog_3));
+        const from_ = lazy(() => fieldOf(request(), 'msource', $ServeBacklog_4));
+        const xsm = iface.readAt(frame.sm, srvId);
+        if (xsm === undefined) return BLOCKED;
+        // await seen # <<>> => ~IsSwept(seen[2], xsm)  (macro AwaitTurn)
+        if (!(!notEquals(seen, emptyTuple, $AwaitTurn_1) ||
+          !isSwept(iface, applyFunction(seen, 2, $AwaitTurn_2), xsm)))
+          return BLOCKED;
+        // with (arrived = netLen[srvId]) { await arrived = 0 \/ overtaken >= Ma...
+        const arrived = iface.readAt(frame.netLen, srvId);
+        if (arrived === undefined) return BLOCKED;
+        {
+          // await arrived = 0 \/ overtaken >= MaxAppendEntries
+          if (!(equals(arrived, 0, $AwaitTurn_3) ||
+            greaterOrEqual(beforeBacklog, maxAppendEntries(iface), $AwaitTurn_4)))
+            return BLOCKED;
+        }
+        // overtaken := 0
+        beforeBacklog = 0;
+        // backlog := Tail(backlog)  (macro ServeBacklog)
+        backlog = tail(backlog, $ServeBacklog_5);
+        // if (cmd.type # Query)
+        if (notEquals(fieldOf(cmd(), 'type', $ServeBacklog_6), query(iface), $ServeBacklog_7)) {
+          // net[from] := ReadResponse(cmd, xsm, smDomain[srvId], srvId, from)
+          const smDomain = iface.readAt(frame.smDomain, srvId);
+          if (smDomain === undefined) return BLOCKED;
+          if (!iface.writeAt(frame.net, from_(), readResponse(iface, cmd(), xsm, smDomain, srvId, from_())))
+            return BLOCKED;
+        } else {
+          // if (seen = <<>>)  (macro StartObserving)
+          if (equals(seen, emptyTuple, $StartObserving_1)) {
+            // seen := <<commitIndex[srvId], xsm>>
+            const commitIndex = iface.readAt(frame.commitIndex, srvId);
+            if (commitIndex === undefined) return BLOCKED;
+            seen = makeTuple(commitIndex, xsm);
+            // watched := xsm.revision
+            watched = fieldOf(xsm, 'revision', $StartObserving_2);
+            // past := [NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.histor...
+            past = except(
+              except(
+                noPast(iface),
+                'revision',
+                () => fieldOf(xsm, 'revision', $StartObserving_3),
+                $StartObserving_4
+              ),
+              'size',
+              () => fieldOf(fieldOf(xsm, 'history', $StartObserving_5), 'size', $StartObserving_6),
+              $StartObserving_4
+            );
+          }
+          // with (known = WithPast(xsm, past), distant = Unindexed(cmd.ops, known...  (macro ServeBacklog)
+          const past_2 = past;
+          const known = lazy(() => withPast(iface, xsm, past_2));
+          const distant = unindexed$lazy(iface, fieldOf(cmd(), 'ops', $ServeBacklog_8), known);
+          // if (distant # {})
+          if (notEquals(distant, emptySet, $ServeBacklog_9)) {
+            // past := Indexed(known, KeyAt(distant, Cardinality(distant)))
+            past = indexed$lazy(
+              iface,
+              known(),
+              lazy(() => keyAt(iface, distant, cardinality(distant, $ServeBacklog_10)))
+            );
+            // backlog := Append(backlog, request)
+            backlog = append(backlog, request(), $ServeBacklog_11);
+          } else {
+            // with (results = ExecutedAll(cmd.ops, known)[2])
+            const results = lazy(
+              () => applyFunction(
+                executedAll(iface, fieldOf(cmd(), 'ops', $ServeBacklog_12), known()),
+                2,
+                $ServeBacklog_13
+              )
+            );
+            // net[from] := ResultsResponse(cmd, results, srvId, from)
+            if (!iface.writeAt(
+              frame.net,
+              from_(),
+              resultsResponse$lazy(iface, cmd(), results, srvId, from_())
+            ))
+              return BLOCKED;
+            // past := AfterPages(known, cmd.ops, results, Len(results))
+            past = afterPages$lazy(
+              iface,
+              known(),
+              lazy(() => fieldOf(cmd(), 'ops', $ServeBacklog_14)),
+              results,
+              len(results(), $ServeBacklog_15)
+            );
+          }
+        }
+      }
+      frame.watched = watched;
+      frame.seen = seen;
+      frame.past = past;
+      frame.backlog = backlog;
+      frame.beforeBacklog = beforeBacklog;
       return label$AServer_serverLoop;
     }
   }
@@ -19695,6 +21929,7 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
+  let backlog = frame.backlog;
   // while (asked # <<>>)
   if (notEquals(asked, emptyTuple, $answerLoop_1)) {
     // if (ExploreFail) { await netEnabled[srvId]; }  (macro StopIfCrashed)
@@ -19704,31 +21939,32 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $StopIfCrashed_2)) return BLOCKED;
     }
-    // with (request = Head(asked))
+    // with (request = Head(asked), response = QuickResponse(request, sm[srv...
     {
       const request = lazy(() => head(asked, $answerLoop_2));
-      // net[request.msource] := ReadResponse(request.mcmd, sm[srvId], smDomai...
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      if (!iface.writeAt(
-        frame.net,
-        fieldOf(request(), 'msource', $answerLoop_3),
-        readResponse(
-          iface,
-          fieldOf(request(), 'mcmd', $answerLoop_4),
-          sm,
-          smDomain,
-          srvId,
-          fieldOf(request(), 'msource', $answerLoop_5)
-        )
-      ))
-        return BLOCKED;
+      const response = quickResponse(iface, request(), sm, smDomain);
+      // if (response # <<>>) { net[request.msource] := response[1]; } else { ...
+      if (notEquals(response, emptyTuple, $answerLoop_3)) {
+        // net[request.msource] := response[1]
+        if (!iface.writeAt(
+          frame.net,
+          fieldOf(request(), 'msource', $answerLoop_4),
+          applyFunction(response, 1, $answerLoop_5)
+        ))
+          return BLOCKED;
+      } else {
+        // backlog := Enqueued(backlog, request)
+        backlog = enqueued$lazy(iface, backlog, request);
+      }
     }
     // asked := Tail(asked)
     asked = tail(asked, $answerLoop_6);
     frame.asked = asked;
+    frame.backlog = backlog;
     return label$AServer_answerLoop;
   }
   return label$AServer_serverLoop;
@@ -20163,7 +22399,7 @@ export const AServerExpireLeases: MPCalArchetype = {
   ],
   jumpTable,
   procTable,
-  locals: ['term', 'timed', 'deadlines', 'resized'],
+  locals: ['term', 'timed', 'deadlines', 'ending', 'led', 'takeovers', 'resized'],
   newFrame: () => new AServerExpireLeasesFrame(),
   preAmble: AServerExpireLeases_preAmble,
 };
@@ -20471,6 +22707,16 @@ export const AServer: MPCalArchetype = {
     'watchers',
     'watched',
     'due',
+    'shared',
+    'seen',
+    'trail',
+    'past',
+    'sweeps',
+    'quiet',
+    'backlog',
+    'beforeBacklog',
+    'beforeDue',
+    'owed',
     'successor',
     'incoming'
   ],
@@ -20553,12 +22799,12 @@ const variable$currentTerm: MPCalVariable = {
 const variable$log: MPCalVariable = {
   variable: 'log', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => initialLogs(iface),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $ApplyCommitted_8)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $Observe_11)]
 };
 const variable$commitIndex: MPCalVariable = {
   variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => perServer(iface, 0),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $SetApplied_3)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $StartObserving_7)]
 };
 const variable$nextIndex: MPCalVariable = {
   variable: 'nextIndex', arity: 1, isShared: true, constants: ['NumServers'],
@@ -21379,6 +23625,15 @@ const $Without_1 = site('RaftBase.tla', line$.Without, 27, 'DOMAIN f');
 const $Without_2 = site('RaftBase.tla', line$.Without, 27, 'DOMAIN f \\ {key}');
 const $Without_3 = site('RaftBase.tla', line$.Without, 48, 'f[k]');
 const $Without_4 = site('RaftBase.tla', line$.Without, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $SumFrom_1 = site('RaftBase.tla', line$.SumFrom, 36, 'Len(numbers)');
+const $SumFrom_2 = site('RaftBase.tla', line$.SumFrom, 32, 'n > Len(numbers)');
+const $SumFrom_3 = site('RaftBase.tla', line$.SumFrom, 80, 'n + 1');
+const $SumFrom_4 = site('RaftBase.tla', line$.SumFrom, 93, 'numbers[n]');
+const $SumFrom_5 = site('RaftBase.tla', line$.SumFrom, 87, 'sum + numbers[n]');
+const $SumOver_1 = site('RaftBase.tla', line$.SumOver, 44, 'Len(items)');
+const $SumOver_2 = site('RaftBase.tla', line$.SumOver, 41, '1..Len(items)');
+const $SumOver_3 = site('RaftBase.tla', line$.SumOver, 62, 'items[n]');
+const $SumOver_4 = site('RaftBase.tla', line$.SumOver, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $Padded_1 = site('RaftBase.tla', line$.Padded, 46, 'Len(s)');
 const $Padded_2 = site('RaftBase.tla', line$.Padded, 32, '1..Greater(n, Len(s))');
 const $Padded_3 = site('RaftBase.tla', line$.Padded, 66, 'Len(s)');
@@ -21724,7 +23979,12 @@ const $Refusal_3 = site('RaftMembership.tla', line$.Refusal + 2, 11, 'address # 
 const $IsUpgraded_1 = site('RaftMembership.tla', line$.IsUpgraded, 44, 'versions.new');
 const $IsUpgraded_2 = site('RaftMembership.tla', line$.IsUpgraded, 33, 'server \\in versions.new');
 const $IsUpgraded_3 = site('RaftMembership.tla', line$.IsUpgraded, 60, 'server \\notin Founders');
-const $RoomFor_1 = site('RaftRevisions.tla', line$.RoomFor, 58, 'quota \\div 3');
+const $InOrder_1 = site('RaftRevisions.tla', line$.InOrder, 27, 'Cardinality(set)');
+const $InOrder_2 = site('RaftRevisions.tla', line$.InOrder, 24, '1..Cardinality(set)');
+const $InOrder_3 = site('RaftRevisions.tla', line$.InOrder, 17, '[n \\in 1..Cardinality(set) |-> KeyAt(set, n)]');
+const $RoomFor_1 = site('RaftRevisions.tla', line$.RoomFor, 22, 'quota < 0');
+const $RoomFor_2 = site('RaftRevisions.tla', line$.RoomFor, 37, '-quota');
+const $RoomFor_3 = site('RaftRevisions.tla', line$.RoomFor, 88, 'quota \\div 3');
 const $HasRevisions_1 = site('RaftRevisions.tla', line$.HasRevisions, 37, 'DOMAIN xsm');
 const $HasRevisions_2 = site('RaftRevisions.tla', line$.HasRevisions, 22, '"revision" \\in DOMAIN xsm');
 const $WithRevisions_1 = site('RaftRevisions.tla', line$.WithRevisions + 4, 61, 'xsm.data');
@@ -21759,35 +24019,48 @@ const $RowOf_4 = site('RaftRevisions.tla', line$.RowOf + 3, 17, 'before.value');
 const $RowOf_5 = site('RaftRevisions.tla', line$.RowOf + 3, 44, 'before.lease');
 const $RowOf_6 = site('RaftRevisions.tla', line$.RowOf + 3, 74, 'before.modified');
 const $RowOf_7 = site('RaftRevisions.tla', line$.RowOf + 3, 106, 'before.version');
+const $PairBefore_1 = site('RaftRevisions.tla', line$.PairBefore + 1, 6, 'row.oldVersion');
+const $PairBefore_2 = site('RaftRevisions.tla', line$.PairBefore + 1, 6, 'row.oldVersion = 0');
+const $PairBefore_3 = site('RaftRevisions.tla', line$.PairBefore + 2, 13, 'row.key');
+const $PairBefore_4 = site('RaftRevisions.tla', line$.PairBefore + 2, 22, 'row.oldValue');
+const $PairBefore_5 = site('RaftRevisions.tla', line$.PairBefore + 2, 36, 'row.created');
+const $PairBefore_6 = site('RaftRevisions.tla', line$.PairBefore + 2, 49, 'row.oldRevision');
+const $PairBefore_7 = site('RaftRevisions.tla', line$.PairBefore + 2, 66, 'row.oldVersion');
+const $PairBefore_8 = site('RaftRevisions.tla', line$.PairBefore + 2, 82, 'row.oldLease');
 const $ChangeOf_1 = site('RaftRevisions.tla', line$.ChangeOf + 1, 15, 'row.offset');
 const $ChangeOf_2 = site('RaftRevisions.tla', line$.ChangeOf + 1, 40, 'row.revision');
-const $ChangeOf_3 = site('RaftRevisions.tla', line$.ChangeOf + 2, 18, 'row.oldVersion');
-const $ChangeOf_4 = site('RaftRevisions.tla', line$.ChangeOf + 2, 18, 'row.oldVersion = 0');
-const $ChangeOf_5 = site('RaftRevisions.tla', line$.ChangeOf + 3, 25, 'row.key');
-const $ChangeOf_6 = site('RaftRevisions.tla', line$.ChangeOf + 3, 34, 'row.oldValue');
-const $ChangeOf_7 = site('RaftRevisions.tla', line$.ChangeOf + 3, 48, 'row.created');
-const $ChangeOf_8 = site('RaftRevisions.tla', line$.ChangeOf + 3, 61, 'row.oldRevision');
-const $ChangeOf_9 = site('RaftRevisions.tla', line$.ChangeOf + 3, 78, 'row.oldVersion');
-const $ChangeOf_10 = site('RaftRevisions.tla', line$.ChangeOf + 3, 94, 'row.oldLease');
-const $ChangeOf_11 = site('RaftRevisions.tla', line$.ChangeOf + 4, 18, 'row.key');
-const $ChangeOf_12 = site('RaftRevisions.tla', line$.ChangeOf + 4, 27, 'row.value');
-const $ChangeOf_13 = site('RaftRevisions.tla', line$.ChangeOf + 4, 41, 'row.version');
-const $ChangeOf_14 = site('RaftRevisions.tla', line$.ChangeOf + 4, 41, 'row.version = 0');
-const $ChangeOf_15 = site('RaftRevisions.tla', line$.ChangeOf + 4, 69, 'row.created');
-const $ChangeOf_16 = site('RaftRevisions.tla', line$.ChangeOf + 4, 82, 'row.revision');
-const $ChangeOf_17 = site('RaftRevisions.tla', line$.ChangeOf + 4, 96, 'row.version');
-const $ChangeOf_18 = site('RaftRevisions.tla', line$.ChangeOf + 4, 109, 'row.lease');
+const $ChangeOf_3 = site('RaftRevisions.tla', line$.ChangeOf + 2, 18, 'row.key');
+const $ChangeOf_4 = site('RaftRevisions.tla', line$.ChangeOf + 2, 27, 'row.value');
+const $ChangeOf_5 = site('RaftRevisions.tla', line$.ChangeOf + 2, 41, 'row.version');
+const $ChangeOf_6 = site('RaftRevisions.tla', line$.ChangeOf + 2, 41, 'row.version = 0');
+const $ChangeOf_7 = site('RaftRevisions.tla', line$.ChangeOf + 2, 69, 'row.created');
+const $ChangeOf_8 = site('RaftRevisions.tla', line$.ChangeOf + 2, 82, 'row.revision');
+const $ChangeOf_9 = site('RaftRevisions.tla', line$.ChangeOf + 2, 96, 'row.version');
+const $ChangeOf_10 = site('RaftRevisions.tla', line$.ChangeOf + 2, 109, 'row.lease');
+const $RowWeight_1 = site('RaftRevisions.tla', line$.RowWeight, 40, 'row.key');
+const $RowWeight_2 = site('RaftRevisions.tla', line$.RowWeight, 36, 'Len(row.key)');
+const $RowWeight_3 = site('RaftRevisions.tla', line$.RowWeight, 21, 'ChangeWeight + Len(row.key)');
+const $RowWeight_4 = site('RaftRevisions.tla', line$.RowWeight, 55, 'row.value');
+const $RowWeight_5 = site('RaftRevisions.tla', line$.RowWeight, 51, 'Len(row.value)');
+const $RowWeight_6 = site('RaftRevisions.tla', line$.RowWeight, 21, 'ChangeWeight + Len(row.key) + Len(row.value)');
+const $RowWeight_7 = site('RaftRevisions.tla', line$.RowWeight, 72, 'row.oldValue');
+const $RowWeight_8 = site('RaftRevisions.tla', line$.RowWeight, 68, 'Len(row.oldValue)');
+const $RowWeight_9 = site('RaftRevisions.tla', line$.RowWeight, 21, 'ChangeWeight + Len(row.key) + Len(row.value) + Len(row.oldValue)');
 const $OffsetAfter_1 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset');
-const $OffsetAfter_2 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset + ChangeWeight');
-const $OffsetAfter_3 = site('RaftRevisions.tla', line$.OffsetAfter, 53, 'row.key');
-const $OffsetAfter_4 = site('RaftRevisions.tla', line$.OffsetAfter, 49, 'Len(row.key)');
-const $OffsetAfter_5 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset + ChangeWeight + Len(row.key)');
-const $OffsetAfter_6 = site('RaftRevisions.tla', line$.OffsetAfter, 68, 'row.value');
-const $OffsetAfter_7 = site('RaftRevisions.tla', line$.OffsetAfter, 64, 'Len(row.value)');
-const $OffsetAfter_8 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset + ChangeWeight + Len(row.key) + Len(row.value)');
-const $OffsetAfter_9 = site('RaftRevisions.tla', line$.OffsetAfter, 85, 'row.oldValue');
-const $OffsetAfter_10 = site('RaftRevisions.tla', line$.OffsetAfter, 81, 'Len(row.oldValue)');
-const $OffsetAfter_11 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset + ChangeWeight + Len(row.key) + Len(row.value) + Len(row.o...');
+const $OffsetAfter_2 = site('RaftRevisions.tla', line$.OffsetAfter, 21, 'row.offset + RowWeight(row)');
+const $OffsetAt_1 = site('RaftRevisions.tla', line$.OffsetAt, 46, 'history.next');
+const $OffsetAt_2 = site('RaftRevisions.tla', line$.OffsetAt, 35, 'position = history.next');
+const $OffsetAt_3 = site('RaftRevisions.tla', line$.OffsetAt, 64, 'history.size');
+const $OffsetAt_4 = site('RaftRevisions.tla', line$.OffsetAt, 82, 'history.changes');
+const $OffsetAt_5 = site('RaftRevisions.tla', line$.OffsetAt, 82, 'history.changes[position]');
+const $OffsetAt_6 = site('RaftRevisions.tla', line$.OffsetAt, 82, 'history.changes[position].offset');
+const $Rows_1 = site('RaftRevisions.tla', line$.Rows, 39, 'to - from');
+const $Rows_2 = site('RaftRevisions.tla', line$.Rows, 35, '1..(to - from)');
+const $Rows_3 = site('RaftRevisions.tla', line$.Rows, 54, 'history.changes');
+const $Rows_4 = site('RaftRevisions.tla', line$.Rows, 77, 'n - 1');
+const $Rows_5 = site('RaftRevisions.tla', line$.Rows, 70, 'from + n - 1');
+const $Rows_6 = site('RaftRevisions.tla', line$.Rows, 54, 'history.changes[from + n - 1]');
+const $Rows_7 = site('RaftRevisions.tla', line$.Rows, 28, '[n \\in 1..(to - from) |-> history.changes[from + n - 1]]');
 const $Search_1 = site('RaftRevisions.tla', line$.Search + 1, 6, 'low = high');
 const $Search_2 = site('RaftRevisions.tla', line$.Search + 3, 14, 'changes[middle]');
 const $Search_3 = site('RaftRevisions.tla', line$.Search + 3, 14, 'changes[middle][field]');
@@ -21800,48 +24073,50 @@ const $PositionOf_2 = site('RaftRevisions.tla', line$.PositionOf, 80, 'history.f
 const $PositionOf_3 = site('RaftRevisions.tla', line$.PositionOf, 95, 'history.next');
 const $RoomAfterTrimming_1 = site('RaftRevisions.tla', line$.RoomAfterTrimming, 35, 'room \\div 1024');
 const $RoomAfterTrimming_2 = site('RaftRevisions.tla', line$.RoomAfterTrimming, 28, 'room - room \\div 1024');
-const $Trimmed_1 = site('RaftRevisions.tla', line$.Trimmed + 2, 9, 'history.first');
-const $Trimmed_2 = site('RaftRevisions.tla', line$.Trimmed + 2, 25, 'history.next');
-const $Trimmed_3 = site('RaftRevisions.tla', line$.Trimmed + 2, 9, 'history.first = history.next');
-const $Trimmed_4 = site('RaftRevisions.tla', line$.Trimmed + 2, 41, 'history.size');
-const $Trimmed_5 = site('RaftRevisions.tla', line$.Trimmed + 2, 61, 'history.first');
-const $Trimmed_6 = site('RaftRevisions.tla', line$.Trimmed + 2, 56, 'rows[history.first]');
-const $Trimmed_7 = site('RaftRevisions.tla', line$.Trimmed + 2, 56, 'rows[history.first].offset');
-const $Trimmed_8 = site('RaftRevisions.tla', line$.Trimmed + 2, 41, 'history.size - rows[history.first].offset');
-const $Trimmed_9 = site('RaftRevisions.tla', line$.Trimmed + 2, 86, 'history.room');
-const $Trimmed_10 = site('RaftRevisions.tla', line$.Trimmed + 2, 41, 'history.size - rows[history.first].offset <= history.room');
-const $Trimmed_11 = site('RaftRevisions.tla', line$.Trimmed + 5, 57, 'history.next');
-const $Trimmed_12 = site('RaftRevisions.tla', line$.Trimmed + 5, 57, 'history.next - 1');
-const $Trimmed_13 = site('RaftRevisions.tla', line$.Trimmed + 5, 49, 'first..(history.next - 1)');
-const $Trimmed_14 = site('RaftRevisions.tla', line$.Trimmed + 5, 79, 'rows[n]');
-const $Trimmed_15 = site('RaftRevisions.tla', line$.Trimmed + 5, 42, '[n \\in first..(history.next - 1) |-> rows[n]]');
-const $Trimmed_16 = site('RaftRevisions.tla', line$.Trimmed + 5, 14, '[history EXCEPT !.changes = [n \\in first..(history.next - 1) |-> rows...');
-const $Trimmed_17 = site('RaftRevisions.tla', line$.Trimmed + 6, 46, 'first - 1');
-const $Trimmed_18 = site('RaftRevisions.tla', line$.Trimmed + 6, 41, 'rows[first - 1]');
-const $Trimmed_19 = site('RaftRevisions.tla', line$.Trimmed + 6, 41, 'rows[first - 1].revision');
-const $Trimmed_20 = site('RaftRevisions.tla', line$.Trimmed + 6, 41, 'rows[first - 1].revision + 1');
-const $Trimmed_21 = site('RaftRevisions.tla', line$.Trimmed + 4, 54, 'history.first');
-const $Trimmed_22 = site('RaftRevisions.tla', line$.Trimmed + 4, 54, 'history.first + 1');
-const $Trimmed_23 = site('RaftRevisions.tla', line$.Trimmed + 4, 73, 'history.next');
-const $Trimmed_24 = site('RaftRevisions.tla', line$.Trimmed + 3, 24, 'history.size');
-const $Trimmed_25 = site('RaftRevisions.tla', line$.Trimmed + 3, 57, 'history.room');
-const $Trimmed_26 = site('RaftRevisions.tla', line$.Trimmed + 3, 24, 'history.size - RoomAfterTrimming(history.room)');
-const $Trimmed_27 = site('RaftRevisions.tla', line$.Trimmed + 1, 15, 'history.changes');
+const $KeptFrom_1 = site('RaftRevisions.tla', line$.KeptFrom + 2, 49, 'history.next');
+const $KeptFrom_2 = site('RaftRevisions.tla', line$.KeptFrom + 2, 49, 'history.next - 1');
+const $KeptFrom_3 = site('RaftRevisions.tla', line$.KeptFrom + 2, 41, 'first..(history.next - 1)');
+const $KeptFrom_4 = site('RaftRevisions.tla', line$.KeptFrom + 2, 71, 'rows[n]');
+const $KeptFrom_5 = site('RaftRevisions.tla', line$.KeptFrom + 2, 34, '[n \\in first..(history.next - 1) |-> rows[n]]');
+const $KeptFrom_6 = site('RaftRevisions.tla', line$.KeptFrom + 2, 6, '[history EXCEPT !.changes = [n \\in first..(history.next - 1) |-> rows...');
+const $KeptFrom_7 = site('RaftRevisions.tla', line$.KeptFrom + 3, 38, 'first - 1');
+const $KeptFrom_8 = site('RaftRevisions.tla', line$.KeptFrom + 3, 33, 'rows[first - 1]');
+const $KeptFrom_9 = site('RaftRevisions.tla', line$.KeptFrom + 3, 33, 'rows[first - 1].revision');
+const $KeptFrom_10 = site('RaftRevisions.tla', line$.KeptFrom + 3, 33, 'rows[first - 1].revision + 1');
+const $KeptFrom_11 = site('RaftRevisions.tla', line$.KeptFrom + 1, 15, 'history.changes');
+const $IsWithinRoom_1 = site('RaftRevisions.tla', line$.IsWithinRoom, 33, 'history.size');
+const $IsWithinRoom_2 = site('RaftRevisions.tla', line$.IsWithinRoom, 33, 'history.size - OffsetAt(history, first)');
+const $IsWithinRoom_3 = site('RaftRevisions.tla', line$.IsWithinRoom, 76, 'history.room');
+const $IsWithinRoom_4 = site('RaftRevisions.tla', line$.IsWithinRoom, 33, 'history.size - OffsetAt(history, first) <= history.room');
+const $FirstKept_1 = site('RaftRevisions.tla', line$.FirstKept + 1, 10, 'history.changes');
+const $FirstKept_2 = site('RaftRevisions.tla', line$.FirstKept + 1, 81, 'history.room');
+const $FirstKept_3 = site('RaftRevisions.tla', line$.FirstKept + 1, 37, 'OffsetAt(history, next) - RoomAfterTrimming(history.room)');
+const $FirstKept_4 = site('RaftRevisions.tla', line$.FirstKept + 1, 96, 'first + 1');
+const $Trimmed_1 = site('RaftRevisions.tla', line$.Trimmed + 1, 28, 'history.first');
+const $Trimmed_2 = site('RaftRevisions.tla', line$.Trimmed + 2, 45, 'history.first');
+const $Trimmed_3 = site('RaftRevisions.tla', line$.Trimmed + 2, 60, 'history.next');
+const $TrimmedByRow_1 = site('RaftRevisions.tla', line$.TrimmedByRow + 1, 52, 'history.first');
+const $TrimmedByRow_2 = site('RaftRevisions.tla', line$.TrimmedByRow + 1, 44, 'first = history.first');
+const $TrimmedByRow_3 = site('RaftRevisions.tla', line$.TrimmedByRow + 2, 27, 'history.changes');
+const $TrimmedByRow_4 = site('RaftRevisions.tla', line$.TrimmedByRow + 2, 81, 'history.room');
+const $TrimmedByRow_5 = site('RaftRevisions.tla', line$.TrimmedByRow + 2, 54, 'OffsetAt(history, first) + history.room');
+const $TrimmedByRow_6 = site('RaftRevisions.tla', line$.TrimmedByRow + 2, 54, 'OffsetAt(history, first) + history.room + 1');
+const $TrimmedByRow_7 = site('RaftRevisions.tla', line$.TrimmedByRow + 2, 106, 'history.next');
 const $WithRoom_1 = site('RaftRevisions.tla', line$.WithRoom, 56, '[@ EXCEPT !.room = room]');
 const $WithRoom_2 = site('RaftRevisions.tla', line$.WithRoom, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
-const $WithRows_1 = site('RaftRevisions.tla', line$.WithRows + 2, 55, 'last + 1');
-const $WithRows_2 = site('RaftRevisions.tla', line$.WithRows + 2, 74, 'Len(rows)');
-const $WithRows_3 = site('RaftRevisions.tla', line$.WithRows + 2, 67, 'last + Len(rows)');
-const $WithRows_4 = site('RaftRevisions.tla', line$.WithRows + 2, 54, '(last + 1)..(last + Len(rows))');
-const $WithRows_5 = site('RaftRevisions.tla', line$.WithRows + 2, 94, 'n - last');
-const $WithRows_6 = site('RaftRevisions.tla', line$.WithRows + 2, 89, 'rows[n - last]');
-const $WithRows_7 = site('RaftRevisions.tla', line$.WithRows + 2, 47, '[n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
-const $WithRows_8 = site('RaftRevisions.tla', line$.WithRows + 2, 42, '@ @@ [n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
-const $WithRows_9 = site('RaftRevisions.tla', line$.WithRows + 2, 14, '[history EXCEPT !.changes = @ @@ [n \\in (last + 1)..(last + Len(rows)...');
-const $WithRows_10 = site('RaftRevisions.tla', line$.WithRows + 3, 43, 'Len(rows)');
-const $WithRows_11 = site('RaftRevisions.tla', line$.WithRows + 3, 39, '@ + Len(rows)');
-const $WithRows_12 = site('RaftRevisions.tla', line$.WithRows + 3, 80, 'Len(rows)');
-const $WithRows_13 = site('RaftRevisions.tla', line$.WithRows + 3, 75, 'rows[Len(rows)]');
+const $WithRows_1 = site('RaftRevisions.tla', line$.WithRows + 2, 47, 'last + 1');
+const $WithRows_2 = site('RaftRevisions.tla', line$.WithRows + 2, 66, 'Len(rows)');
+const $WithRows_3 = site('RaftRevisions.tla', line$.WithRows + 2, 59, 'last + Len(rows)');
+const $WithRows_4 = site('RaftRevisions.tla', line$.WithRows + 2, 46, '(last + 1)..(last + Len(rows))');
+const $WithRows_5 = site('RaftRevisions.tla', line$.WithRows + 2, 86, 'n - last');
+const $WithRows_6 = site('RaftRevisions.tla', line$.WithRows + 2, 81, 'rows[n - last]');
+const $WithRows_7 = site('RaftRevisions.tla', line$.WithRows + 2, 39, '[n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
+const $WithRows_8 = site('RaftRevisions.tla', line$.WithRows + 2, 34, '@ @@ [n \\in (last + 1)..(last + Len(rows)) |-> rows[n - last]]');
+const $WithRows_9 = site('RaftRevisions.tla', line$.WithRows + 2, 6, '[history EXCEPT !.changes = @ @@ [n \\in (last + 1)..(last + Len(rows)...');
+const $WithRows_10 = site('RaftRevisions.tla', line$.WithRows + 3, 35, 'Len(rows)');
+const $WithRows_11 = site('RaftRevisions.tla', line$.WithRows + 3, 31, '@ + Len(rows)');
+const $WithRows_12 = site('RaftRevisions.tla', line$.WithRows + 3, 72, 'Len(rows)');
+const $WithRows_13 = site('RaftRevisions.tla', line$.WithRows + 3, 67, 'rows[Len(rows)]');
 const $WithRows_14 = site('RaftRevisions.tla', line$.WithRows + 1, 15, 'history.next');
 const $WithRows_15 = site('RaftRevisions.tla', line$.WithRows + 1, 15, 'history.next - 1');
 const $Reattached_1 = site('RaftRevisions.tla', line$.Reattached + 2, 9, 'to = NoLease');
@@ -21899,44 +24174,62 @@ const $StoredAll_1 = site('RaftRevisions.tla', line$.StoredAll + 2, 35, 'stored[
 const $StoredAll_2 = site('RaftRevisions.tla', line$.StoredAll + 2, 31, 'Len(stored[2])');
 const $StoredAll_3 = site('RaftRevisions.tla', line$.StoredAll + 2, 31, 'Len(stored[2]) - 1');
 const $StoredAll_4 = site('RaftRevisions.tla', line$.StoredAll + 2, 20, 'revision + Len(stored[2]) - 1');
-const $StoredAll_5 = site('RaftRevisions.tla', line$.StoredAll + 2, 72, 'xsm.history');
-const $StoredAll_6 = site('RaftRevisions.tla', line$.StoredAll + 2, 85, 'stored[2]');
-const $StoredAll_7 = site('RaftRevisions.tla', line$.StoredAll + 2, 100, 'stored[1]');
-const $StoredAll_8 = site('RaftRevisions.tla', line$.StoredAll + 2, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm...');
-const $StoredAll_9 = site('RaftRevisions.tla', line$.StoredAll + 2, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm...');
+const $StoredAll_5 = site('RaftRevisions.tla', line$.StoredAll + 2, 80, 'xsm.history');
+const $StoredAll_6 = site('RaftRevisions.tla', line$.StoredAll + 2, 93, 'stored[2]');
+const $StoredAll_7 = site('RaftRevisions.tla', line$.StoredAll + 3, 9, 'stored[1]');
+const $StoredAll_8 = site('RaftRevisions.tla', line$.StoredAll + 2, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> Trimmed(With...');
+const $StoredAll_9 = site('RaftRevisions.tla', line$.StoredAll + 2, 6, '[revision |-> revision + Len(stored[2]) - 1, history |-> Trimmed(With...');
 const $StoredAll_10 = site('RaftRevisions.tla', line$.StoredAll + 1, 55, 'xsm.history');
 const $StoredAll_11 = site('RaftRevisions.tla', line$.StoredAll + 1, 55, 'xsm.history.size');
-const $DeletedFrom_1 = site('RaftRevisions.tla', line$.DeletedFrom + 1, 10, 'Len(keys)');
-const $DeletedFrom_2 = site('RaftRevisions.tla', line$.DeletedFrom + 1, 6, 'n > Len(keys)');
-const $DeletedFrom_3 = site('RaftRevisions.tla', line$.DeletedFrom + 8, 36, 'n + 1');
-const $DeletedFrom_4 = site('RaftRevisions.tla', line$.DeletedFrom + 5, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
-const $DeletedFrom_5 = site('RaftRevisions.tla', line$.DeletedFrom + 6, 96, 'before.lease');
-const $DeletedFrom_6 = site('RaftRevisions.tla', line$.DeletedFrom + 4, 28, 'xsm.history');
-const $DeletedFrom_7 = site('RaftRevisions.tla', line$.DeletedFrom + 4, 28, 'xsm.history.size');
-const $DeletedFrom_8 = site('RaftRevisions.tla', line$.DeletedFrom + 2, 22, 'keys[n]');
-const $Deleted_1 = site('RaftRevisions.tla', line$.Deleted + 3, 9, 'Len(keys)');
-const $Deleted_2 = site('RaftRevisions.tla', line$.Deleted + 3, 9, 'Len(keys) * ChangeWeight');
-const $Deleted_3 = site('RaftRevisions.tla', line$.Deleted + 3, 37, 'xsm.history');
-const $Deleted_4 = site('RaftRevisions.tla', line$.Deleted + 3, 37, 'xsm.history.room');
-const $Deleted_5 = site('RaftRevisions.tla', line$.Deleted + 3, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
-const $Deleted_6 = site('RaftRevisions.tla', line$.Deleted + 4, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
-const $Deleted_7 = site('RaftRevisions.tla', line$.Deleted + 5, 59, 'DOMAIN @');
-const $Deleted_8 = site('RaftRevisions.tla', line$.Deleted + 5, 70, 'r[2]');
-const $Deleted_9 = site('RaftRevisions.tla', line$.Deleted + 5, 70, 'r[2] \\notin gone');
-const $Deleted_10 = site('RaftRevisions.tla', line$.Deleted + 5, 52, '{r \\in DOMAIN @ : r[2] \\notin gone}');
-const $Deleted_11 = site('RaftRevisions.tla', line$.Deleted + 5, 43, '[row \\in {r \\in DOMAIN @ : r[2] \\notin gone} |-> TRUE]');
-const $Deleted_12 = site('RaftRevisions.tla', line$.Deleted + 6, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
-const $Deleted_13 = site('RaftRevisions.tla', line$.Deleted + 6, 73, 'xsm.history');
-const $Deleted_14 = site('RaftRevisions.tla', line$.Deleted + 6, 73, 'xsm.history.next');
-const $Deleted_15 = site('RaftRevisions.tla', line$.Deleted + 6, 102, 'revision + 1');
-const $Deleted_16 = site('RaftRevisions.tla', line$.Deleted + 2, 27, 'DOMAIN f');
-const $Deleted_17 = site('RaftRevisions.tla', line$.Deleted + 2, 27, 'DOMAIN f \\ gone');
-const $Deleted_18 = site('RaftRevisions.tla', line$.Deleted + 2, 47, 'f[key]');
-const $Deleted_19 = site('RaftRevisions.tla', line$.Deleted + 2, 18, '[key \\in DOMAIN f \\ gone |-> f[key]]');
-const $Deleted_20 = site('RaftRevisions.tla', line$.Deleted + 1, 38, 'Len(keys)');
-const $Deleted_21 = site('RaftRevisions.tla', line$.Deleted + 1, 35, '1..Len(keys)');
-const $Deleted_22 = site('RaftRevisions.tla', line$.Deleted + 1, 19, 'keys[n]');
-const $Deleted_23 = site('RaftRevisions.tla', line$.Deleted + 1, 18, '{keys[n] : n \\in 1..Len(keys)}');
+const $DeletionRows_1 = site('RaftRevisions.tla', line$.DeletionRows + 4, 9, 'n = last');
+const $DeletionRows_2 = site('RaftRevisions.tla', line$.DeletionRows + 4, 56, 'n + 1');
+const $DeletionRows_3 = site('RaftRevisions.tla', line$.DeletionRows + 3, 14, 'Append(rows, row)');
+const $WithDeletions_1 = site('RaftRevisions.tla', line$.WithDeletions + 1, 13, 'Cardinality(gone)');
+const $WithDeletions_2 = site('RaftRevisions.tla', line$.WithDeletions + 1, 6, 'done = Cardinality(gone)');
+const $WithDeletions_3 = site('RaftRevisions.tla', line$.WithDeletions + 1, 58, 'history.first');
+const $WithDeletions_4 = site('RaftRevisions.tla', line$.WithDeletions + 3, 67, 'done + 1');
+const $WithDeletions_5 = site('RaftRevisions.tla', line$.WithDeletions + 3, 93, 'history.size');
+const $WithDeletions_6 = site('RaftRevisions.tla', line$.WithDeletions + 2, 27, 'Cardinality(gone)');
+const $WithDeletions_7 = site('RaftRevisions.tla', line$.WithDeletions + 2, 46, 'done + 64');
+const $AttachmentsOf_1 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 9, 'Cardinality(all)');
+const $AttachmentsOf_2 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 33, 'Cardinality(keys)');
+const $AttachmentsOf_3 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 29, '2 * Cardinality(keys)');
+const $AttachmentsOf_4 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 9, 'Cardinality(all) <= 2 * Cardinality(keys)');
+const $AttachmentsOf_5 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 71, 'row[2]');
+const $AttachmentsOf_6 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 71, 'row[2] \\in keys');
+const $AttachmentsOf_7 = site('RaftRevisions.tla', line$.AttachmentsOf + 2, 56, '{row \\in all : row[2] \\in keys}');
+const $AttachmentsOf_8 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 46, 'xsm.updated');
+const $AttachmentsOf_9 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 39, 'DOMAIN xsm.updated');
+const $AttachmentsOf_10 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 29, 'keys \\cap DOMAIN xsm.updated');
+const $AttachmentsOf_11 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 60, 'xsm.updated');
+const $AttachmentsOf_12 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 60, 'xsm.updated[k]');
+const $AttachmentsOf_13 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 60, 'xsm.updated[k].lease');
+const $AttachmentsOf_14 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 60, 'xsm.updated[k].lease # NoLease');
+const $AttachmentsOf_15 = site('RaftRevisions.tla', line$.AttachmentsOf + 4, 22, '{k \\in keys \\cap DOMAIN xsm.updated : xsm.updated[k].lease # NoLease}');
+const $AttachmentsOf_16 = site('RaftRevisions.tla', line$.AttachmentsOf + 3, 14, 'xsm.updated');
+const $AttachmentsOf_17 = site('RaftRevisions.tla', line$.AttachmentsOf + 3, 14, 'xsm.updated[key]');
+const $AttachmentsOf_18 = site('RaftRevisions.tla', line$.AttachmentsOf + 3, 14, 'xsm.updated[key].lease');
+const $AttachmentsOf_19 = site('RaftRevisions.tla', line$.AttachmentsOf + 3, 11, '{<<xsm.updated[key].lease, key>> : key \\in {k \\in keys \\cap DOMAIN xs...');
+const $AttachmentsOf_20 = site('RaftRevisions.tla', line$.AttachmentsOf + 1, 21, 'xsm.leases');
+const $AttachmentsOf_21 = site('RaftRevisions.tla', line$.AttachmentsOf + 1, 21, 'xsm.leases.attached');
+const $AttachmentsOf_22 = site('RaftRevisions.tla', line$.AttachmentsOf + 1, 14, 'DOMAIN xsm.leases.attached');
+const $WithoutKeys_1 = site('RaftRevisions.tla', line$.WithoutKeys + 3, 24, 'DOMAIN f');
+const $WithoutKeys_2 = site('RaftRevisions.tla', line$.WithoutKeys + 3, 24, 'DOMAIN f \\ gone');
+const $WithoutKeys_3 = site('RaftRevisions.tla', line$.WithoutKeys + 3, 44, 'f[k]');
+const $WithoutKeys_4 = site('RaftRevisions.tla', line$.WithoutKeys + 3, 17, '[k \\in DOMAIN f \\ gone |-> f[k]]');
+const $WithoutKeys_5 = site('RaftRevisions.tla', line$.WithoutKeys + 2, 8, 'Cardinality(gone)');
+const $WithoutKeys_6 = site('RaftRevisions.tla', line$.WithoutKeys + 2, 8, 'Cardinality(gone) = 1');
+const $WithoutKeys_7 = site('RaftRevisions.tla', line$.WithoutKeys + 1, 8, 'gone = {}');
+const $Deleted_1 = site('RaftRevisions.tla', line$.Deleted + 1, 6, 'gone = {}');
+const $Deleted_2 = site('RaftRevisions.tla', line$.Deleted + 2, 8, '[xsm EXCEPT !.revision = revision, !.data = WithoutKeys(@, gone), !.c...');
+const $Deleted_3 = site('RaftRevisions.tla', line$.Deleted + 4, 35, 'Cardinality(gone)');
+const $Deleted_4 = site('RaftRevisions.tla', line$.Deleted + 4, 35, 'Cardinality(gone) * ChangeWeight');
+const $Deleted_5 = site('RaftRevisions.tla', line$.Deleted + 4, 71, '@.room');
+const $Deleted_6 = site('RaftRevisions.tla', line$.Deleted + 4, 35, 'Cardinality(gone) * ChangeWeight <= @.room');
+const $Deleted_7 = site('RaftRevisions.tla', line$.Deleted + 6, 37, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
+const $Deleted_8 = site('RaftRevisions.tla', line$.Deleted + 6, 75, 'xsm.history');
+const $Deleted_9 = site('RaftRevisions.tla', line$.Deleted + 6, 75, 'xsm.history.next');
+const $Deleted_10 = site('RaftRevisions.tla', line$.Deleted + 6, 104, 'revision + 1');
 const $HasReceipts_1 = site('RaftReceipts.tla', line$.HasReceipts, 36, 'DOMAIN xsm');
 const $HasReceipts_2 = site('RaftReceipts.tla', line$.HasReceipts, 21, '"receipts" \\in DOMAIN xsm');
 const $ReceiptsOf_1 = site('RaftReceipts.tla', line$.ReceiptsOf, 45, 'xsm.receipts');
@@ -21977,321 +24270,6 @@ const $WithReceipt_10 = site('RaftReceipts.tla', line$.WithReceipt + 3, 18, '[di
 const $WithReceipt_11 = site('RaftReceipts.tla', line$.WithReceipt + 2, 21, 'had.count');
 const $WithReceipt_12 = site('RaftReceipts.tla', line$.WithReceipt + 2, 21, 'had.count < MaxReceipts');
 const $WithReceipt_13 = site('RaftReceipts.tla', line$.WithReceipt + 2, 102, 'had.recent');
-const $Precedes_1 = site('RaftRanges.tla', line$.Precedes, 24, '{a}');
-const $Precedes_2 = site('RaftRanges.tla', line$.Precedes, 19, 'Rank({a}, b) = 1');
-const $IsInRange_1 = site('RaftRanges.tla', line$.IsInRange + 1, 6, 'range.end');
-const $IsInRange_2 = site('RaftRanges.tla', line$.IsInRange + 1, 6, 'range.end = <<>>');
-const $IsInRange_3 = site('RaftRanges.tla', line$.IsInRange + 1, 34, 'range.key');
-const $IsInRange_4 = site('RaftRanges.tla', line$.IsInRange + 1, 28, 'key = range.key');
-const $IsInRange_5 = site('RaftRanges.tla', line$.IsInRange + 2, 23, 'range.key');
-const $IsInRange_6 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end');
-const $IsInRange_7 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end[1]');
-const $IsInRange_8 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end[1] = NoValue');
-const $IsInRange_9 = site('RaftRanges.tla', line$.IsInRange + 2, 78, 'range.end');
-const $IsInRange_10 = site('RaftRanges.tla', line$.IsInRange + 2, 78, 'range.end[1]');
-const $CountIn_1 = site('RaftRanges.tla', line$.CountIn + 1, 6, 'range.end');
-const $CountIn_2 = site('RaftRanges.tla', line$.CountIn + 1, 6, 'range.end = <<>>');
-const $CountIn_3 = site('RaftRanges.tla', line$.CountIn + 1, 32, 'range.key');
-const $CountIn_4 = site('RaftRanges.tla', line$.CountIn + 1, 32, 'range.key \\in keys');
-const $CountIn_5 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end');
-const $CountIn_6 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end[1]');
-const $CountIn_7 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end[1] = NoValue');
-const $CountIn_8 = site('RaftRanges.tla', line$.CountIn + 2, 51, 'Cardinality(keys)');
-const $CountIn_9 = site('RaftRanges.tla', line$.CountIn + 2, 85, 'range.end');
-const $CountIn_10 = site('RaftRanges.tla', line$.CountIn + 2, 85, 'range.end[1]');
-const $CountIn_11 = site('RaftRanges.tla', line$.CountIn + 3, 32, 'range.key');
-const $CountIn_12 = site('RaftRanges.tla', line$.CountIn + 2, 19, '(IF range.end[1] = NoValue THEN Cardinality(keys) ELSE Rank(keys, ran...');
-const $KeysIn_1 = site('RaftRanges.tla', line$.KeysIn + 1, 6, 'range.end');
-const $KeysIn_2 = site('RaftRanges.tla', line$.KeysIn + 1, 6, 'range.end = <<>>');
-const $KeysIn_3 = site('RaftRanges.tla', line$.KeysIn + 1, 32, 'range.key');
-const $KeysIn_4 = site('RaftRanges.tla', line$.KeysIn + 1, 32, 'range.key \\in keys');
-const $KeysIn_5 = site('RaftRanges.tla', line$.KeysIn + 1, 58, 'range.key');
-const $KeysIn_6 = site('RaftRanges.tla', line$.KeysIn + 2, 55, '1..CountIn(keys, range)');
-const $KeysIn_7 = site('RaftRanges.tla', line$.KeysIn + 2, 95, 'skipped + n');
-const $KeysIn_8 = site('RaftRanges.tla', line$.KeysIn + 2, 48, '[n \\in 1..CountIn(keys, range) |-> KeyAt(keys, skipped + n)]');
-const $KeysIn_9 = site('RaftRanges.tla', line$.KeysIn + 2, 34, 'range.key');
-const $PairsAt_1 = site('RaftRanges.tla', line$.PairsAt, 33, 'Len(keys)');
-const $PairsAt_2 = site('RaftRanges.tla', line$.PairsAt, 30, '1..Len(keys)');
-const $PairsAt_3 = site('RaftRanges.tla', line$.PairsAt, 59, 'keys[n]');
-const $PairsAt_4 = site('RaftRanges.tla', line$.PairsAt, 23, '[n \\in 1..Len(keys) |-> PairAt(xsm, keys[n])]');
-const $ChangesIn_1 = site('RaftRanges.tla', line$.ChangesIn + 4, 16, 'Len(rows)');
-const $ChangesIn_2 = site('RaftRanges.tla', line$.ChangesIn + 4, 13, '1..Len(rows)');
-const $ChangesIn_3 = site('RaftRanges.tla', line$.ChangesIn + 4, 39, 'rows[n]');
-const $ChangesIn_4 = site('RaftRanges.tla', line$.ChangesIn + 4, 6, '[n \\in 1..Len(rows) |-> ChangeOf(rows[n])]');
-const $ChangesIn_5 = site('RaftRanges.tla', line$.ChangesIn + 3, 56, 'row.key');
-const $ChangesIn_6 = site('RaftRanges.tla', line$.ChangesIn + 3, 18, 'SelectSeq(all, LAMBDA row : IsInRange(row.key, range))');
-const $ChangesIn_7 = site('RaftRanges.tla', line$.ChangesIn + 2, 49, 'last + 1');
-const $ChangesIn_8 = site('RaftRanges.tla', line$.ChangesIn + 2, 29, 'PositionOf(history, last + 1) - 1');
-const $ChangesIn_9 = site('RaftRanges.tla', line$.ChangesIn + 2, 29, 'PositionOf(history, last + 1) - 1 - skipped');
-const $ChangesIn_10 = site('RaftRanges.tla', line$.ChangesIn + 2, 25, '1..(PositionOf(history, last + 1) - 1 - skipped)');
-const $ChangesIn_11 = site('RaftRanges.tla', line$.ChangesIn + 2, 78, 'history.changes');
-const $ChangesIn_12 = site('RaftRanges.tla', line$.ChangesIn + 2, 94, 'skipped + n');
-const $ChangesIn_13 = site('RaftRanges.tla', line$.ChangesIn + 2, 78, 'history.changes[skipped + n]');
-const $ChangesIn_14 = site('RaftRanges.tla', line$.ChangesIn + 2, 18, '[n \\in 1..(PositionOf(history, last + 1) - 1 - skipped) |-> history.c...');
-const $ChangesIn_15 = site('RaftRanges.tla', line$.ChangesIn + 1, 18, 'PositionOf(history, first) - 1');
-const $IsLess_1 = site('RaftRanges.tla', line$.IsLess + 1, 6, 'field = "lease"');
-const $IsLess_2 = site('RaftRanges.tla', line$.IsLess + 1, 25, 'IsNegative(a) # IsNegative(b)');
-const $IsLess_3 = site('RaftRanges.tla', line$.IsLess + 2, 11, 'field = "key"');
-const $IsLess_4 = site('RaftRanges.tla', line$.IsLess + 2, 28, 'field = "value"');
-const $IsLess_5 = site('RaftRanges.tla', line$.IsLess + 2, 47, 'field = "lease"');
-const $IsLess_6 = site('RaftRanges.tla', line$.IsLess + 2, 88, 'a < b');
-const $Passes_1 = site('RaftRanges.tla', line$.Passes + 1, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
-const $Passes_2 = site('RaftRanges.tla', line$.Passes + 4, 8, 'test.relation');
-const $Passes_3 = site('RaftRanges.tla', line$.Passes + 4, 8, 'test.relation = ">"');
-const $Passes_4 = site('RaftRanges.tla', line$.Passes + 4, 39, 'test.field');
-const $Passes_5 = site('RaftRanges.tla', line$.Passes + 4, 51, 'test.operand');
-const $Passes_6 = site('RaftRanges.tla', line$.Passes + 4, 70, 'test.field');
-const $Passes_7 = site('RaftRanges.tla', line$.Passes + 4, 65, 'pair[test.field]');
-const $Passes_8 = site('RaftRanges.tla', line$.Passes + 3, 8, 'test.relation');
-const $Passes_9 = site('RaftRanges.tla', line$.Passes + 3, 8, 'test.relation = "<"');
-const $Passes_10 = site('RaftRanges.tla', line$.Passes + 3, 39, 'test.field');
-const $Passes_11 = site('RaftRanges.tla', line$.Passes + 3, 56, 'test.field');
-const $Passes_12 = site('RaftRanges.tla', line$.Passes + 3, 51, 'pair[test.field]');
-const $Passes_13 = site('RaftRanges.tla', line$.Passes + 3, 69, 'test.operand');
-const $Passes_14 = site('RaftRanges.tla', line$.Passes + 2, 8, 'test.relation');
-const $Passes_15 = site('RaftRanges.tla', line$.Passes + 2, 8, 'test.relation = "!="');
-const $Passes_16 = site('RaftRanges.tla', line$.Passes + 2, 37, 'test.field');
-const $Passes_17 = site('RaftRanges.tla', line$.Passes + 2, 32, 'pair[test.field]');
-const $Passes_18 = site('RaftRanges.tla', line$.Passes + 2, 51, 'test.operand');
-const $Passes_19 = site('RaftRanges.tla', line$.Passes + 2, 32, 'pair[test.field] # test.operand');
-const $Passes_20 = site('RaftRanges.tla', line$.Passes + 1, 8, 'test.relation');
-const $Passes_21 = site('RaftRanges.tla', line$.Passes + 1, 8, 'test.relation = "="');
-const $Passes_22 = site('RaftRanges.tla', line$.Passes + 1, 37, 'test.field');
-const $Passes_23 = site('RaftRanges.tla', line$.Passes + 1, 32, 'pair[test.field]');
-const $Passes_24 = site('RaftRanges.tla', line$.Passes + 1, 51, 'test.operand');
-const $Passes_25 = site('RaftRanges.tla', line$.Passes + 1, 32, 'pair[test.field] = test.operand');
-const $Undone_1 = site('RaftRanges.tla', line$.Undone + 1, 6, 'n = 0');
-const $Undone_2 = site('RaftRanges.tla', line$.Undone + 4, 31, 'before.version');
-const $Undone_3 = site('RaftRanges.tla', line$.Undone + 4, 31, 'before.version = 0');
-const $Undone_4 = site('RaftRanges.tla', line$.Undone + 4, 55, 'view.keys');
-const $Undone_5 = site('RaftRanges.tla', line$.Undone + 4, 55, 'view.keys \\ {key}');
-const $Undone_6 = site('RaftRanges.tla', line$.Undone + 4, 78, 'view.keys');
-const $Undone_7 = site('RaftRanges.tla', line$.Undone + 4, 78, 'view.keys \\cup {key}');
-const $Undone_8 = site('RaftRanges.tla', line$.Undone + 5, 48, 'view.pairs');
-const $Undone_9 = site('RaftRanges.tla', line$.Undone + 5, 29, '(key :> before) @@ view.pairs');
-const $Undone_10 = site('RaftRanges.tla', line$.Undone + 5, 70, 'n - 1');
-const $Undone_11 = site('RaftRanges.tla', line$.Undone + 3, 22, 'changes[n]');
-const $Undone_12 = site('RaftRanges.tla', line$.Undone + 3, 22, 'changes[n].before');
-const $Undone_13 = site('RaftRanges.tla', line$.Undone + 2, 22, 'changes[n]');
-const $Undone_14 = site('RaftRanges.tla', line$.Undone + 2, 22, 'changes[n].pair');
-const $Undone_15 = site('RaftRanges.tla', line$.Undone + 2, 22, 'changes[n].pair.key');
-const $ViewAt_1 = site('RaftRanges.tla', line$.ViewAt + 3, 9, 'revision = 0');
-const $ViewAt_2 = site('RaftRanges.tla', line$.ViewAt + 3, 65, 'Len(changes)');
-const $ViewAt_3 = site('RaftRanges.tla', line$.ViewAt + 2, 28, 'xsm.history');
-const $ViewAt_4 = site('RaftRanges.tla', line$.ViewAt + 2, 48, 'revision + 1');
-const $ViewAt_5 = site('RaftRanges.tla', line$.ViewAt + 2, 62, 'xsm.revision');
-const $ViewAt_6 = site('RaftRanges.tla', line$.ViewAt + 1, 35, 'xsm.data');
-const $ViewAt_7 = site('RaftRanges.tla', line$.ViewAt + 1, 28, 'DOMAIN xsm.data');
-const $IsInKeyOrder_1 = site('RaftRanges.tla', line$.IsInKeyOrder, 21, 'op.order');
-const $IsInKeyOrder_2 = site('RaftRanges.tla', line$.IsInKeyOrder, 21, 'op.order = "key"');
-const $IsInKeyOrder_3 = site('RaftRanges.tla', line$.IsInKeyOrder, 41, 'op.filters');
-const $IsInKeyOrder_4 = site('RaftRanges.tla', line$.IsInKeyOrder, 41, 'op.filters = <<>>');
-const $Selection_1 = site('RaftRanges.tla', line$.Selection + 14, 41, '1..taken');
-const $Selection_2 = site('RaftRanges.tla', line$.Selection + 14, 34, '[n \\in 1..taken |-> Shown(n)]');
-const $Selection_3 = site('RaftRanges.tla', line$.Selection + 14, 74, 'taken < available');
-const $Selection_4 = site('RaftRanges.tla', line$.Selection + 13, 26, 'op.shows');
-const $Selection_5 = site('RaftRanges.tla', line$.Selection + 13, 26, 'op.shows = "keys"');
-const $Selection_6 = site('RaftRanges.tla', line$.Selection + 13, 49, '[pair EXCEPT !.value = NoValue]');
-const $Selection_7 = site('RaftRanges.tla', line$.Selection + 12, 64, 'op.isDescending');
-const $Selection_8 = site('RaftRanges.tla', line$.Selection + 12, 93, '1 - n');
-const $Selection_9 = site('RaftRanges.tla', line$.Selection + 12, 85, 'count + 1 - n');
-const $Selection_10 = site('RaftRanges.tla', line$.Selection + 12, 112, 'sorted[n]');
-const $Selection_11 = site('RaftRanges.tla', line$.Selection + 11, 23, 'op.limit');
-const $Selection_12 = site('RaftRanges.tla', line$.Selection + 11, 23, 'op.limit = 0');
-const $Selection_13 = site('RaftRanges.tla', line$.Selection + 11, 63, 'op.limit');
-const $Selection_14 = site('RaftRanges.tla', line$.Selection + 10, 23, 'op.shows');
-const $Selection_15 = site('RaftRanges.tla', line$.Selection + 10, 23, 'op.shows = "count"');
-const $Selection_16 = site('RaftRanges.tla', line$.Selection + 10, 90, 'Len(sorted)');
-const $Selection_17 = site('RaftRanges.tla', line$.Selection + 8, 45, '1..count');
-const $Selection_18 = site('RaftRanges.tla', line$.Selection + 8, 38, '[n \\in 1..count |-> Nth(n)]');
-const $Selection_19 = site('RaftRanges.tla', line$.Selection + 9, 65, 'op.filters');
-const $Selection_20 = site('RaftRanges.tla', line$.Selection + 9, 61, 'Len(op.filters)');
-const $Selection_21 = site('RaftRanges.tla', line$.Selection + 9, 58, '1..Len(op.filters)');
-const $Selection_22 = site('RaftRanges.tla', line$.Selection + 9, 89, 'op.filters');
-const $Selection_23 = site('RaftRanges.tla', line$.Selection + 9, 89, 'op.filters[k]');
-const $Selection_24 = site('RaftRanges.tla', line$.Selection + 9, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
-const $Selection_25 = site('RaftRanges.tla', line$.Selection + 8, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
-const $Selection_26 = site('RaftRanges.tla', line$.Selection + 8, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
-const $Selection_27 = site('RaftRanges.tla', line$.Selection + 6, 25, 'op.isDescending');
-const $Selection_28 = site('RaftRanges.tla', line$.Selection + 6, 53, 'op.order');
-const $Selection_29 = site('RaftRanges.tla', line$.Selection + 6, 65, 'op.order');
-const $Selection_30 = site('RaftRanges.tla', line$.Selection + 6, 63, 'q[op.order]');
-const $Selection_31 = site('RaftRanges.tla', line$.Selection + 6, 78, 'op.order');
-const $Selection_32 = site('RaftRanges.tla', line$.Selection + 6, 76, 'p[op.order]');
-const $Selection_33 = site('RaftRanges.tla', line$.Selection + 7, 34, 'op.order');
-const $Selection_34 = site('RaftRanges.tla', line$.Selection + 7, 46, 'op.order');
-const $Selection_35 = site('RaftRanges.tla', line$.Selection + 7, 44, 'p[op.order]');
-const $Selection_36 = site('RaftRanges.tla', line$.Selection + 7, 59, 'op.order');
-const $Selection_37 = site('RaftRanges.tla', line$.Selection + 7, 57, 'q[op.order]');
-const $Selection_38 = site('RaftRanges.tla', line$.Selection + 5, 41, 'view.pairs');
-const $Selection_39 = site('RaftRanges.tla', line$.Selection + 5, 34, 'DOMAIN view.pairs');
-const $Selection_40 = site('RaftRanges.tla', line$.Selection + 5, 26, 'key \\in DOMAIN view.pairs');
-const $Selection_41 = site('RaftRanges.tla', line$.Selection + 5, 57, 'view.pairs');
-const $Selection_42 = site('RaftRanges.tla', line$.Selection + 5, 57, 'view.pairs[key]');
-const $Selection_43 = site('RaftRanges.tla', line$.Selection + 4, 37, 'view.keys');
-const $Selection_44 = site('RaftRanges.tla', line$.Selection + 4, 48, 'skipped + n');
-const $Selection_45 = site('RaftRanges.tla', line$.Selection + 3, 25, 'view.keys');
-const $Selection_46 = site('RaftRanges.tla', line$.Selection + 3, 36, 'op.key');
-const $Selection_47 = site('RaftRanges.tla', line$.Selection + 2, 28, 'view.keys');
-const $Selection_48 = site('RaftRanges.tla', line$.Selection + 1, 36, 'op.revision');
-const $PageEnd_1 = site('RaftRanges.tla', line$.PageEnd + 1, 10, 'Len(pairs)');
-const $PageEnd_2 = site('RaftRanges.tla', line$.PageEnd + 1, 6, 'n = Len(pairs)');
-const $PageEnd_3 = site('RaftRanges.tla', line$.PageEnd + 1, 24, 'length >= MaxPage');
-const $PageEnd_4 = site('RaftRanges.tla', line$.PageEnd + 2, 23, 'n + 1');
-const $PageEnd_5 = site('RaftRanges.tla', line$.PageEnd + 2, 49, 'n + 1');
-const $PageEnd_6 = site('RaftRanges.tla', line$.PageEnd + 2, 43, 'pairs[n + 1]');
-const $PageEnd_7 = site('RaftRanges.tla', line$.PageEnd + 2, 43, 'pairs[n + 1].key');
-const $PageEnd_8 = site('RaftRanges.tla', line$.PageEnd + 2, 39, 'Len(pairs[n + 1].key)');
-const $PageEnd_9 = site('RaftRanges.tla', line$.PageEnd + 2, 30, 'length + Len(pairs[n + 1].key)');
-const $PageEnd_10 = site('RaftRanges.tla', line$.PageEnd + 2, 73, 'n + 1');
-const $PageEnd_11 = site('RaftRanges.tla', line$.PageEnd + 2, 67, 'pairs[n + 1]');
-const $PageEnd_12 = site('RaftRanges.tla', line$.PageEnd + 2, 67, 'pairs[n + 1].value');
-const $PageEnd_13 = site('RaftRanges.tla', line$.PageEnd + 2, 63, 'Len(pairs[n + 1].value)');
-const $PageEnd_14 = site('RaftRanges.tla', line$.PageEnd + 2, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
-const $Paged_1 = site('RaftRanges.tla', line$.Paged + 2, 9, 'op.shows');
-const $Paged_2 = site('RaftRanges.tla', line$.Paged + 2, 9, 'op.shows # "page"');
-const $Paged_3 = site('RaftRanges.tla', line$.Paged + 3, 39, 'SubSeq(@, 1, last)');
-const $Paged_4 = site('RaftRanges.tla', line$.Paged + 3, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
-const $Paged_5 = site('RaftRanges.tla', line$.Paged + 3, 68, '@');
-const $Paged_6 = site('RaftRanges.tla', line$.Paged + 3, 84, 'selection.pairs');
-const $Paged_7 = site('RaftRanges.tla', line$.Paged + 3, 80, 'Len(selection.pairs)');
-const $Paged_8 = site('RaftRanges.tla', line$.Paged + 3, 73, 'last < Len(selection.pairs)');
-const $Paged_9 = site('RaftRanges.tla', line$.Paged + 1, 23, 'selection.pairs');
-const $SelectionCost_1 = site('RaftRanges.tla', line$.SelectionCost + 4, 19, 'op.shows');
-const $SelectionCost_2 = site('RaftRanges.tla', line$.SelectionCost + 4, 19, 'op.shows = "count"');
-const $SelectionCost_3 = site('RaftRanges.tla', line$.SelectionCost + 5, 44, 'op.limit');
-const $SelectionCost_4 = site('RaftRanges.tla', line$.SelectionCost + 5, 44, 'op.limit > 0');
-const $SelectionCost_5 = site('RaftRanges.tla', line$.SelectionCost + 5, 69, 'op.limit');
-const $SelectionCost_6 = site('RaftRanges.tla', line$.SelectionCost + 4, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
-const $SelectionCost_7 = site('RaftRanges.tla', line$.SelectionCost + 2, 21, 'op.revision');
-const $SelectionCost_8 = site('RaftRanges.tla', line$.SelectionCost + 2, 21, 'op.revision = 0');
-const $SelectionCost_9 = site('RaftRanges.tla', line$.SelectionCost + 2, 40, 'op.revision');
-const $SelectionCost_10 = site('RaftRanges.tla', line$.SelectionCost + 2, 54, 'xsm.revision');
-const $SelectionCost_11 = site('RaftRanges.tla', line$.SelectionCost + 2, 40, 'op.revision > xsm.revision');
-const $SelectionCost_12 = site('RaftRanges.tla', line$.SelectionCost + 3, 23, 'xsm.history');
-const $SelectionCost_13 = site('RaftRanges.tla', line$.SelectionCost + 3, 23, 'xsm.history.next');
-const $SelectionCost_14 = site('RaftRanges.tla', line$.SelectionCost + 3, 53, 'xsm.history');
-const $SelectionCost_15 = site('RaftRanges.tla', line$.SelectionCost + 3, 66, 'op.revision');
-const $SelectionCost_16 = site('RaftRanges.tla', line$.SelectionCost + 3, 66, 'op.revision + 1');
-const $SelectionCost_17 = site('RaftRanges.tla', line$.SelectionCost + 3, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
-const $SelectionCost_18 = site('RaftRanges.tla', line$.SelectionCost + 1, 33, 'xsm.data');
-const $SelectionCost_19 = site('RaftRanges.tla', line$.SelectionCost + 1, 26, 'DOMAIN xsm.data');
-const $LeasesOf_1 = site('RaftLeases.tla', line$.LeasesOf, 44, 'xsm.leases');
-const $HasLease_1 = site('RaftLeases.tla', line$.HasLease, 36, 'xsm.leases');
-const $HasLease_2 = site('RaftLeases.tla', line$.HasLease, 36, 'xsm.leases.granted');
-const $HasLease_3 = site('RaftLeases.tla', line$.HasLease, 29, 'DOMAIN xsm.leases.granted');
-const $HasLease_4 = site('RaftLeases.tla', line$.HasLease, 22, 'id \\in DOMAIN xsm.leases.granted');
-const $AttachedToFirst_1 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 29, 'leases.granted');
-const $AttachedToFirst_2 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 22, 'DOMAIN leases.granted');
-const $AttachedToFirst_3 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 10, 'Cardinality(DOMAIN leases.granted)');
-const $AttachedToFirst_4 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 6, 'n = Cardinality(DOMAIN leases.granted)');
-const $AttachedToFirst_5 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 69, 'leases.attached');
-const $AttachedToFirst_6 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 62, 'DOMAIN leases.attached');
-const $AttachedToFirst_7 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 50, 'Cardinality(DOMAIN leases.attached)');
-const $AttachedToFirst_8 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 20, 'leases.attached');
-const $AttachedToFirst_9 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 13, 'DOMAIN leases.attached');
-const $AttachedToFirst_10 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 52, 'leases.granted');
-const $AttachedToFirst_11 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 45, 'DOMAIN leases.granted');
-const $AttachedToFirst_12 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 68, 'n + 1');
-const $KeyCount_1 = site('RaftLeases.tla', line$.KeyCount + 1, 71, 'n + 1');
-const $KeyCount_2 = site('RaftLeases.tla', line$.KeyCount + 1, 47, 'AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)');
-const $KeyCount_3 = site('RaftLeases.tla', line$.KeyCount + 1, 24, 'leases.granted');
-const $KeyCount_4 = site('RaftLeases.tla', line$.KeyCount + 1, 17, 'DOMAIN leases.granted');
-const $LeasedKeys_1 = site('RaftLeases.tla', line$.LeasedKeys + 2, 13, '1..KeyCount(leases, id)');
-const $LeasedKeys_2 = site('RaftLeases.tla', line$.LeasedKeys + 2, 54, 'leases.attached');
-const $LeasedKeys_3 = site('RaftLeases.tla', line$.LeasedKeys + 2, 47, 'DOMAIN leases.attached');
-const $LeasedKeys_4 = site('RaftLeases.tla', line$.LeasedKeys + 2, 71, 'skipped + n');
-const $LeasedKeys_5 = site('RaftLeases.tla', line$.LeasedKeys + 2, 41, 'KeyAt(DOMAIN leases.attached, skipped + n)[2]');
-const $LeasedKeys_6 = site('RaftLeases.tla', line$.LeasedKeys + 2, 6, '[n \\in 1..KeyCount(leases, id) |-> KeyAt(DOMAIN leases.attached, skip...');
-const $LeasedKeys_7 = site('RaftLeases.tla', line$.LeasedKeys + 1, 30, 'leases.attached');
-const $LeasedKeys_8 = site('RaftLeases.tla', line$.LeasedKeys + 1, 23, 'DOMAIN leases.attached');
-const $ByRemainingTime_1 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 16, 'Cardinality(ends)');
-const $ByRemainingTime_2 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 13, '1..Cardinality(ends)');
-const $ByRemainingTime_3 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 38, 'KeyAt(ends, n)[4]');
-const $ByRemainingTime_4 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
-const $ByRemainingTime_5 = site('RaftLeases.tla', line$.ByRemainingTime + 2, 25, 'DOMAIN granted');
-const $ByRemainingTime_6 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id]');
-const $ByRemainingTime_7 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at');
-const $ByRemainingTime_8 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at \\div 1000');
-const $ByRemainingTime_9 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 45, 'granted[id]');
-const $ByRemainingTime_10 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 45, 'granted[id].ttl');
-const $ByRemainingTime_11 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at \\div 1000 + granted[id].ttl');
-const $ByRemainingTime_12 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id]');
-const $ByRemainingTime_13 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id].at');
-const $ByRemainingTime_14 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id].at % 1000');
-const $ByRemainingTime_15 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 85, 'granted[id]');
-const $ByRemainingTime_16 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 85, 'granted[id].stamp');
-const $ByRemainingTime_17 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
-const $Stamped_1 = site('RaftLeases.tla', line$.Stamped + 2, 29, '[@ EXCEPT !.stamp = stamp, !.granted = (id :> [lease EXCEPT !.stamp =...');
-const $Stamped_2 = site('RaftLeases.tla', line$.Stamped + 2, 75, '[lease EXCEPT !.stamp = stamp]');
-const $Stamped_3 = site('RaftLeases.tla', line$.Stamped + 2, 68, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @');
-const $Stamped_4 = site('RaftLeases.tla', line$.Stamped + 3, 83, 'lease.stamp');
-const $Stamped_5 = site('RaftLeases.tla', line$.Stamped + 3, 52, '(stamp :> id) @@ WithoutKey(@, lease.stamp)');
-const $Stamped_6 = site('RaftLeases.tla', line$.Stamped + 2, 6, '[xsm EXCEPT !.leases = [@ EXCEPT !.stamp = stamp, !.granted = (id :> ...');
-const $Stamped_7 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases');
-const $Stamped_8 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases.stamp');
-const $Stamped_9 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases.stamp + 1');
-const $Renewed_1 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases');
-const $Renewed_2 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases.granted');
-const $Renewed_3 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases.granted[id]');
-const $Renewed_4 = site('RaftLeases.tla', line$.Renewed, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
-const $Revoked_1 = site('RaftLeases.tla', line$.Revoked + 2, 31, 'xsm.leases');
-const $Revoked_2 = site('RaftLeases.tla', line$.Revoked + 2, 48, 'xsm.revision');
-const $Revoked_3 = site('RaftLeases.tla', line$.Revoked + 2, 48, 'xsm.revision + 1');
-const $Revoked_4 = site('RaftLeases.tla', line$.Revoked + 2, 6, '[Deleted(xsm, LeasedKeys(xsm.leases, id), xsm.revision + 1) EXCEPT !....');
-const $Revoked_5 = site('RaftLeases.tla', line$.Revoked + 3, 88, 'lease.stamp');
-const $Revoked_6 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases');
-const $Revoked_7 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases.granted');
-const $Revoked_8 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases.granted[id]');
-const $Expired_1 = site('RaftLeases.tla', line$.Expired + 1, 6, 'stamps = <<>>');
-const $Expired_2 = site('RaftLeases.tla', line$.Expired + 3, 22, 'Head(stamps)');
-const $Expired_3 = site('RaftLeases.tla', line$.Expired + 3, 39, 'DOMAIN renewals');
-const $Expired_4 = site('RaftLeases.tla', line$.Expired + 3, 22, 'Head(stamps) \\in DOMAIN renewals');
-const $Expired_5 = site('RaftLeases.tla', line$.Expired + 3, 82, 'Head(stamps)');
-const $Expired_6 = site('RaftLeases.tla', line$.Expired + 3, 73, 'renewals[Head(stamps)]');
-const $Expired_7 = site('RaftLeases.tla', line$.Expired + 3, 107, 'Tail(stamps)');
-const $Expired_8 = site('RaftLeases.tla', line$.Expired + 2, 24, 'xsm.leases');
-const $Expired_9 = site('RaftLeases.tla', line$.Expired + 2, 24, 'xsm.leases.renewals');
-const $WithDeadlines_1 = site('RaftLeases.tla', line$.WithDeadlines + 5, 45, 'leases.granted');
-const $WithDeadlines_2 = site('RaftLeases.tla', line$.WithDeadlines + 5, 60, 'leases.renewals');
-const $WithDeadlines_3 = site('RaftLeases.tla', line$.WithDeadlines + 5, 60, 'leases.renewals[s]');
-const $WithDeadlines_4 = site('RaftLeases.tla', line$.WithDeadlines + 5, 45, 'leases.granted[leases.renewals[s]]');
-const $WithDeadlines_5 = site('RaftLeases.tla', line$.WithDeadlines + 5, 45, 'leases.granted[leases.renewals[s]].ttl');
-const $WithDeadlines_6 = site('RaftLeases.tla', line$.WithDeadlines + 5, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
-const $WithDeadlines_7 = site('RaftLeases.tla', line$.WithDeadlines + 5, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
-const $WithDeadlines_8 = site('RaftLeases.tla', line$.WithDeadlines + 5, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
-const $WithDeadlines_9 = site('RaftLeases.tla', line$.WithDeadlines + 5, 6, 'current \\cup {<<now + TicksPerSecond * leases.granted[leases.renewals...');
-const $WithDeadlines_10 = site('RaftLeases.tla', line$.WithDeadlines + 3, 21, 'Cardinality(deadlines)');
-const $WithDeadlines_11 = site('RaftLeases.tla', line$.WithDeadlines + 3, 50, 'Cardinality(stamps)');
-const $WithDeadlines_12 = site('RaftLeases.tla', line$.WithDeadlines + 3, 46, '2 * Cardinality(stamps)');
-const $WithDeadlines_13 = site('RaftLeases.tla', line$.WithDeadlines + 3, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
-const $WithDeadlines_14 = site('RaftLeases.tla', line$.WithDeadlines + 3, 94, 'd[2]');
-const $WithDeadlines_15 = site('RaftLeases.tla', line$.WithDeadlines + 3, 94, 'd[2] \\in stamps');
-const $WithDeadlines_16 = site('RaftLeases.tla', line$.WithDeadlines + 3, 75, '{d \\in deadlines : d[2] \\in stamps}');
-const $WithDeadlines_17 = site('RaftLeases.tla', line$.WithDeadlines + 2, 58, 'timed + 1');
-const $WithDeadlines_18 = site('RaftLeases.tla', line$.WithDeadlines + 2, 45, 'Rank(stamps, timed + 1) + 1');
-const $WithDeadlines_19 = site('RaftLeases.tla', line$.WithDeadlines + 2, 75, 'Cardinality(stamps)');
-const $WithDeadlines_20 = site('RaftLeases.tla', line$.WithDeadlines + 2, 44, '(Rank(stamps, timed + 1) + 1)..Cardinality(stamps)');
-const $WithDeadlines_21 = site('RaftLeases.tla', line$.WithDeadlines + 2, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
-const $WithDeadlines_22 = site('RaftLeases.tla', line$.WithDeadlines + 1, 25, 'leases.renewals');
-const $WithDeadlines_23 = site('RaftLeases.tla', line$.WithDeadlines + 1, 18, 'DOMAIN leases.renewals');
-const $OverdueAfter_1 = site('RaftLeases.tla', line$.OverdueAfter + 1, 6, 'Len(found)');
-const $OverdueAfter_2 = site('RaftLeases.tla', line$.OverdueAfter + 1, 36, 'Cardinality(deadlines)');
-const $OverdueAfter_3 = site('RaftLeases.tla', line$.OverdueAfter + 1, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
-const $OverdueAfter_4 = site('RaftLeases.tla', line$.OverdueAfter + 3, 20, 'next[1]');
-const $OverdueAfter_5 = site('RaftLeases.tla', line$.OverdueAfter + 3, 14, 'now > next[1]');
-const $OverdueAfter_6 = site('RaftLeases.tla', line$.OverdueAfter + 3, 62, 'Append(found, next)');
-const $OverdueAfter_7 = site('RaftLeases.tla', line$.OverdueAfter + 2, 37, 'Len(found)');
-const $OverdueAfter_8 = site('RaftLeases.tla', line$.OverdueAfter + 2, 37, 'Len(found) + 1');
-const $CurrentStamps_1 = site('RaftLeases.tla', line$.CurrentStamps + 1, 23, 'Len(overdue)');
-const $CurrentStamps_2 = site('RaftLeases.tla', line$.CurrentStamps + 1, 20, '1..Len(overdue)');
-const $CurrentStamps_3 = site('RaftLeases.tla', line$.CurrentStamps + 1, 40, 'overdue[n]');
-const $CurrentStamps_4 = site('RaftLeases.tla', line$.CurrentStamps + 1, 40, 'overdue[n][2]');
-const $CurrentStamps_5 = site('RaftLeases.tla', line$.CurrentStamps + 1, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
-const $CurrentStamps_6 = site('RaftLeases.tla', line$.CurrentStamps + 1, 88, 'leases.renewals');
-const $CurrentStamps_7 = site('RaftLeases.tla', line$.CurrentStamps + 1, 81, 'DOMAIN leases.renewals');
-const $CurrentStamps_8 = site('RaftLeases.tla', line$.CurrentStamps + 1, 71, 'stamp \\in DOMAIN leases.renewals');
-const $CurrentStamps_9 = site('RaftLeases.tla', line$.CurrentStamps + 1, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
 const $RevisionAt_1 = site('RaftRecovery.tla', line$.RevisionAt, 51, 'time \\div 1000000');
 const $RevisionAt_2 = site('RaftRecovery.tla', line$.RevisionAt, 51, 'time \\div 1000000 < 4000000');
 const $RevisionAt_3 = site('RaftRecovery.tla', line$.RevisionAt, 21, 'RevisionsPerMillisecond * (IF time \\div 1000000 < 4000000 THEN time E...');
@@ -22343,6 +24321,396 @@ const $IsRenewable_7 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leas
 const $IsRenewable_8 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted[id].stamp');
 const $IsRenewable_9 = site('RaftRecovery.tla', line$.IsRenewable, 92, 'GapOf(xsm).stamp');
 const $IsRenewable_10 = site('RaftRecovery.tla', line$.IsRenewable, 61, 'xsm.leases.granted[id].stamp > GapOf(xsm).stamp');
+const $Precedes_1 = site('RaftRanges.tla', line$.Precedes, 24, '{a}');
+const $Precedes_2 = site('RaftRanges.tla', line$.Precedes, 19, 'Rank({a}, b) = 1');
+const $IsInRange_1 = site('RaftRanges.tla', line$.IsInRange + 1, 6, 'range.end');
+const $IsInRange_2 = site('RaftRanges.tla', line$.IsInRange + 1, 6, 'range.end = <<>>');
+const $IsInRange_3 = site('RaftRanges.tla', line$.IsInRange + 1, 34, 'range.key');
+const $IsInRange_4 = site('RaftRanges.tla', line$.IsInRange + 1, 28, 'key = range.key');
+const $IsInRange_5 = site('RaftRanges.tla', line$.IsInRange + 2, 23, 'range.key');
+const $IsInRange_6 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end');
+const $IsInRange_7 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end[1]');
+const $IsInRange_8 = site('RaftRanges.tla', line$.IsInRange + 2, 38, 'range.end[1] = NoValue');
+const $IsInRange_9 = site('RaftRanges.tla', line$.IsInRange + 2, 78, 'range.end');
+const $IsInRange_10 = site('RaftRanges.tla', line$.IsInRange + 2, 78, 'range.end[1]');
+const $CountIn_1 = site('RaftRanges.tla', line$.CountIn + 1, 6, 'range.end');
+const $CountIn_2 = site('RaftRanges.tla', line$.CountIn + 1, 6, 'range.end = <<>>');
+const $CountIn_3 = site('RaftRanges.tla', line$.CountIn + 1, 32, 'range.key');
+const $CountIn_4 = site('RaftRanges.tla', line$.CountIn + 1, 32, 'range.key \\in keys');
+const $CountIn_5 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end');
+const $CountIn_6 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end[1]');
+const $CountIn_7 = site('RaftRanges.tla', line$.CountIn + 2, 23, 'range.end[1] = NoValue');
+const $CountIn_8 = site('RaftRanges.tla', line$.CountIn + 2, 51, 'Cardinality(keys)');
+const $CountIn_9 = site('RaftRanges.tla', line$.CountIn + 2, 85, 'range.end');
+const $CountIn_10 = site('RaftRanges.tla', line$.CountIn + 2, 85, 'range.end[1]');
+const $CountIn_11 = site('RaftRanges.tla', line$.CountIn + 3, 32, 'range.key');
+const $CountIn_12 = site('RaftRanges.tla', line$.CountIn + 2, 19, '(IF range.end[1] = NoValue THEN Cardinality(keys) ELSE Rank(keys, ran...');
+const $KeysIn_1 = site('RaftRanges.tla', line$.KeysIn + 1, 6, 'range.end');
+const $KeysIn_2 = site('RaftRanges.tla', line$.KeysIn + 1, 6, 'range.end = <<>>');
+const $KeysIn_3 = site('RaftRanges.tla', line$.KeysIn + 1, 32, 'range.key');
+const $KeysIn_4 = site('RaftRanges.tla', line$.KeysIn + 1, 32, 'range.key \\in keys');
+const $KeysIn_5 = site('RaftRanges.tla', line$.KeysIn + 1, 57, 'range.key');
+const $KeysIn_6 = site('RaftRanges.tla', line$.KeysIn + 1, 56, '{range.key}');
+const $KeysIn_7 = site('RaftRanges.tla', line$.KeysIn + 2, 82, '1..CountIn(keys, range)');
+const $KeysIn_8 = site('RaftRanges.tla', line$.KeysIn + 2, 61, 'skipped + n');
+const $KeysIn_9 = site('RaftRanges.tla', line$.KeysIn + 2, 48, '{KeyAt(keys, skipped + n) : n \\in 1..CountIn(keys, range)}');
+const $KeysIn_10 = site('RaftRanges.tla', line$.KeysIn + 2, 34, 'range.key');
+const $PairsAt_1 = site('RaftRanges.tla', line$.PairsAt, 33, 'Cardinality(keys)');
+const $PairsAt_2 = site('RaftRanges.tla', line$.PairsAt, 30, '1..Cardinality(keys)');
+const $PairsAt_3 = site('RaftRanges.tla', line$.PairsAt, 23, '[n \\in 1..Cardinality(keys) |-> PairAt(xsm, KeyAt(keys, n))]');
+const $RowsIn_1 = site('RaftRanges.tla', line$.RowsIn, 95, 'row.key');
+const $RowsIn_2 = site('RaftRanges.tla', line$.RowsIn, 37, 'SelectSeq(Rows(history, from, to), LAMBDA row : IsInRange(row.key, ra...');
+const $IsLess_1 = site('RaftRanges.tla', line$.IsLess + 1, 6, 'field = "lease"');
+const $IsLess_2 = site('RaftRanges.tla', line$.IsLess + 1, 25, 'IsNegative(a) # IsNegative(b)');
+const $IsLess_3 = site('RaftRanges.tla', line$.IsLess + 2, 11, 'field = "value"');
+const $IsLess_4 = site('RaftRanges.tla', line$.IsLess + 2, 30, 'field = "lease"');
+const $IsLess_5 = site('RaftRanges.tla', line$.IsLess + 2, 71, 'a < b');
+const $Passes_1 = site('RaftRanges.tla', line$.Passes + 1, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
+const $Passes_2 = site('RaftRanges.tla', line$.Passes + 4, 8, 'test.relation');
+const $Passes_3 = site('RaftRanges.tla', line$.Passes + 4, 8, 'test.relation = ">"');
+const $Passes_4 = site('RaftRanges.tla', line$.Passes + 4, 39, 'test.field');
+const $Passes_5 = site('RaftRanges.tla', line$.Passes + 4, 51, 'test.operand');
+const $Passes_6 = site('RaftRanges.tla', line$.Passes + 4, 70, 'test.field');
+const $Passes_7 = site('RaftRanges.tla', line$.Passes + 4, 65, 'pair[test.field]');
+const $Passes_8 = site('RaftRanges.tla', line$.Passes + 3, 8, 'test.relation');
+const $Passes_9 = site('RaftRanges.tla', line$.Passes + 3, 8, 'test.relation = "<"');
+const $Passes_10 = site('RaftRanges.tla', line$.Passes + 3, 39, 'test.field');
+const $Passes_11 = site('RaftRanges.tla', line$.Passes + 3, 56, 'test.field');
+const $Passes_12 = site('RaftRanges.tla', line$.Passes + 3, 51, 'pair[test.field]');
+const $Passes_13 = site('RaftRanges.tla', line$.Passes + 3, 69, 'test.operand');
+const $Passes_14 = site('RaftRanges.tla', line$.Passes + 2, 8, 'test.relation');
+const $Passes_15 = site('RaftRanges.tla', line$.Passes + 2, 8, 'test.relation = "!="');
+const $Passes_16 = site('RaftRanges.tla', line$.Passes + 2, 37, 'test.field');
+const $Passes_17 = site('RaftRanges.tla', line$.Passes + 2, 32, 'pair[test.field]');
+const $Passes_18 = site('RaftRanges.tla', line$.Passes + 2, 51, 'test.operand');
+const $Passes_19 = site('RaftRanges.tla', line$.Passes + 2, 32, 'pair[test.field] # test.operand');
+const $Passes_20 = site('RaftRanges.tla', line$.Passes + 1, 8, 'test.relation');
+const $Passes_21 = site('RaftRanges.tla', line$.Passes + 1, 8, 'test.relation = "="');
+const $Passes_22 = site('RaftRanges.tla', line$.Passes + 1, 37, 'test.field');
+const $Passes_23 = site('RaftRanges.tla', line$.Passes + 1, 32, 'pair[test.field]');
+const $Passes_24 = site('RaftRanges.tla', line$.Passes + 1, 51, 'test.operand');
+const $Passes_25 = site('RaftRanges.tla', line$.Passes + 1, 32, 'pair[test.field] = test.operand');
+const $PresentView_1 = site('RaftRanges.tla', line$.PresentView + 1, 20, 'xsm.data');
+const $PresentView_2 = site('RaftRanges.tla', line$.PresentView + 1, 13, 'DOMAIN xsm.data');
+const $PresentView_3 = site('RaftRanges.tla', line$.PresentView + 2, 25, 'xsm.data');
+const $PresentView_4 = site('RaftRanges.tla', line$.PresentView + 2, 47, 'xsm.created');
+const $PresentView_5 = site('RaftRanges.tla', line$.PresentView + 2, 72, 'xsm.updated');
+const $PairIn_1 = site('RaftRanges.tla', line$.PairIn, 40, 'view.rows');
+const $PairIn_2 = site('RaftRanges.tla', line$.PairIn, 33, 'DOMAIN view.rows');
+const $PairIn_3 = site('RaftRanges.tla', line$.PairIn, 25, 'key \\in DOMAIN view.rows');
+const $PairIn_4 = site('RaftRanges.tla', line$.PairIn, 66, 'view.rows');
+const $PairIn_5 = site('RaftRanges.tla', line$.PairIn, 66, 'view.rows[key]');
+const $PairIn_6 = site('RaftRanges.tla', line$.PairIn, 94, 'view.tables');
+const $UndoneFrom_1 = site('RaftRanges.tla', line$.UndoneFrom + 1, 6, 'n = 0');
+const $UndoneFrom_2 = site('RaftRanges.tla', line$.UndoneFrom + 5, 48, 'row.key');
+const $UndoneFrom_3 = site('RaftRanges.tla', line$.UndoneFrom + 5, 67, 'view.rows');
+const $UndoneFrom_4 = site('RaftRanges.tla', line$.UndoneFrom + 5, 47, '(row.key :> row) @@ view.rows');
+const $UndoneFrom_5 = site('RaftRanges.tla', line$.UndoneFrom + 5, 89, 'view.tables');
+const $UndoneFrom_6 = site('RaftRanges.tla', line$.UndoneFrom + 5, 109, 'n - 1');
+const $UndoneFrom_7 = site('RaftRanges.tla', line$.UndoneFrom + 3, 23, 'row.oldVersion');
+const $UndoneFrom_8 = site('RaftRanges.tla', line$.UndoneFrom + 3, 23, 'row.oldVersion = 0');
+const $UndoneFrom_9 = site('RaftRanges.tla', line$.UndoneFrom + 3, 47, 'view.keys');
+const $UndoneFrom_10 = site('RaftRanges.tla', line$.UndoneFrom + 3, 60, 'row.key');
+const $UndoneFrom_11 = site('RaftRanges.tla', line$.UndoneFrom + 3, 47, 'view.keys \\ {row.key}');
+const $UndoneFrom_12 = site('RaftRanges.tla', line$.UndoneFrom + 4, 28, 'row.version');
+const $UndoneFrom_13 = site('RaftRanges.tla', line$.UndoneFrom + 4, 28, 'row.version = 0');
+const $UndoneFrom_14 = site('RaftRanges.tla', line$.UndoneFrom + 4, 49, 'view.keys');
+const $UndoneFrom_15 = site('RaftRanges.tla', line$.UndoneFrom + 4, 65, 'row.key');
+const $UndoneFrom_16 = site('RaftRanges.tla', line$.UndoneFrom + 4, 49, 'view.keys \\cup {row.key}');
+const $UndoneFrom_17 = site('RaftRanges.tla', line$.UndoneFrom + 4, 79, 'view.keys');
+const $UndoneFrom_18 = site('RaftRanges.tla', line$.UndoneFrom + 2, 20, 'rows[n]');
+const $Undone_1 = site('RaftRanges.tla', line$.Undone, 46, 'Len(rows)');
+const $HasPast_1 = site('RaftRanges.tla', line$.HasPast, 28, 'DOMAIN xsm');
+const $HasPast_2 = site('RaftRanges.tla', line$.HasPast, 17, '"past" \\in DOMAIN xsm');
+const $IsPinned_1 = site('RaftRanges.tla', line$.IsPinned, 64, 'xsm.past');
+const $IsPinned_2 = site('RaftRanges.tla', line$.IsPinned, 64, 'xsm.past.pins');
+const $IsPinned_3 = site('RaftRanges.tla', line$.IsPinned, 57, 'DOMAIN xsm.past.pins');
+const $IsPinned_4 = site('RaftRanges.tla', line$.IsPinned, 44, 'revision \\in DOMAIN xsm.past.pins');
+const $IsLost_1 = site('RaftRanges.tla', line$.IsLost + 1, 17, 'xsm.history');
+const $IsLost_2 = site('RaftRanges.tla', line$.IsLost + 1, 17, 'xsm.history.compacted');
+const $IsLost_3 = site('RaftRanges.tla', line$.IsLost + 1, 6, 'revision < xsm.history.compacted');
+const $IsLost_4 = site('RaftRanges.tla', line$.IsLost + 2, 18, 'xsm.history');
+const $IsLost_5 = site('RaftRanges.tla', line$.IsLost + 2, 18, 'xsm.history.oldest');
+const $IsLost_6 = site('RaftRanges.tla', line$.IsLost + 2, 18, 'xsm.history.oldest - 1');
+const $IsLost_7 = site('RaftRanges.tla', line$.IsLost + 2, 7, 'revision < xsm.history.oldest - 1');
+const $Route_1 = site('RaftRanges.tla', line$.Route + 5, 9, 'revision = 0');
+const $Route_2 = site('RaftRanges.tla', line$.Route + 5, 37, 'xsm.revision');
+const $Route_3 = site('RaftRanges.tla', line$.Route + 5, 25, 'revision >= xsm.revision');
+const $Route_4 = site('RaftRanges.tla', line$.Route + 6, 46, 'xsm.past');
+const $Route_5 = site('RaftRanges.tla', line$.Route + 6, 46, 'xsm.past.pins');
+const $Route_6 = site('RaftRanges.tla', line$.Route + 6, 46, 'xsm.past.pins[revision]');
+const $Route_7 = site('RaftRanges.tla', line$.Route + 6, 46, 'xsm.past.pins[revision].view');
+const $Route_8 = site('RaftRanges.tla', line$.Route + 7, 24, 'Cardinality(kept)');
+const $Route_9 = site('RaftRanges.tla', line$.Route + 7, 14, 'skipped = Cardinality(kept)');
+const $Route_10 = site('RaftRanges.tla', line$.Route + 7, 97, 'xsm.history');
+const $Route_11 = site('RaftRanges.tla', line$.Route + 7, 97, 'xsm.history.next');
+const $Route_12 = site('RaftRanges.tla', line$.Route + 8, 59, 'xsm.past');
+const $Route_13 = site('RaftRanges.tla', line$.Route + 8, 59, 'xsm.past.views');
+const $Route_14 = site('RaftRanges.tla', line$.Route + 8, 59, 'xsm.past.views[to]');
+const $Route_15 = site('RaftRanges.tla', line$.Route + 8, 33, 'skipped + 1');
+const $Route_16 = site('RaftRanges.tla', line$.Route + 2, 46, 'xsm.past');
+const $Route_17 = site('RaftRanges.tla', line$.Route + 2, 46, 'xsm.past.views');
+const $Route_18 = site('RaftRanges.tla', line$.Route + 2, 39, 'DOMAIN xsm.past.views');
+const $Route_19 = site('RaftRanges.tla', line$.Route + 1, 29, 'xsm.history');
+const $Route_20 = site('RaftRanges.tla', line$.Route + 1, 42, 'revision + 1');
+const $ViewAt_1 = site('RaftRanges.tla', line$.ViewAt + 1, 47, 'route.view');
+const $ViewAt_2 = site('RaftRanges.tla', line$.ViewAt + 1, 66, 'xsm.history');
+const $ViewAt_3 = site('RaftRanges.tla', line$.ViewAt + 1, 86, 'route.from');
+const $ViewAt_4 = site('RaftRanges.tla', line$.ViewAt + 1, 98, 'route.to');
+const $IsInKeyOrder_1 = site('RaftRanges.tla', line$.IsInKeyOrder, 21, 'op.order');
+const $IsInKeyOrder_2 = site('RaftRanges.tla', line$.IsInKeyOrder, 21, 'op.order = "key"');
+const $IsInKeyOrder_3 = site('RaftRanges.tla', line$.IsInKeyOrder, 41, 'op.filters');
+const $IsInKeyOrder_4 = site('RaftRanges.tla', line$.IsInKeyOrder, 41, 'op.filters = <<>>');
+const $Selection_1 = site('RaftRanges.tla', line$.Selection + 14, 41, '1..taken');
+const $Selection_2 = site('RaftRanges.tla', line$.Selection + 14, 34, '[n \\in 1..taken |-> Shown(n)]');
+const $Selection_3 = site('RaftRanges.tla', line$.Selection + 14, 74, 'taken < available');
+const $Selection_4 = site('RaftRanges.tla', line$.Selection + 13, 26, 'op.shows');
+const $Selection_5 = site('RaftRanges.tla', line$.Selection + 13, 26, 'op.shows = "keys"');
+const $Selection_6 = site('RaftRanges.tla', line$.Selection + 13, 49, '[pair EXCEPT !.value = NoValue]');
+const $Selection_7 = site('RaftRanges.tla', line$.Selection + 12, 88, 'KeyAt(ranked, place)[2]');
+const $Selection_8 = site('RaftRanges.tla', line$.Selection + 12, 81, 'sign * KeyAt(ranked, place)[2]');
+const $Selection_9 = site('RaftRanges.tla', line$.Selection + 12, 74, 'passed[sign * KeyAt(ranked, place)[2]]');
+const $Selection_10 = site('RaftRanges.tla', line$.Selection + 11, 36, 'op.isDescending');
+const $Selection_11 = site('RaftRanges.tla', line$.Selection + 11, 69, '1 - n');
+const $Selection_12 = site('RaftRanges.tla', line$.Selection + 11, 57, 'available + 1 - n');
+const $Selection_13 = site('RaftRanges.tla', line$.Selection + 10, 23, 'op.limit');
+const $Selection_14 = site('RaftRanges.tla', line$.Selection + 10, 23, 'op.limit = 0');
+const $Selection_15 = site('RaftRanges.tla', line$.Selection + 10, 63, 'op.limit');
+const $Selection_16 = site('RaftRanges.tla', line$.Selection + 9, 23, 'op.shows');
+const $Selection_17 = site('RaftRanges.tla', line$.Selection + 9, 23, 'op.shows = "count"');
+const $Selection_18 = site('RaftRanges.tla', line$.Selection + 9, 90, 'Len(passed)');
+const $Selection_19 = site('RaftRanges.tla', line$.Selection + 8, 66, 'Len(passed)');
+const $Selection_20 = site('RaftRanges.tla', line$.Selection + 8, 63, '1..Len(passed)');
+const $Selection_21 = site('RaftRanges.tla', line$.Selection + 8, 23, 'passed[n]');
+const $Selection_22 = site('RaftRanges.tla', line$.Selection + 8, 33, 'op.order');
+const $Selection_23 = site('RaftRanges.tla', line$.Selection + 8, 23, 'passed[n][op.order]');
+const $Selection_24 = site('RaftRanges.tla', line$.Selection + 8, 44, 'sign * n');
+const $Selection_25 = site('RaftRanges.tla', line$.Selection + 8, 20, '{<<passed[n][op.order], sign * n>> : n \\in 1..Len(passed)}');
+const $Selection_26 = site('RaftRanges.tla', line$.Selection + 7, 23, 'op.isDescending');
+const $Selection_27 = site('RaftRanges.tla', line$.Selection + 5, 37, '1..count');
+const $Selection_28 = site('RaftRanges.tla', line$.Selection + 5, 30, '[n \\in 1..count |-> Nth(n)]');
+const $Selection_29 = site('RaftRanges.tla', line$.Selection + 6, 57, 'op.filters');
+const $Selection_30 = site('RaftRanges.tla', line$.Selection + 6, 53, 'Len(op.filters)');
+const $Selection_31 = site('RaftRanges.tla', line$.Selection + 6, 50, '1..Len(op.filters)');
+const $Selection_32 = site('RaftRanges.tla', line$.Selection + 6, 81, 'op.filters');
+const $Selection_33 = site('RaftRanges.tla', line$.Selection + 6, 81, 'op.filters[k]');
+const $Selection_34 = site('RaftRanges.tla', line$.Selection + 6, 41, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
+const $Selection_35 = site('RaftRanges.tla', line$.Selection + 5, 20, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
+const $Selection_36 = site('RaftRanges.tla', line$.Selection + 4, 39, 'view.keys');
+const $Selection_37 = site('RaftRanges.tla', line$.Selection + 4, 50, 'skipped + n');
+const $Selection_38 = site('RaftRanges.tla', line$.Selection + 3, 25, 'view.keys');
+const $Selection_39 = site('RaftRanges.tla', line$.Selection + 3, 36, 'op.key');
+const $Selection_40 = site('RaftRanges.tla', line$.Selection + 2, 28, 'view.keys');
+const $Selection_41 = site('RaftRanges.tla', line$.Selection + 1, 36, 'op.revision');
+const $PageEnd_1 = site('RaftRanges.tla', line$.PageEnd + 1, 6, 'length >= MaxPage');
+const $PageEnd_2 = site('RaftRanges.tla', line$.PageEnd + 1, 31, 'Len(pairs)');
+const $PageEnd_3 = site('RaftRanges.tla', line$.PageEnd + 1, 27, 'n = Len(pairs)');
+const $PageEnd_4 = site('RaftRanges.tla', line$.PageEnd + 2, 23, 'n + 1');
+const $PageEnd_5 = site('RaftRanges.tla', line$.PageEnd + 2, 49, 'n + 1');
+const $PageEnd_6 = site('RaftRanges.tla', line$.PageEnd + 2, 43, 'pairs[n + 1]');
+const $PageEnd_7 = site('RaftRanges.tla', line$.PageEnd + 2, 43, 'pairs[n + 1].key');
+const $PageEnd_8 = site('RaftRanges.tla', line$.PageEnd + 2, 39, 'Len(pairs[n + 1].key)');
+const $PageEnd_9 = site('RaftRanges.tla', line$.PageEnd + 2, 30, 'length + Len(pairs[n + 1].key)');
+const $PageEnd_10 = site('RaftRanges.tla', line$.PageEnd + 2, 73, 'n + 1');
+const $PageEnd_11 = site('RaftRanges.tla', line$.PageEnd + 2, 67, 'pairs[n + 1]');
+const $PageEnd_12 = site('RaftRanges.tla', line$.PageEnd + 2, 67, 'pairs[n + 1].value');
+const $PageEnd_13 = site('RaftRanges.tla', line$.PageEnd + 2, 63, 'Len(pairs[n + 1].value)');
+const $PageEnd_14 = site('RaftRanges.tla', line$.PageEnd + 2, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
+const $Paged_1 = site('RaftRanges.tla', line$.Paged + 2, 9, 'op.shows');
+const $Paged_2 = site('RaftRanges.tla', line$.Paged + 2, 9, 'op.shows # "page"');
+const $Paged_3 = site('RaftRanges.tla', line$.Paged + 3, 39, 'SubSeq(@, 1, last)');
+const $Paged_4 = site('RaftRanges.tla', line$.Paged + 3, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
+const $Paged_5 = site('RaftRanges.tla', line$.Paged + 3, 68, '@');
+const $Paged_6 = site('RaftRanges.tla', line$.Paged + 3, 84, 'selection.pairs');
+const $Paged_7 = site('RaftRanges.tla', line$.Paged + 3, 80, 'Len(selection.pairs)');
+const $Paged_8 = site('RaftRanges.tla', line$.Paged + 3, 73, 'last < Len(selection.pairs)');
+const $Paged_9 = site('RaftRanges.tla', line$.Paged + 1, 23, 'selection.pairs');
+const $SelectionCost_1 = site('RaftRanges.tla', line$.SelectionCost + 4, 19, 'op.shows');
+const $SelectionCost_2 = site('RaftRanges.tla', line$.SelectionCost + 4, 19, 'op.shows = "count"');
+const $SelectionCost_3 = site('RaftRanges.tla', line$.SelectionCost + 5, 44, 'op.limit');
+const $SelectionCost_4 = site('RaftRanges.tla', line$.SelectionCost + 5, 44, 'op.limit > 0');
+const $SelectionCost_5 = site('RaftRanges.tla', line$.SelectionCost + 5, 69, 'op.limit');
+const $SelectionCost_6 = site('RaftRanges.tla', line$.SelectionCost + 4, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
+const $SelectionCost_7 = site('RaftRanges.tla', line$.SelectionCost + 3, 18, 'route.to');
+const $SelectionCost_8 = site('RaftRanges.tla', line$.SelectionCost + 3, 29, 'route.from');
+const $SelectionCost_9 = site('RaftRanges.tla', line$.SelectionCost + 3, 18, 'route.to - route.from');
+const $SelectionCost_10 = site('RaftRanges.tla', line$.SelectionCost + 2, 26, 'route.view');
+const $SelectionCost_11 = site('RaftRanges.tla', line$.SelectionCost + 2, 26, 'route.view.keys');
+const $SelectionCost_12 = site('RaftRanges.tla', line$.SelectionCost + 1, 29, 'op.revision');
+const $LeasesOf_1 = site('RaftLeases.tla', line$.LeasesOf, 44, 'xsm.leases');
+const $HasLease_1 = site('RaftLeases.tla', line$.HasLease, 36, 'xsm.leases');
+const $HasLease_2 = site('RaftLeases.tla', line$.HasLease, 36, 'xsm.leases.granted');
+const $HasLease_3 = site('RaftLeases.tla', line$.HasLease, 29, 'DOMAIN xsm.leases.granted');
+const $HasLease_4 = site('RaftLeases.tla', line$.HasLease, 22, 'id \\in DOMAIN xsm.leases.granted');
+const $AttachedToFirst_1 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 29, 'leases.granted');
+const $AttachedToFirst_2 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 22, 'DOMAIN leases.granted');
+const $AttachedToFirst_3 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 10, 'Cardinality(DOMAIN leases.granted)');
+const $AttachedToFirst_4 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 6, 'n = Cardinality(DOMAIN leases.granted)');
+const $AttachedToFirst_5 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 69, 'leases.attached');
+const $AttachedToFirst_6 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 62, 'DOMAIN leases.attached');
+const $AttachedToFirst_7 = site('RaftLeases.tla', line$.AttachedToFirst + 1, 50, 'Cardinality(DOMAIN leases.attached)');
+const $AttachedToFirst_8 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 20, 'leases.attached');
+const $AttachedToFirst_9 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 13, 'DOMAIN leases.attached');
+const $AttachedToFirst_10 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 52, 'leases.granted');
+const $AttachedToFirst_11 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 45, 'DOMAIN leases.granted');
+const $AttachedToFirst_12 = site('RaftLeases.tla', line$.AttachedToFirst + 2, 68, 'n + 1');
+const $KeyCount_1 = site('RaftLeases.tla', line$.KeyCount + 1, 71, 'n + 1');
+const $KeyCount_2 = site('RaftLeases.tla', line$.KeyCount + 1, 47, 'AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)');
+const $KeyCount_3 = site('RaftLeases.tla', line$.KeyCount + 1, 24, 'leases.granted');
+const $KeyCount_4 = site('RaftLeases.tla', line$.KeyCount + 1, 17, 'DOMAIN leases.granted');
+const $LeasedKeys_1 = site('RaftLeases.tla', line$.LeasedKeys + 2, 61, '1..KeyCount(leases, id)');
+const $LeasedKeys_2 = site('RaftLeases.tla', line$.LeasedKeys + 2, 20, 'leases.attached');
+const $LeasedKeys_3 = site('RaftLeases.tla', line$.LeasedKeys + 2, 13, 'DOMAIN leases.attached');
+const $LeasedKeys_4 = site('RaftLeases.tla', line$.LeasedKeys + 2, 37, 'skipped + n');
+const $LeasedKeys_5 = site('RaftLeases.tla', line$.LeasedKeys + 2, 7, 'KeyAt(DOMAIN leases.attached, skipped + n)[2]');
+const $LeasedKeys_6 = site('RaftLeases.tla', line$.LeasedKeys + 2, 6, '{KeyAt(DOMAIN leases.attached, skipped + n)[2] : n \\in 1..KeyCount(le...');
+const $LeasedKeys_7 = site('RaftLeases.tla', line$.LeasedKeys + 1, 30, 'leases.attached');
+const $LeasedKeys_8 = site('RaftLeases.tla', line$.LeasedKeys + 1, 23, 'DOMAIN leases.attached');
+const $ByRemainingTime_1 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 16, 'Cardinality(ends)');
+const $ByRemainingTime_2 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 13, '1..Cardinality(ends)');
+const $ByRemainingTime_3 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 38, 'KeyAt(ends, n)[4]');
+const $ByRemainingTime_4 = site('RaftLeases.tla', line$.ByRemainingTime + 3, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
+const $ByRemainingTime_5 = site('RaftLeases.tla', line$.ByRemainingTime + 2, 25, 'DOMAIN granted');
+const $ByRemainingTime_6 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id]');
+const $ByRemainingTime_7 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at');
+const $ByRemainingTime_8 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at \\div 1000');
+const $ByRemainingTime_9 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 45, 'granted[id]');
+const $ByRemainingTime_10 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 45, 'granted[id].ttl');
+const $ByRemainingTime_11 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 18, 'granted[id].at \\div 1000 + granted[id].ttl');
+const $ByRemainingTime_12 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id]');
+const $ByRemainingTime_13 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id].at');
+const $ByRemainingTime_14 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 62, 'granted[id].at % 1000');
+const $ByRemainingTime_15 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 85, 'granted[id]');
+const $ByRemainingTime_16 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 85, 'granted[id].stamp');
+const $ByRemainingTime_17 = site('RaftLeases.tla', line$.ByRemainingTime + 1, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
+const $Stamped_1 = site('RaftLeases.tla', line$.Stamped + 2, 29, '[@ EXCEPT !.stamp = stamp, !.granted = (id :> [lease EXCEPT !.stamp =...');
+const $Stamped_2 = site('RaftLeases.tla', line$.Stamped + 2, 75, '[lease EXCEPT !.stamp = stamp]');
+const $Stamped_3 = site('RaftLeases.tla', line$.Stamped + 2, 68, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @');
+const $Stamped_4 = site('RaftLeases.tla', line$.Stamped + 3, 83, 'lease.stamp');
+const $Stamped_5 = site('RaftLeases.tla', line$.Stamped + 3, 52, '(stamp :> id) @@ WithoutKey(@, lease.stamp)');
+const $Stamped_6 = site('RaftLeases.tla', line$.Stamped + 2, 6, '[xsm EXCEPT !.leases = [@ EXCEPT !.stamp = stamp, !.granted = (id :> ...');
+const $Stamped_7 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases');
+const $Stamped_8 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases.stamp');
+const $Stamped_9 = site('RaftLeases.tla', line$.Stamped + 1, 16, 'xsm.leases.stamp + 1');
+const $Renewed_1 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases');
+const $Renewed_2 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases.granted');
+const $Renewed_3 = site('RaftLeases.tla', line$.Renewed, 43, 'xsm.leases.granted[id]');
+const $Renewed_4 = site('RaftLeases.tla', line$.Renewed, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
+const $Revoked_1 = site('RaftLeases.tla', line$.Revoked + 2, 31, 'xsm.leases');
+const $Revoked_2 = site('RaftLeases.tla', line$.Revoked + 2, 48, 'xsm.revision');
+const $Revoked_3 = site('RaftLeases.tla', line$.Revoked + 2, 48, 'xsm.revision + 1');
+const $Revoked_4 = site('RaftLeases.tla', line$.Revoked + 2, 6, '[Deleted(xsm, LeasedKeys(xsm.leases, id), xsm.revision + 1) EXCEPT !....');
+const $Revoked_5 = site('RaftLeases.tla', line$.Revoked + 3, 88, 'lease.stamp');
+const $Revoked_6 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases');
+const $Revoked_7 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases.granted');
+const $Revoked_8 = site('RaftLeases.tla', line$.Revoked + 1, 16, 'xsm.leases.granted[id]');
+const $Expired_1 = site('RaftLeases.tla', line$.Expired + 1, 6, 'stamps = <<>>');
+const $Expired_2 = site('RaftLeases.tla', line$.Expired + 3, 22, 'Head(stamps)');
+const $Expired_3 = site('RaftLeases.tla', line$.Expired + 3, 39, 'DOMAIN renewals');
+const $Expired_4 = site('RaftLeases.tla', line$.Expired + 3, 22, 'Head(stamps) \\in DOMAIN renewals');
+const $Expired_5 = site('RaftLeases.tla', line$.Expired + 3, 82, 'Head(stamps)');
+const $Expired_6 = site('RaftLeases.tla', line$.Expired + 3, 73, 'renewals[Head(stamps)]');
+const $Expired_7 = site('RaftLeases.tla', line$.Expired + 3, 107, 'Tail(stamps)');
+const $Expired_8 = site('RaftLeases.tla', line$.Expired + 2, 24, 'xsm.leases');
+const $Expired_9 = site('RaftLeases.tla', line$.Expired + 2, 24, 'xsm.leases.renewals');
+const $WithTakeover_1 = site('RaftLeases.tla', line$.WithTakeover + 4, 20, 'DOMAIN all');
+const $WithTakeover_2 = site('RaftLeases.tla', line$.WithTakeover + 4, 33, 'UpTo(t) > UpTo(Before(t))');
+const $WithTakeover_3 = site('RaftLeases.tla', line$.WithTakeover + 4, 13, '{t \\in DOMAIN all : UpTo(t) > UpTo(Before(t))}');
+const $WithTakeover_4 = site('RaftLeases.tla', line$.WithTakeover + 4, 64, 'all[s]');
+const $WithTakeover_5 = site('RaftLeases.tla', line$.WithTakeover + 4, 6, '[s \\in {t \\in DOMAIN all : UpTo(t) > UpTo(Before(t))} |-> all[s]]');
+const $WithTakeover_6 = site('RaftLeases.tla', line$.WithTakeover + 3, 55, 'n = 0');
+const $WithTakeover_7 = site('RaftLeases.tla', line$.WithTakeover + 3, 79, 'DOMAIN all');
+const $WithTakeover_8 = site('RaftLeases.tla', line$.WithTakeover + 3, 34, 'DOMAIN all');
+const $WithTakeover_9 = site('RaftLeases.tla', line$.WithTakeover + 2, 32, 'leases.renewals');
+const $WithTakeover_10 = site('RaftLeases.tla', line$.WithTakeover + 2, 25, 'DOMAIN leases.renewals');
+const $WithTakeover_11 = site('RaftLeases.tla', line$.WithTakeover + 2, 49, 's + 1');
+const $WithTakeover_12 = site('RaftLeases.tla', line$.WithTakeover + 1, 34, 'leases.stamp');
+const $WithTakeover_13 = site('RaftLeases.tla', line$.WithTakeover + 1, 20, 'takeovers @@ (leases.stamp :> now)');
+const $KnownSince_1 = site('RaftLeases.tla', line$.KnownSince + 2, 25, 'DOMAIN takeovers');
+const $KnownSince_2 = site('RaftLeases.tla', line$.KnownSince + 2, 13, 'Cardinality(DOMAIN takeovers)');
+const $KnownSince_3 = site('RaftLeases.tla', line$.KnownSince + 2, 9, 'n = Cardinality(DOMAIN takeovers)');
+const $KnownSince_4 = site('RaftLeases.tla', line$.KnownSince + 2, 73, 'DOMAIN takeovers');
+const $KnownSince_5 = site('RaftLeases.tla', line$.KnownSince + 2, 91, 'n + 1');
+const $KnownSince_6 = site('RaftLeases.tla', line$.KnownSince + 2, 57, 'takeovers[KeyAt(DOMAIN takeovers, n + 1)]');
+const $KnownSince_7 = site('RaftLeases.tla', line$.KnownSince + 1, 17, 'DOMAIN takeovers');
+const $NextTimed_1 = site('RaftLeases.tla', line$.NextTimed + 2, 35, 'leases.renewals');
+const $NextTimed_2 = site('RaftLeases.tla', line$.NextTimed + 2, 28, 'DOMAIN leases.renewals');
+const $NextTimed_3 = site('RaftLeases.tla', line$.NextTimed + 2, 16, 'Cardinality(DOMAIN leases.renewals)');
+const $NextTimed_4 = site('RaftLeases.tla', line$.NextTimed + 2, 9, 'last < Cardinality(DOMAIN leases.renewals)');
+const $NextTimed_5 = site('RaftLeases.tla', line$.NextTimed + 2, 70, 'leases.renewals');
+const $NextTimed_6 = site('RaftLeases.tla', line$.NextTimed + 2, 63, 'DOMAIN leases.renewals');
+const $NextTimed_7 = site('RaftLeases.tla', line$.NextTimed + 2, 98, 'leases.stamp');
+const $NextTimed_8 = site('RaftLeases.tla', line$.NextTimed + 1, 27, 'leases.renewals');
+const $NextTimed_9 = site('RaftLeases.tla', line$.NextTimed + 1, 20, 'DOMAIN leases.renewals');
+const $NextTimed_10 = site('RaftLeases.tla', line$.NextTimed + 1, 44, 'timed + 1');
+const $NextTimed_11 = site('RaftLeases.tla', line$.NextTimed + 1, 15, 'Rank(DOMAIN leases.renewals, timed + 1) + MaxApply');
+const $WithDeadlines_1 = site('RaftLeases.tla', line$.WithDeadlines + 6, 22, 'KnownSince(takeovers, s, now) + Ticks(s)');
+const $WithDeadlines_2 = site('RaftLeases.tla', line$.WithDeadlines + 6, 19, '{<<KnownSince(takeovers, s, now) + Ticks(s), s>> : s \\in new}');
+const $WithDeadlines_3 = site('RaftLeases.tla', line$.WithDeadlines + 6, 6, 'current \\cup {<<KnownSince(takeovers, s, now) + Ticks(s), s>> : s \\in...');
+const $WithDeadlines_4 = site('RaftLeases.tla', line$.WithDeadlines + 5, 36, 'leases.granted');
+const $WithDeadlines_5 = site('RaftLeases.tla', line$.WithDeadlines + 5, 51, 'leases.renewals');
+const $WithDeadlines_6 = site('RaftLeases.tla', line$.WithDeadlines + 5, 51, 'leases.renewals[s]');
+const $WithDeadlines_7 = site('RaftLeases.tla', line$.WithDeadlines + 5, 36, 'leases.granted[leases.renewals[s]]');
+const $WithDeadlines_8 = site('RaftLeases.tla', line$.WithDeadlines + 5, 36, 'leases.granted[leases.renewals[s]].ttl');
+const $WithDeadlines_9 = site('RaftLeases.tla', line$.WithDeadlines + 5, 19, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
+const $WithDeadlines_10 = site('RaftLeases.tla', line$.WithDeadlines + 3, 21, 'Cardinality(deadlines)');
+const $WithDeadlines_11 = site('RaftLeases.tla', line$.WithDeadlines + 3, 50, 'Cardinality(stamps)');
+const $WithDeadlines_12 = site('RaftLeases.tla', line$.WithDeadlines + 3, 46, '2 * Cardinality(stamps)');
+const $WithDeadlines_13 = site('RaftLeases.tla', line$.WithDeadlines + 3, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
+const $WithDeadlines_14 = site('RaftLeases.tla', line$.WithDeadlines + 3, 94, 'd[2]');
+const $WithDeadlines_15 = site('RaftLeases.tla', line$.WithDeadlines + 3, 94, 'd[2] \\in stamps');
+const $WithDeadlines_16 = site('RaftLeases.tla', line$.WithDeadlines + 3, 75, '{d \\in deadlines : d[2] \\in stamps}');
+const $WithDeadlines_17 = site('RaftLeases.tla', line$.WithDeadlines + 2, 58, 'timed + 1');
+const $WithDeadlines_18 = site('RaftLeases.tla', line$.WithDeadlines + 2, 45, 'Rank(stamps, timed + 1) + 1');
+const $WithDeadlines_19 = site('RaftLeases.tla', line$.WithDeadlines + 2, 88, 'NextTimed(leases, timed) + 1');
+const $WithDeadlines_20 = site('RaftLeases.tla', line$.WithDeadlines + 2, 44, '(Rank(stamps, timed + 1) + 1)..Rank(stamps, NextTimed(leases, timed) ...');
+const $WithDeadlines_21 = site('RaftLeases.tla', line$.WithDeadlines + 2, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Rank(stamps,...');
+const $WithDeadlines_22 = site('RaftLeases.tla', line$.WithDeadlines + 1, 25, 'leases.renewals');
+const $WithDeadlines_23 = site('RaftLeases.tla', line$.WithDeadlines + 1, 18, 'DOMAIN leases.renewals');
+const $OverdueAfter_1 = site('RaftLeases.tla', line$.OverdueAfter + 1, 6, 'Len(found)');
+const $OverdueAfter_2 = site('RaftLeases.tla', line$.OverdueAfter + 1, 36, 'Cardinality(deadlines)');
+const $OverdueAfter_3 = site('RaftLeases.tla', line$.OverdueAfter + 1, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
+const $OverdueAfter_4 = site('RaftLeases.tla', line$.OverdueAfter + 3, 20, 'next[1]');
+const $OverdueAfter_5 = site('RaftLeases.tla', line$.OverdueAfter + 3, 14, 'now > next[1]');
+const $OverdueAfter_6 = site('RaftLeases.tla', line$.OverdueAfter + 3, 62, 'Append(found, next)');
+const $OverdueAfter_7 = site('RaftLeases.tla', line$.OverdueAfter + 2, 37, 'Len(found)');
+const $OverdueAfter_8 = site('RaftLeases.tla', line$.OverdueAfter + 2, 37, 'Len(found) + 1');
+const $ExpiryWeight_1 = site('RaftLeases.tla', line$.ExpiryWeight + 3, 29, 'xsm.leases');
+const $ExpiryWeight_2 = site('RaftLeases.tla', line$.ExpiryWeight + 3, 29, 'xsm.leases.renewals');
+const $ExpiryWeight_3 = site('RaftLeases.tla', line$.ExpiryWeight + 3, 22, 'DOMAIN xsm.leases.renewals');
+const $ExpiryWeight_4 = site('RaftLeases.tla', line$.ExpiryWeight + 3, 9, 'stamp \\notin DOMAIN xsm.leases.renewals');
+const $ExpiryWeight_5 = site('RaftLeases.tla', line$.ExpiryWeight + 4, 14, 'rows > most');
+const $ExpiryWeight_6 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 45, 'xsm.leases');
+const $ExpiryWeight_7 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 76, 'Len(key)');
+const $ExpiryWeight_8 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 91, 'xsm.data');
+const $ExpiryWeight_9 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 91, 'xsm.data[key]');
+const $ExpiryWeight_10 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 87, 'Len(xsm.data[key])');
+const $ExpiryWeight_11 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 76, 'Len(key) + Len(xsm.data[key])');
+const $ExpiryWeight_12 = site('RaftLeases.tla', line$.ExpiryWeight + 5, 11, 'rows + SumOver(InOrder(LeasedKeys(xsm.leases, id)), LAMBDA key : Len(...');
+const $ExpiryWeight_13 = site('RaftLeases.tla', line$.ExpiryWeight + 2, 24, 'xsm.leases');
+const $ExpiryWeight_14 = site('RaftLeases.tla', line$.ExpiryWeight + 2, 15, 'KeyCount(xsm.leases, id) * ChangeWeight');
+const $ExpiryWeight_15 = site('RaftLeases.tla', line$.ExpiryWeight + 1, 15, 'xsm.leases');
+const $ExpiryWeight_16 = site('RaftLeases.tla', line$.ExpiryWeight + 1, 15, 'xsm.leases.renewals');
+const $ExpiryWeight_17 = site('RaftLeases.tla', line$.ExpiryWeight + 1, 15, 'xsm.leases.renewals[stamp]');
+const $Bearable_1 = site('RaftLeases.tla', line$.Bearable + 2, 13, 'Len(overdue)');
+const $Bearable_2 = site('RaftLeases.tla', line$.Bearable + 2, 9, 'n = Len(overdue)');
+const $Bearable_3 = site('RaftLeases.tla', line$.Bearable + 2, 30, 'rest < 0');
+const $Bearable_4 = site('RaftLeases.tla', line$.Bearable + 2, 42, 'n > 0');
+const $Bearable_5 = site('RaftLeases.tla', line$.Bearable + 2, 54, 'SubSeq(overdue, 1, n)');
+const $Bearable_6 = site('RaftLeases.tla', line$.Bearable + 2, 104, 'n + 1');
+const $Bearable_7 = site('RaftLeases.tla', line$.Bearable + 1, 48, 'n + 1');
+const $Bearable_8 = site('RaftLeases.tla', line$.Bearable + 1, 40, 'overdue[n + 1]');
+const $Bearable_9 = site('RaftLeases.tla', line$.Bearable + 1, 40, 'overdue[n + 1][2]');
+const $Bearable_10 = site('RaftLeases.tla', line$.Bearable + 1, 15, 'most - ExpiryWeight(xsm, overdue[n + 1][2], most)');
+const $CurrentStamps_1 = site('RaftLeases.tla', line$.CurrentStamps + 1, 23, 'Len(overdue)');
+const $CurrentStamps_2 = site('RaftLeases.tla', line$.CurrentStamps + 1, 20, '1..Len(overdue)');
+const $CurrentStamps_3 = site('RaftLeases.tla', line$.CurrentStamps + 1, 40, 'overdue[n]');
+const $CurrentStamps_4 = site('RaftLeases.tla', line$.CurrentStamps + 1, 40, 'overdue[n][2]');
+const $CurrentStamps_5 = site('RaftLeases.tla', line$.CurrentStamps + 1, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
+const $CurrentStamps_6 = site('RaftLeases.tla', line$.CurrentStamps + 1, 88, 'leases.renewals');
+const $CurrentStamps_7 = site('RaftLeases.tla', line$.CurrentStamps + 1, 81, 'DOMAIN leases.renewals');
+const $CurrentStamps_8 = site('RaftLeases.tla', line$.CurrentStamps + 1, 71, 'stamp \\in DOMAIN leases.renewals');
+const $CurrentStamps_9 = site('RaftLeases.tla', line$.CurrentStamps + 1, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
 const $Succeeded_1 = site('RaftOperations.tla', line$.Succeeded, 30, 'xsm.revision');
 const $Failed_1 = site('RaftOperations.tla', line$.Failed, 55, 'xsm.revision');
 const $Found_1 = site('RaftOperations.tla', line$.Found + 1, 35, 'xsm.revision');
@@ -22352,7 +24720,7 @@ const $FoundLease_1 = site('RaftOperations.tla', line$.FoundLease + 2, 38, 'xsm.
 const $FoundLease_2 = site('RaftOperations.tla', line$.FoundLease + 2, 60, 'lease.ttl');
 const $FoundLease_3 = site('RaftOperations.tla', line$.FoundLease + 2, 78, 'lease.at');
 const $FoundLease_4 = site('RaftOperations.tla', line$.FoundLease + 3, 19, 'withKeys');
-const $FoundLease_5 = site('RaftOperations.tla', line$.FoundLease + 3, 44, 'xsm.leases');
+const $FoundLease_5 = site('RaftOperations.tla', line$.FoundLease + 3, 52, 'xsm.leases');
 const $FoundLease_6 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.leases');
 const $FoundLease_7 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.leases.granted');
 const $FoundLease_8 = site('RaftOperations.tla', line$.FoundLease + 1, 16, 'xsm.leases.granted[id]');
@@ -22361,15 +24729,6 @@ const $FoundHistory_2 = site('RaftOperations.tla', line$.FoundHistory + 2, 37, '
 const $FoundHistory_3 = site('RaftOperations.tla', line$.FoundHistory + 2, 37, 'xsm.history.oldest');
 const $FoundHistory_4 = site('RaftOperations.tla', line$.FoundHistory + 2, 57, 'xsm.history');
 const $FoundHistory_5 = site('RaftOperations.tla', line$.FoundHistory + 2, 57, 'xsm.history.compacted');
-const $SumFrom_1 = site('RaftOperations.tla', line$.SumFrom, 36, 'Len(numbers)');
-const $SumFrom_2 = site('RaftOperations.tla', line$.SumFrom, 32, 'n > Len(numbers)');
-const $SumFrom_3 = site('RaftOperations.tla', line$.SumFrom, 80, 'n + 1');
-const $SumFrom_4 = site('RaftOperations.tla', line$.SumFrom, 93, 'numbers[n]');
-const $SumFrom_5 = site('RaftOperations.tla', line$.SumFrom, 87, 'sum + numbers[n]');
-const $SumOver_1 = site('RaftOperations.tla', line$.SumOver, 44, 'Len(items)');
-const $SumOver_2 = site('RaftOperations.tla', line$.SumOver, 41, '1..Len(items)');
-const $SumOver_3 = site('RaftOperations.tla', line$.SumOver, 62, 'items[n]');
-const $SumOver_4 = site('RaftOperations.tla', line$.SumOver, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $WeightOf_1 = site('RaftOperations.tla', line$.WeightOf + 5, 21, 'result.kind');
 const $WeightOf_2 = site('RaftOperations.tla', line$.WeightOf + 5, 21, 'result.kind = "leases"');
 const $WeightOf_3 = site('RaftOperations.tla', line$.WeightOf + 5, 64, 'result.ids');
@@ -22395,15 +24754,12 @@ const $WeightOf_22 = site('RaftOperations.tla', line$.WeightOf + 2, 80, 'PairWei
 const $WeightOf_23 = site('RaftOperations.tla', line$.WeightOf + 1, 21, 'result.kind');
 const $WeightOf_24 = site('RaftOperations.tla', line$.WeightOf + 1, 21, 'result.kind = "done"');
 const $WeightOf_25 = site('RaftOperations.tla', line$.WeightOf + 1, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
-const $Holds_1 = site('RaftOperations.tla', line$.Holds + 2, 9, 'keys = <<>>');
-const $Holds_2 = site('RaftOperations.tla', line$.Holds + 2, 26, 'comparison.field');
-const $Holds_3 = site('RaftOperations.tla', line$.Holds + 2, 26, 'comparison.field # "value"');
-const $Holds_4 = site('RaftOperations.tla', line$.Holds + 3, 23, 'Len(keys)');
-const $Holds_5 = site('RaftOperations.tla', line$.Holds + 3, 20, '1..Len(keys)');
-const $Holds_6 = site('RaftOperations.tla', line$.Holds + 3, 54, 'keys[n]');
-const $Holds_7 = site('RaftOperations.tla', line$.Holds + 3, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
-const $Holds_8 = site('RaftOperations.tla', line$.Holds + 1, 29, 'xsm.data');
-const $Holds_9 = site('RaftOperations.tla', line$.Holds + 1, 22, 'DOMAIN xsm.data');
+const $Holds_1 = site('RaftOperations.tla', line$.Holds + 2, 9, 'keys = {}');
+const $Holds_2 = site('RaftOperations.tla', line$.Holds + 2, 24, 'comparison.field');
+const $Holds_3 = site('RaftOperations.tla', line$.Holds + 2, 24, 'comparison.field # "value"');
+const $Holds_4 = site('RaftOperations.tla', line$.Holds + 3, 11, '\\A key \\in keys : Passes(PairAt(xsm, key), comparison)');
+const $Holds_5 = site('RaftOperations.tla', line$.Holds + 1, 29, 'xsm.data');
+const $Holds_6 = site('RaftOperations.tla', line$.Holds + 1, 22, 'DOMAIN xsm.data');
 const $Decided_1 = site('RaftOperations.tla', line$.Decided + 1, 6, 'op.op');
 const $Decided_2 = site('RaftOperations.tla', line$.Decided + 1, 6, 'op.op # "txn"');
 const $Decided_3 = site('RaftOperations.tla', line$.Decided + 4, 56, 'Len(list)');
@@ -22468,52 +24824,45 @@ const $FaultOf_7 = site('RaftOperations.tla', line$.FaultOf + 4, 8, 'op.op = "ra
 const $FaultOf_8 = site('RaftOperations.tla', line$.FaultOf + 5, 13, 'op.revision');
 const $FaultOf_9 = site('RaftOperations.tla', line$.FaultOf + 5, 27, 'xsm.revision');
 const $FaultOf_10 = site('RaftOperations.tla', line$.FaultOf + 5, 13, 'op.revision > xsm.revision');
-const $FaultOf_11 = site('RaftOperations.tla', line$.FaultOf + 6, 33, 'op.revision');
-const $FaultOf_12 = site('RaftOperations.tla', line$.FaultOf + 7, 18, 'op.revision');
-const $FaultOf_13 = site('RaftOperations.tla', line$.FaultOf + 7, 18, 'op.revision > 0');
-const $FaultOf_14 = site('RaftOperations.tla', line$.FaultOf + 7, 37, 'op.revision');
-const $FaultOf_15 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history');
-const $FaultOf_16 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history.oldest');
-const $FaultOf_17 = site('RaftOperations.tla', line$.FaultOf + 7, 59, 'xsm.history.oldest - 1');
-const $FaultOf_18 = site('RaftOperations.tla', line$.FaultOf + 7, 83, 'xsm.history');
-const $FaultOf_19 = site('RaftOperations.tla', line$.FaultOf + 7, 83, 'xsm.history.compacted');
-const $FaultOf_20 = site('RaftOperations.tla', line$.FaultOf + 7, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
-const $FaultOf_21 = site('RaftOperations.tla', line$.FaultOf + 9, 8, 'op.op');
-const $FaultOf_22 = site('RaftOperations.tla', line$.FaultOf + 9, 8, 'op.op = "list"');
-const $FaultOf_23 = site('RaftOperations.tla', line$.FaultOf + 12, 47, 'f = NoSuchKey');
-const $FaultOf_24 = site('RaftOperations.tla', line$.FaultOf + 12, 64, 'f = NoSuchLease');
-const $FaultOf_25 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
-const $FaultOf_26 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
-const $FaultOf_27 = site('RaftOperations.tla', line$.FaultOf + 12, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
-const $FaultOf_28 = site('RaftOperations.tla', line$.FaultOf + 12, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
-const $FaultOf_29 = site('RaftOperations.tla', line$.FaultOf + 11, 48, 'op.ops');
-const $FaultOf_30 = site('RaftOperations.tla', line$.FaultOf + 11, 44, 'Len(op.ops)');
-const $FaultOf_31 = site('RaftOperations.tla', line$.FaultOf + 11, 41, '1..Len(op.ops)');
-const $FaultOf_32 = site('RaftOperations.tla', line$.FaultOf + 11, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
-const $FaultOf_33 = site('RaftOperations.tla', line$.FaultOf + 11, 80, 'f # NoValue');
-const $FaultOf_34 = site('RaftOperations.tla', line$.FaultOf + 11, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
-const $FaultOf_35 = site('RaftOperations.tla', line$.FaultOf + 10, 36, 'op.ops');
-const $FaultOf_36 = site('RaftOperations.tla', line$.FaultOf + 10, 36, 'op.ops[n]');
-const $FaultOf_37 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'op.ops');
-const $FaultOf_38 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'op.ops[n]');
-const $FaultOf_39 = site('RaftOperations.tla', line$.FaultOf + 13, 8, 'op.op');
-const $FaultOf_40 = site('RaftOperations.tla', line$.FaultOf + 13, 8, 'op.op = "compact"');
-const $FaultOf_41 = site('RaftOperations.tla', line$.FaultOf + 14, 13, 'op.revision');
-const $FaultOf_42 = site('RaftOperations.tla', line$.FaultOf + 14, 28, 'xsm.history');
-const $FaultOf_43 = site('RaftOperations.tla', line$.FaultOf + 14, 28, 'xsm.history.compacted');
-const $FaultOf_44 = site('RaftOperations.tla', line$.FaultOf + 14, 13, 'op.revision <= xsm.history.compacted');
-const $FaultOf_45 = site('RaftOperations.tla', line$.FaultOf + 15, 18, 'op.revision');
-const $FaultOf_46 = site('RaftOperations.tla', line$.FaultOf + 15, 32, 'xsm.revision');
-const $FaultOf_47 = site('RaftOperations.tla', line$.FaultOf + 15, 18, 'op.revision > xsm.revision');
-const $FaultOf_48 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op');
-const $FaultOf_49 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op = "grant"');
-const $FaultOf_50 = site('RaftOperations.tla', line$.FaultOf + 16, 44, 'op.id');
-const $FaultOf_51 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op');
-const $FaultOf_52 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op = "renew"');
-const $FaultOf_53 = site('RaftOperations.tla', line$.FaultOf + 17, 47, 'op.id');
-const $FaultOf_54 = site('RaftOperations.tla', line$.FaultOf + 18, 8, 'op.op');
-const $FaultOf_55 = site('RaftOperations.tla', line$.FaultOf + 18, 8, 'op.op \\in {"revoke", "lease"}');
-const $FaultOf_56 = site('RaftOperations.tla', line$.FaultOf + 18, 58, 'op.id');
+const $FaultOf_11 = site('RaftOperations.tla', line$.FaultOf + 6, 18, 'op.revision');
+const $FaultOf_12 = site('RaftOperations.tla', line$.FaultOf + 6, 18, 'op.revision > 0');
+const $FaultOf_13 = site('RaftOperations.tla', line$.FaultOf + 6, 49, 'op.revision');
+const $FaultOf_14 = site('RaftOperations.tla', line$.FaultOf + 8, 8, 'op.op');
+const $FaultOf_15 = site('RaftOperations.tla', line$.FaultOf + 8, 8, 'op.op = "list"');
+const $FaultOf_16 = site('RaftOperations.tla', line$.FaultOf + 11, 47, 'f = NoSuchKey');
+const $FaultOf_17 = site('RaftOperations.tla', line$.FaultOf + 11, 64, 'f = NoSuchLease');
+const $FaultOf_18 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
+const $FaultOf_19 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
+const $FaultOf_20 = site('RaftOperations.tla', line$.FaultOf + 11, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
+const $FaultOf_21 = site('RaftOperations.tla', line$.FaultOf + 11, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
+const $FaultOf_22 = site('RaftOperations.tla', line$.FaultOf + 10, 48, 'op.ops');
+const $FaultOf_23 = site('RaftOperations.tla', line$.FaultOf + 10, 44, 'Len(op.ops)');
+const $FaultOf_24 = site('RaftOperations.tla', line$.FaultOf + 10, 41, '1..Len(op.ops)');
+const $FaultOf_25 = site('RaftOperations.tla', line$.FaultOf + 10, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
+const $FaultOf_26 = site('RaftOperations.tla', line$.FaultOf + 10, 80, 'f # NoValue');
+const $FaultOf_27 = site('RaftOperations.tla', line$.FaultOf + 10, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
+const $FaultOf_28 = site('RaftOperations.tla', line$.FaultOf + 9, 36, 'op.ops');
+const $FaultOf_29 = site('RaftOperations.tla', line$.FaultOf + 9, 36, 'op.ops[n]');
+const $FaultOf_30 = site('RaftOperations.tla', line$.FaultOf + 9, 80, 'op.ops');
+const $FaultOf_31 = site('RaftOperations.tla', line$.FaultOf + 9, 80, 'op.ops[n]');
+const $FaultOf_32 = site('RaftOperations.tla', line$.FaultOf + 12, 8, 'op.op');
+const $FaultOf_33 = site('RaftOperations.tla', line$.FaultOf + 12, 8, 'op.op = "compact"');
+const $FaultOf_34 = site('RaftOperations.tla', line$.FaultOf + 13, 13, 'op.revision');
+const $FaultOf_35 = site('RaftOperations.tla', line$.FaultOf + 13, 28, 'xsm.history');
+const $FaultOf_36 = site('RaftOperations.tla', line$.FaultOf + 13, 28, 'xsm.history.compacted');
+const $FaultOf_37 = site('RaftOperations.tla', line$.FaultOf + 13, 13, 'op.revision <= xsm.history.compacted');
+const $FaultOf_38 = site('RaftOperations.tla', line$.FaultOf + 14, 18, 'op.revision');
+const $FaultOf_39 = site('RaftOperations.tla', line$.FaultOf + 14, 32, 'xsm.revision');
+const $FaultOf_40 = site('RaftOperations.tla', line$.FaultOf + 14, 18, 'op.revision > xsm.revision');
+const $FaultOf_41 = site('RaftOperations.tla', line$.FaultOf + 15, 8, 'op.op');
+const $FaultOf_42 = site('RaftOperations.tla', line$.FaultOf + 15, 8, 'op.op = "grant"');
+const $FaultOf_43 = site('RaftOperations.tla', line$.FaultOf + 15, 44, 'op.id');
+const $FaultOf_44 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op');
+const $FaultOf_45 = site('RaftOperations.tla', line$.FaultOf + 16, 8, 'op.op = "renew"');
+const $FaultOf_46 = site('RaftOperations.tla', line$.FaultOf + 16, 47, 'op.id');
+const $FaultOf_47 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op');
+const $FaultOf_48 = site('RaftOperations.tla', line$.FaultOf + 17, 8, 'op.op \\in {"revoke", "lease"}');
+const $FaultOf_49 = site('RaftOperations.tla', line$.FaultOf + 17, 58, 'op.id');
 const $Performed_1 = site('RaftOperations.tla', line$.Performed + 1, 8, 'op.op');
 const $Performed_2 = site('RaftOperations.tla', line$.Performed + 1, 8, 'op.op = "put"');
 const $Performed_3 = site('RaftOperations.tla', line$.Performed + 5, 25, 'op.withPairs');
@@ -22539,8 +24888,8 @@ const $Performed_22 = site('RaftOperations.tla', line$.Performed + 9, 46, 'op.re
 const $Performed_23 = site('RaftOperations.tla', line$.Performed + 9, 46, 'op.revision = 0');
 const $Performed_24 = site('RaftOperations.tla', line$.Performed + 11, 8, 'op.op');
 const $Performed_25 = site('RaftOperations.tla', line$.Performed + 11, 8, 'op.op = "delete"');
-const $Performed_26 = site('RaftOperations.tla', line$.Performed + 14, 35, 'Len(keys)');
-const $Performed_27 = site('RaftOperations.tla', line$.Performed + 14, 49, 'op.withPairs');
+const $Performed_26 = site('RaftOperations.tla', line$.Performed + 14, 35, 'Cardinality(keys)');
+const $Performed_27 = site('RaftOperations.tla', line$.Performed + 14, 57, 'op.withPairs');
 const $Performed_28 = site('RaftOperations.tla', line$.Performed + 13, 42, 'start.revision');
 const $Performed_29 = site('RaftOperations.tla', line$.Performed + 13, 42, 'start.revision + 1');
 const $Performed_30 = site('RaftOperations.tla', line$.Performed + 12, 37, 'xsm.data');
@@ -22821,9 +25170,10 @@ const $WithValue_1 = site('RaftStateMachine.tla', line$.WithValue + 1, 62, 'xsm.
 const $WithValue_2 = site('RaftStateMachine.tla', line$.WithValue + 1, 62, 'xsm.revision + 1');
 const $WithValue_3 = site('RaftStateMachine.tla', line$.WithValue + 2, 29, '(key :> value) @@ @');
 const $WithValue_4 = site('RaftStateMachine.tla', line$.WithValue + 2, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
-const $WithoutValue_1 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 51, 'xsm.revision');
-const $WithoutValue_2 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 51, 'xsm.revision + 1');
-const $WithoutValue_3 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 74, '[xsm EXCEPT !.data = WithoutKey(@, key)]');
+const $WithoutValue_1 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 42, '{key}');
+const $WithoutValue_2 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 49, 'xsm.revision');
+const $WithoutValue_3 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 49, 'xsm.revision + 1');
+const $WithoutValue_4 = site('RaftStateMachine.tla', line$.WithoutValue + 1, 72, '[xsm EXCEPT !.data = WithoutKey(@, key)]');
 const $IsAsExpected_1 = site('RaftStateMachine.tla', line$.IsAsExpected, 28, 'cmd.expected');
 const $IsAsExpected_2 = site('RaftStateMachine.tla', line$.IsAsExpected, 47, 'cmd.key');
 const $IsAsExpected_3 = site('RaftStateMachine.tla', line$.IsAsExpected, 59, 'DOMAIN data');
@@ -23062,32 +25412,317 @@ const $CommonLevel_1 = site('RaftLevels.tla', line$.CommonLevel + 1, 67, 'member
 const $CommonLevel_2 = site('RaftLevels.tla', line$.CommonLevel + 1, 60, 'DOMAIN members.servers');
 const $CommonLevel_3 = site('RaftLevels.tla', line$.CommonLevel + 1, 53, '{k \\in DOMAIN members.servers : IsMember(members, k)}');
 const $CommonLevel_4 = site('RaftLevels.tla', line$.CommonLevel + 1, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
+const $WithPast_1 = site('RaftPast.tla', line$.WithPast, 24, 'xsm @@ [past |-> past]');
+const $RevisionsIn_1 = site('RaftPast.tla', line$.RevisionsIn + 3, 38, 'Len(ops)');
+const $RevisionsIn_2 = site('RaftPast.tla', line$.RevisionsIn + 3, 35, '1..Len(ops)');
+const $RevisionsIn_3 = site('RaftPast.tla', line$.RevisionsIn + 2, 15, 'ops[n]');
+const $RevisionsIn_4 = site('RaftPast.tla', line$.RevisionsIn + 2, 15, 'ops[n].op');
+const $RevisionsIn_5 = site('RaftPast.tla', line$.RevisionsIn + 2, 15, 'ops[n].op = "txn"');
+const $RevisionsIn_6 = site('RaftPast.tla', line$.RevisionsIn + 2, 48, 'ops[n]');
+const $RevisionsIn_7 = site('RaftPast.tla', line$.RevisionsIn + 2, 48, 'ops[n].success');
+const $RevisionsIn_8 = site('RaftPast.tla', line$.RevisionsIn + 2, 66, 'ops[n]');
+const $RevisionsIn_9 = site('RaftPast.tla', line$.RevisionsIn + 2, 66, 'ops[n].failure');
+const $RevisionsIn_10 = site('RaftPast.tla', line$.RevisionsIn + 2, 48, 'ops[n].success \\o ops[n].failure');
+const $RevisionsIn_11 = site('RaftPast.tla', line$.RevisionsIn + 1, 15, 'ops[n]');
+const $RevisionsIn_12 = site('RaftPast.tla', line$.RevisionsIn + 1, 15, 'ops[n].op');
+const $RevisionsIn_13 = site('RaftPast.tla', line$.RevisionsIn + 1, 15, 'ops[n].op = "range"');
+const $RevisionsIn_14 = site('RaftPast.tla', line$.RevisionsIn + 1, 39, 'ops[n]');
+const $RevisionsIn_15 = site('RaftPast.tla', line$.RevisionsIn + 1, 39, 'ops[n].revision');
+const $RevisionsIn_16 = site('RaftPast.tla', line$.RevisionsIn + 1, 38, '{ops[n].revision}');
+const $RevisionsIn_17 = site('RaftPast.tla', line$.RevisionsIn + 1, 38, '{ops[n].revision} \\ {0}');
+const $RevisionsIn_18 = site('RaftPast.tla', line$.RevisionsIn + 1, 9, '{CASE ops[n].op = "range" -> {ops[n].revision} \\ {0} [] ops[n].op = "...');
+const $RevisionsIn_19 = site('RaftPast.tla', line$.RevisionsIn + 1, 3, 'UNION {CASE ops[n].op = "range" -> {ops[n].revision} \\ {0} [] ops[n]....');
+const $Unindexed_1 = site('RaftPast.tla', line$.Unindexed, 80, 'route.to');
+const $Unindexed_2 = site('RaftPast.tla', line$.Unindexed, 91, 'route.from');
+const $Unindexed_3 = site('RaftPast.tla', line$.Unindexed, 80, 'route.to - route.from');
+const $Unindexed_4 = site('RaftPast.tla', line$.Unindexed, 80, 'route.to - route.from > Stride');
+const $Unindexed_5 = site('RaftPast.tla', line$.Unindexed, 24, '{r \\in RevisionsIn(ops) : LET route == Route(xsm, r) IN route.to - ro...');
+const $Indexed_1 = site('RaftPast.tla', line$.Indexed + 3, 7, 'xsm.past');
+const $Indexed_2 = site('RaftPast.tla', line$.Indexed + 3, 53, 'route.view');
+const $Indexed_3 = site('RaftPast.tla', line$.Indexed + 3, 70, 'xsm.history');
+const $Indexed_4 = site('RaftPast.tla', line$.Indexed + 3, 93, 'route.to');
+const $Indexed_5 = site('RaftPast.tla', line$.Indexed + 3, 33, '(position :> Undone(route.view, Rows(xsm.history, position, route.to)...');
+const $Indexed_6 = site('RaftPast.tla', line$.Indexed + 3, 6, '[xsm.past EXCEPT !.views = (position :> Undone(route.view, Rows(xsm.h...');
+const $Indexed_7 = site('RaftPast.tla', line$.Indexed + 2, 21, 'route.to');
+const $Indexed_8 = site('RaftPast.tla', line$.Indexed + 2, 21, 'route.to - 1');
+const $Indexed_9 = site('RaftPast.tla', line$.Indexed + 2, 20, '(route.to - 1) \\div Stride');
+const $Indexed_10 = site('RaftPast.tla', line$.Indexed + 2, 19, '((route.to - 1) \\div Stride) * Stride');
+const $MaxPinned_1 = site('RaftPast.tla', line$.MaxPinned, 34, 'history.room');
+const $MaxPinned_2 = site('RaftPast.tla', line$.MaxPinned, 23, '4 * Lesser(history.room, MaxHistory)');
+const $MaxUnused_1 = site('RaftPast.tla', line$.MaxUnused, 14, '16 * MaxHistory');
+const $WithinLimits_1 = site('RaftPast.tla', line$.WithinLimits + 1, 21, 'DOMAIN pins');
+const $WithinLimits_2 = site('RaftPast.tla', line$.WithinLimits + 1, 9, 'Cardinality(DOMAIN pins)');
+const $WithinLimits_3 = site('RaftPast.tla', line$.WithinLimits + 1, 9, 'Cardinality(DOMAIN pins) <= MaxPins');
+const $WithinLimits_4 = site('RaftPast.tla', line$.WithinLimits + 2, 25, 'DOMAIN pins');
+const $WithinLimits_5 = site('RaftPast.tla', line$.WithinLimits + 2, 50, 'pins[r]');
+const $WithinLimits_6 = site('RaftPast.tla', line$.WithinLimits + 2, 50, 'pins[r].weight');
+const $WithinLimits_7 = site('RaftPast.tla', line$.WithinLimits + 2, 9, 'SumOver(InOrder(DOMAIN pins), LAMBDA r : pins[r].weight) <= MaxPinned...');
+const $WithinLimits_8 = site('RaftPast.tla', line$.WithinLimits + 4, 92, 'DOMAIN pins');
+const $WithinLimits_9 = site('RaftPast.tla', line$.WithinLimits + 4, 34, 'pins[r]');
+const $WithinLimits_10 = site('RaftPast.tla', line$.WithinLimits + 4, 34, 'pins[r].isPaging');
+const $WithinLimits_11 = site('RaftPast.tla', line$.WithinLimits + 4, 66, 'pins[r]');
+const $WithinLimits_12 = site('RaftPast.tla', line$.WithinLimits + 4, 66, 'pins[r].used');
+const $WithinLimits_13 = site('RaftPast.tla', line$.WithinLimits + 4, 28, '{<<IF pins[r].isPaging THEN 1 ELSE 0, pins[r].used, r>> : r \\in DOMAI...');
+const $WithinLimits_14 = site('RaftPast.tla', line$.WithinLimits + 4, 22, 'KeyAt({<<IF pins[r].isPaging THEN 1 ELSE 0, pins[r].used, r>> : r \\in...');
+const $NewPin_1 = site('RaftPast.tla', line$.NewPin + 3, 23, 'route.view');
+const $NewPin_2 = site('RaftPast.tla', line$.NewPin + 3, 49, 'route.from');
+const $NewPin_3 = site('RaftPast.tla', line$.NewPin + 3, 61, 'route.to');
+const $NewPin_4 = site('RaftPast.tla', line$.NewPin + 3, 83, 'xsm.revision');
+const $NewPin_5 = site('RaftPast.tla', line$.NewPin + 4, 18, 'history.size');
+const $NewPin_6 = site('RaftPast.tla', line$.NewPin + 4, 71, 'revision + 1');
+const $NewPin_7 = site('RaftPast.tla', line$.NewPin + 4, 18, 'history.size - OffsetAt(history, PositionOf(history, revision + 1))');
+const $NewPin_8 = site('RaftPast.tla', line$.NewPin + 2, 18, 'xsm.history');
+const $IsPage_1 = site('RaftPast.tla', line$.IsPage, 23, 'op.op');
+const $IsPage_2 = site('RaftPast.tla', line$.IsPage, 23, 'op.op = "range"');
+const $IsPage_3 = site('RaftPast.tla', line$.IsPage, 42, 'result.kind');
+const $IsPage_4 = site('RaftPast.tla', line$.IsPage, 42, 'result.kind = "pairs"');
+const $AfterPages_1 = site('RaftPast.tla', line$.AfterPages + 4, 9, 'n = 0');
+const $AfterPages_2 = site('RaftPast.tla', line$.AfterPages + 4, 21, 'xsm.past');
+const $AfterPages_3 = site('RaftPast.tla', line$.AfterPages + 4, 62, 'xsm.history');
+const $AfterPages_4 = site('RaftPast.tla', line$.AfterPages + 4, 20, '[xsm.past EXCEPT !.pins = WithinLimits(@, xsm.history)]');
+const $AfterPages_5 = site('RaftPast.tla', line$.AfterPages + 5, 32, 'ops[n]');
+const $AfterPages_6 = site('RaftPast.tla', line$.AfterPages + 5, 40, 'results[n]');
+const $AfterPages_7 = site('RaftPast.tla', line$.AfterPages + 5, 56, 'results[n]');
+const $AfterPages_8 = site('RaftPast.tla', line$.AfterPages + 5, 56, 'results[n].more');
+const $AfterPages_9 = site('RaftPast.tla', line$.AfterPages + 6, 53, '(revision :> pin) @@ @');
+const $AfterPages_10 = site('RaftPast.tla', line$.AfterPages + 6, 27, '[xsm EXCEPT !.past.pins = (revision :> pin) @@ @]');
+const $AfterPages_11 = site('RaftPast.tla', line$.AfterPages + 6, 101, 'n - 1');
+const $AfterPages_12 = site('RaftPast.tla', line$.AfterPages + 2, 29, 'xsm.history');
+const $AfterPages_13 = site('RaftPast.tla', line$.AfterPages + 2, 29, 'xsm.history.size');
+const $AfterPages_14 = site('RaftPast.tla', line$.AfterPages + 2, 60, 'results[n]');
+const $AfterPages_15 = site('RaftPast.tla', line$.AfterPages + 2, 60, 'results[n].more');
+const $AfterPages_16 = site('RaftPast.tla', line$.AfterPages + 2, 79, 'ops[n]');
+const $AfterPages_17 = site('RaftPast.tla', line$.AfterPages + 2, 79, 'ops[n].revision');
+const $AfterPages_18 = site('RaftPast.tla', line$.AfterPages + 2, 79, 'ops[n].revision # 0');
+const $AfterPages_19 = site('RaftPast.tla', line$.AfterPages + 3, 54, 'xsm.past');
+const $AfterPages_20 = site('RaftPast.tla', line$.AfterPages + 3, 54, 'xsm.past.pins');
+const $AfterPages_21 = site('RaftPast.tla', line$.AfterPages + 3, 54, 'xsm.past.pins[revision]');
+const $AfterPages_22 = site('RaftPast.tla', line$.AfterPages + 2, 19, '[used |-> xsm.history.size, isPaging |-> results[n].more /\\ ops[n].re...');
+const $AfterPages_23 = site('RaftPast.tla', line$.AfterPages + 1, 22, 'ops[n]');
+const $AfterPages_24 = site('RaftPast.tla', line$.AfterPages + 1, 22, 'ops[n].revision');
+const $AfterPages_25 = site('RaftPast.tla', line$.AfterPages + 1, 22, 'ops[n].revision = 0');
+const $AfterPages_26 = site('RaftPast.tla', line$.AfterPages + 1, 47, 'xsm.revision');
+const $AfterPages_27 = site('RaftPast.tla', line$.AfterPages + 1, 65, 'ops[n]');
+const $AfterPages_28 = site('RaftPast.tla', line$.AfterPages + 1, 65, 'ops[n].revision');
+const $Aged_1 = site('RaftPast.tla', line$.Aged + 11, 20, 'history.size');
+const $Aged_2 = site('RaftPast.tla', line$.Aged + 11, 35, 'past.size');
+const $Aged_3 = site('RaftPast.tla', line$.Aged + 11, 20, 'history.size - past.size');
+const $Aged_4 = site('RaftPast.tla', line$.Aged + 11, 20, 'history.size - past.size < MaxAnswer');
+const $Aged_5 = site('RaftPast.tla', line$.Aged + 12, 34, 'past.views');
+const $Aged_6 = site('RaftPast.tla', line$.Aged + 12, 67, 'past.views');
+const $Aged_7 = site('RaftPast.tla', line$.Aged + 12, 60, 'DOMAIN past.views');
+const $Aged_8 = site('RaftPast.tla', line$.Aged + 12, 91, 'history.first');
+const $Aged_9 = site('RaftPast.tla', line$.Aged + 12, 80, 'position < history.first');
+const $Aged_10 = site('RaftPast.tla', line$.Aged + 12, 46, '{position \\in DOMAIN past.views : position < history.first}');
+const $Aged_11 = site('RaftPast.tla', line$.Aged + 13, 83, 'xsm.revision');
+const $Aged_12 = site('RaftPast.tla', line$.Aged + 13, 106, 'history.size');
+const $Aged_13 = site('RaftPast.tla', line$.Aged + 10, 25, 'DOMAIN pins');
+const $Aged_14 = site('RaftPast.tla', line$.Aged + 10, 39, 'pins[r]');
+const $Aged_15 = site('RaftPast.tla', line$.Aged + 10, 39, 'pins[r].unweighed');
+const $Aged_16 = site('RaftPast.tla', line$.Aged + 10, 39, 'pins[r].unweighed > 1');
+const $Aged_17 = site('RaftPast.tla', line$.Aged + 10, 64, 'history.size');
+const $Aged_18 = site('RaftPast.tla', line$.Aged + 10, 79, 'pins[r]');
+const $Aged_19 = site('RaftPast.tla', line$.Aged + 10, 79, 'pins[r].used');
+const $Aged_20 = site('RaftPast.tla', line$.Aged + 10, 64, 'history.size - pins[r].used');
+const $Aged_21 = site('RaftPast.tla', line$.Aged + 10, 64, 'history.size - pins[r].used > MaxUnused');
+const $Aged_22 = site('RaftPast.tla', line$.Aged + 10, 18, '{r \\in DOMAIN pins : pins[r].unweighed > 1 \\/ history.size - pins[r]....');
+const $Aged_23 = site('RaftPast.tla', line$.Aged + 9, 32, 'past.pins');
+const $Aged_24 = site('RaftPast.tla', line$.Aged + 9, 25, 'DOMAIN past.pins');
+const $Aged_25 = site('RaftPast.tla', line$.Aged + 9, 54, 'past.pins');
+const $Aged_26 = site('RaftPast.tla', line$.Aged + 9, 54, 'past.pins[r]');
+const $Aged_27 = site('RaftPast.tla', line$.Aged + 9, 18, '[r \\in DOMAIN past.pins |-> Charged(past.pins[r])]');
+const $Aged_28 = site('RaftPast.tla', line$.Aged + 6, 22, 'history.next');
+const $Aged_29 = site('RaftPast.tla', line$.Aged + 6, 22, 'history.next - from');
+const $Aged_30 = site('RaftPast.tla', line$.Aged + 6, 22, 'history.next - from > MaxCost');
+const $Aged_31 = site('RaftPast.tla', line$.Aged + 6, 83, '@ + 1');
+const $Aged_32 = site('RaftPast.tla', line$.Aged + 6, 57, '[pin EXCEPT !.unweighed = @ + 1]');
+const $Aged_33 = site('RaftPast.tla', line$.Aged + 7, 78, 'row.oldRevision');
+const $Aged_34 = site('RaftPast.tla', line$.Aged + 7, 97, 'pin.since');
+const $Aged_35 = site('RaftPast.tla', line$.Aged + 7, 78, 'row.oldRevision <= pin.since');
+const $Aged_36 = site('RaftPast.tla', line$.Aged + 7, 49, 'SelectSeq(rows, LAMBDA row : row.oldRevision <= pin.since)');
+const $Aged_37 = site('RaftPast.tla', line$.Aged + 8, 83, 'row.value');
+const $Aged_38 = site('RaftPast.tla', line$.Aged + 8, 79, 'Len(row.value)');
+const $Aged_39 = site('RaftPast.tla', line$.Aged + 8, 62, 'RowWeight(row) - Len(row.value)');
+const $Aged_40 = site('RaftPast.tla', line$.Aged + 7, 37, '@ + SumOver(SelectSeq(rows, LAMBDA row : row.oldRevision <= pin.since...');
+const $Aged_41 = site('RaftPast.tla', line$.Aged + 7, 14, '[pin EXCEPT !.weight = @ + SumOver(SelectSeq(rows, LAMBDA row : row.o...');
+const $Aged_42 = site('RaftPast.tla', line$.Aged + 4, 48, 'history.next');
+const $Aged_43 = site('RaftPast.tla', line$.Aged + 4, 76, 'row.oldVersion');
+const $Aged_44 = site('RaftPast.tla', line$.Aged + 4, 76, 'row.oldVersion > 0');
+const $Aged_45 = site('RaftPast.tla', line$.Aged + 4, 18, 'SelectSeq(Rows(history, from, history.next), LAMBDA row : row.oldVers...');
+const $Aged_46 = site('RaftPast.tla', line$.Aged + 3, 18, 'past.revision');
+const $Aged_47 = site('RaftPast.tla', line$.Aged + 3, 18, 'past.revision + 1');
+const $Aged_48 = site('RaftPast.tla', line$.Aged + 3, 38, 'history.oldest');
+const $Aged_49 = site('RaftPast.tla', line$.Aged + 3, 18, 'past.revision + 1 < history.oldest');
+const $Aged_50 = site('RaftPast.tla', line$.Aged + 2, 38, 'past.revision');
+const $Aged_51 = site('RaftPast.tla', line$.Aged + 2, 38, 'past.revision + 1');
+const $Aged_52 = site('RaftPast.tla', line$.Aged + 1, 18, 'xsm.history');
+const $IsSwept_1 = site('RaftSweeps.tla', line$.IsSwept + 1, 3, 'before.revision');
+const $IsSwept_2 = site('RaftSweeps.tla', line$.IsSwept + 1, 3, 'before.revision + 1');
+const $IsSwept_3 = site('RaftSweeps.tla', line$.IsSwept + 1, 25, 'after.history');
+const $IsSwept_4 = site('RaftSweeps.tla', line$.IsSwept + 1, 25, 'after.history.oldest');
+const $IsSwept_5 = site('RaftSweeps.tla', line$.IsSwept + 1, 3, 'before.revision + 1 < after.history.oldest');
+const $IsSwept_6 = site('RaftSweeps.tla', line$.IsSwept + 1, 49, 'after.history');
+const $IsSwept_7 = site('RaftSweeps.tla', line$.IsSwept + 1, 49, 'after.history.size');
+const $IsSwept_8 = site('RaftSweeps.tla', line$.IsSwept + 1, 70, 'before.history');
+const $IsSwept_9 = site('RaftSweeps.tla', line$.IsSwept + 1, 70, 'before.history.size');
+const $IsSwept_10 = site('RaftSweeps.tla', line$.IsSwept + 1, 49, 'after.history.size - before.history.size');
+const $IsSwept_11 = site('RaftSweeps.tla', line$.IsSwept + 1, 92, 'after.history');
+const $IsSwept_12 = site('RaftSweeps.tla', line$.IsSwept + 1, 92, 'after.history.room');
+const $IsSwept_13 = site('RaftSweeps.tla', line$.IsSwept + 1, 92, 'after.history.room \\div 2');
+const $IsSwept_14 = site('RaftSweeps.tla', line$.IsSwept + 1, 49, 'after.history.size - before.history.size > after.history.room \\div 2');
+const $NewsSince_1 = site('RaftSweeps.tla', line$.NewsSince + 2, 19, 'revision + 1');
+const $NewsSince_2 = site('RaftSweeps.tla', line$.NewsSince + 2, 35, 'history.oldest');
+const $NewsSince_3 = site('RaftSweeps.tla', line$.NewsSince + 2, 19, 'revision + 1 >= history.oldest');
+const $NewsSince_4 = site('RaftSweeps.tla', line$.NewsSince + 2, 65, 'GapOf(xsm).to');
+const $NewsSince_5 = site('RaftSweeps.tla', line$.NewsSince + 2, 53, 'revision >= GapOf(xsm).to');
+const $NewsSince_6 = site('RaftSweeps.tla', line$.NewsSince + 3, 71, 'revision + 1');
+const $NewsSince_7 = site('RaftSweeps.tla', line$.NewsSince + 3, 87, 'history.next');
+const $NewsSince_8 = site('RaftSweeps.tla', line$.NewsSince + 3, 87, 'history.next - 1');
+const $NewsSince_9 = site('RaftSweeps.tla', line$.NewsSince + 3, 51, 'PositionOf(history, revision + 1)..(history.next - 1)');
+const $NewsSince_10 = site('RaftSweeps.tla', line$.NewsSince + 3, 20, 'history.changes');
+const $NewsSince_11 = site('RaftSweeps.tla', line$.NewsSince + 3, 20, 'history.changes[n]');
+const $NewsSince_12 = site('RaftSweeps.tla', line$.NewsSince + 3, 20, 'history.changes[n].key');
+const $NewsSince_13 = site('RaftSweeps.tla', line$.NewsSince + 3, 19, '{history.changes[n].key : n \\in PositionOf(history, revision + 1)..(h...');
+const $NewsSince_14 = site('RaftSweeps.tla', line$.NewsSince + 1, 18, 'xsm.history');
+const $MayTouch_1 = site('RaftSweeps.tla', line$.MayTouch + 1, 7, 'news.isKnown');
+const $MayTouch_2 = site('RaftSweeps.tla', line$.MayTouch + 2, 14, 'news.written');
+const $MayTouch_3 = site('RaftSweeps.tla', line$.MayTouch + 2, 6, 'CountIn(news.written, range) > 0');
+const $MayTouch_4 = site('RaftSweeps.tla', line$.MayTouch + 3, 6, 'news.before');
+const $MayTouch_5 = site('RaftSweeps.tla', line$.MayTouch + 3, 6, 'news.before # {}');
+const $MayTouch_6 = site('RaftSweeps.tla', line$.MayTouch + 3, 34, 'news.before');
+const $MayTouch_7 = site('RaftSweeps.tla', line$.MayTouch + 3, 64, 'news.after');
+const $MayTouch_8 = site('RaftSweeps.tla', line$.MayTouch + 3, 26, 'CountIn(news.before, range) # CountIn(news.after, range)');
+const $KeysPutBy_1 = site('RaftSweeps.tla', line$.KeysPutBy + 3, 38, 'Len(ops)');
+const $KeysPutBy_2 = site('RaftSweeps.tla', line$.KeysPutBy + 3, 35, '1..Len(ops)');
+const $KeysPutBy_3 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 15, 'ops[n]');
+const $KeysPutBy_4 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 15, 'ops[n].op');
+const $KeysPutBy_5 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 15, 'ops[n].op = "txn"');
+const $KeysPutBy_6 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 46, 'ops[n]');
+const $KeysPutBy_7 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 46, 'ops[n].success');
+const $KeysPutBy_8 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 64, 'ops[n]');
+const $KeysPutBy_9 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 64, 'ops[n].failure');
+const $KeysPutBy_10 = site('RaftSweeps.tla', line$.KeysPutBy + 2, 46, 'ops[n].success \\o ops[n].failure');
+const $KeysPutBy_11 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 15, 'ops[n]');
+const $KeysPutBy_12 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 15, 'ops[n].op');
+const $KeysPutBy_13 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 15, 'ops[n].op = "put"');
+const $KeysPutBy_14 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 37, 'ops[n]');
+const $KeysPutBy_15 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 37, 'ops[n].key');
+const $KeysPutBy_16 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 36, '{ops[n].key}');
+const $KeysPutBy_17 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 9, '{CASE ops[n].op = "put" -> {ops[n].key} [] ops[n].op = "txn" -> KeysP...');
+const $KeysPutBy_18 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 3, 'UNION {CASE ops[n].op = "put" -> {ops[n].key} [] ops[n].op = "txn" ->...');
+const $NewsOf_1 = site('RaftSweeps.tla', line$.NewsOf + 1, 16, 'cmd.type');
+const $NewsOf_2 = site('RaftSweeps.tla', line$.NewsOf + 1, 29, '{Batch, Expire, Put, CompareAndSet, Delete}');
+const $NewsOf_3 = site('RaftSweeps.tla', line$.NewsOf + 1, 16, 'cmd.type \\in {Batch, Expire, Put, CompareAndSet, Delete}');
+const $NewsOf_4 = site('RaftSweeps.tla', line$.NewsOf + 2, 22, 'before.data');
+const $NewsOf_5 = site('RaftSweeps.tla', line$.NewsOf + 2, 15, 'DOMAIN before.data');
+const $NewsOf_6 = site('RaftSweeps.tla', line$.NewsOf + 2, 52, 'after.data');
+const $NewsOf_7 = site('RaftSweeps.tla', line$.NewsOf + 2, 45, 'DOMAIN after.data');
+const $NewsOf_8 = site('RaftSweeps.tla', line$.NewsOf + 3, 100, 'cmd.key');
+const $NewsOf_9 = site('RaftSweeps.tla', line$.NewsOf + 3, 99, '{cmd.key}');
+const $NewsOf_10 = site('RaftSweeps.tla', line$.NewsOf + 3, 63, 'cmd.type');
+const $NewsOf_11 = site('RaftSweeps.tla', line$.NewsOf + 3, 63, 'cmd.type = Expire');
+const $NewsOf_12 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type');
+const $NewsOf_13 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type = Batch');
+const $NewsOf_14 = site('RaftSweeps.tla', line$.NewsOf + 3, 51, 'cmd.ops');
+const $WithSweep_1 = site('RaftSweeps.tla', line$.WithSweep + 3, 23, 'Len(kept)');
+const $WithSweep_2 = site('RaftSweeps.tla', line$.WithSweep + 3, 20, '1..Len(kept)');
+const $WithSweep_3 = site('RaftSweeps.tla', line$.WithSweep + 3, 38, 'kept[n]');
+const $WithSweep_4 = site('RaftSweeps.tla', line$.WithSweep + 3, 63, '@ + growth');
+const $WithSweep_5 = site('RaftSweeps.tla', line$.WithSweep + 3, 37, '[kept[n] EXCEPT !.until = @ + growth]');
+const $WithSweep_6 = site('RaftSweeps.tla', line$.WithSweep + 3, 13, '[n \\in 1..Len(kept) |-> [kept[n] EXCEPT !.until = @ + growth]]');
+const $WithSweep_7 = site('RaftSweeps.tla', line$.WithSweep + 4, 26, 'before.history');
+const $WithSweep_8 = site('RaftSweeps.tla', line$.WithSweep + 4, 55, 'before.revision');
+const $WithSweep_9 = site('RaftSweeps.tla', line$.WithSweep + 4, 81, 'after.revision');
+const $WithSweep_10 = site('RaftSweeps.tla', line$.WithSweep + 5, 24, 'after.history');
+const $WithSweep_11 = site('RaftSweeps.tla', line$.WithSweep + 5, 24, 'after.history.size');
+const $WithSweep_12 = site('RaftSweeps.tla', line$.WithSweep + 5, 45, 'after.history');
+const $WithSweep_13 = site('RaftSweeps.tla', line$.WithSweep + 5, 45, 'after.history.room');
+const $WithSweep_14 = site('RaftSweeps.tla', line$.WithSweep + 5, 24, 'after.history.size + after.history.room');
+const $WithSweep_15 = site('RaftSweeps.tla', line$.WithSweep + 3, 6, 'Append([n \\in 1..Len(kept) |-> [kept[n] EXCEPT !.until = @ + growth]]...');
+const $WithSweep_16 = site('RaftSweeps.tla', line$.WithSweep + 2, 20, 'Len(sweeps)');
+const $WithSweep_17 = site('RaftSweeps.tla', line$.WithSweep + 2, 20, 'Len(sweeps) < MaxSweeps');
+const $WithSweep_18 = site('RaftSweeps.tla', line$.WithSweep + 2, 61, 'Tail(sweeps)');
+const $WithSweep_19 = site('RaftSweeps.tla', line$.WithSweep + 1, 17, 'after.history');
+const $WithSweep_20 = site('RaftSweeps.tla', line$.WithSweep + 1, 17, 'after.history.size');
+const $WithSweep_21 = site('RaftSweeps.tla', line$.WithSweep + 1, 38, 'before.history');
+const $WithSweep_22 = site('RaftSweeps.tla', line$.WithSweep + 1, 38, 'before.history.size');
+const $WithSweep_23 = site('RaftSweeps.tla', line$.WithSweep + 1, 17, 'after.history.size - before.history.size');
+const $Recent_1 = site('RaftSweeps.tla', line$.Recent, 57, 'xsm.history');
+const $Recent_2 = site('RaftSweeps.tla', line$.Recent, 57, 'xsm.history.size');
+const $Recent_3 = site('RaftSweeps.tla', line$.Recent, 77, 'sweep.until');
+const $Recent_4 = site('RaftSweeps.tla', line$.Recent, 57, 'xsm.history.size <= sweep.until');
+const $Recent_5 = site('RaftSweeps.tla', line$.Recent, 24, 'SelectSeq(sweeps, LAMBDA sweep : xsm.history.size <= sweep.until)');
+const $MaxScan_1 = site('RaftWatches.tla', line$.MaxScan, 12, '16 * Stride');
+const $RevisionAtWeight_1 = site('RaftWatches.tla', line$.RevisionAtWeight + 1, 6, 'weight <= 0');
+const $RevisionAtWeight_2 = site('RaftWatches.tla', line$.RevisionAtWeight + 1, 23, 'rows[n]');
+const $RevisionAtWeight_3 = site('RaftWatches.tla', line$.RevisionAtWeight + 1, 23, 'rows[n].revision');
+const $RevisionAtWeight_4 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 15, 'Len(rows)');
+const $RevisionAtWeight_5 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 11, 'n = Len(rows)');
+const $RevisionAtWeight_6 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 63, 'n + 1');
+const $RevisionAtWeight_7 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 94, 'n + 1');
+const $RevisionAtWeight_8 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 89, 'rows[n + 1]');
+const $RevisionAtWeight_9 = site('RaftWatches.tla', line$.RevisionAtWeight + 2, 70, 'weight - RowWeight(rows[n + 1])');
 const $FoundGap_1 = site('RaftWatches.tla', line$.FoundGap, 57, 'GapOf(xsm).from');
 const $FoundGap_2 = site('RaftWatches.tla', line$.FoundGap, 18, '[FoundHistory(xsm) EXCEPT !.revision = GapOf(xsm).from, !.first = Gre...');
 const $FoundGap_3 = site('RaftWatches.tla', line$.FoundGap, 95, 'GapOf(xsm).to');
-const $WatchResult_1 = site('RaftWatches.tla', line$.WatchResult + 7, 22, 'cmd.start');
-const $WatchResult_2 = site('RaftWatches.tla', line$.WatchResult + 8, 14, 'cmd.start');
-const $WatchResult_3 = site('RaftWatches.tla', line$.WatchResult + 8, 26, 'history.oldest');
-const $WatchResult_4 = site('RaftWatches.tla', line$.WatchResult + 8, 14, 'cmd.start < history.oldest');
-const $WatchResult_5 = site('RaftWatches.tla', line$.WatchResult + 9, 87, 'cmd.start');
-const $WatchResult_6 = site('RaftWatches.tla', line$.WatchResult + 6, 47, 'cmd.start');
-const $WatchResult_7 = site('RaftWatches.tla', line$.WatchResult + 5, 30, 'history.next');
-const $WatchResult_8 = site('RaftWatches.tla', line$.WatchResult + 5, 21, 'beyond = history.next');
-const $WatchResult_9 = site('RaftWatches.tla', line$.WatchResult + 5, 48, 'xsm.revision');
-const $WatchResult_10 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes');
-const $WatchResult_11 = site('RaftWatches.tla', line$.WatchResult + 5, 82, 'beyond - 1');
-const $WatchResult_12 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1]');
-const $WatchResult_13 = site('RaftWatches.tla', line$.WatchResult + 5, 66, 'history.changes[beyond - 1].revision');
-const $WatchResult_14 = site('RaftWatches.tla', line$.WatchResult + 3, 29, 'history.next');
-const $WatchResult_15 = site('RaftWatches.tla', line$.WatchResult + 3, 21, 'first = history.next');
-const $WatchResult_16 = site('RaftWatches.tla', line$.WatchResult + 4, 30, 'history.changes');
-const $WatchResult_17 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes');
-const $WatchResult_18 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first]');
-const $WatchResult_19 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset');
-const $WatchResult_20 = site('RaftWatches.tla', line$.WatchResult + 4, 57, 'history.changes[first].offset + MaxAnswer');
-const $WatchResult_21 = site('RaftWatches.tla', line$.WatchResult + 4, 107, 'history.next');
-const $WatchResult_22 = site('RaftWatches.tla', line$.WatchResult + 2, 38, 'cmd.start');
-const $WatchResult_23 = site('RaftWatches.tla', line$.WatchResult + 1, 18, 'xsm.history');
+const $WatchResult_1 = site('RaftWatches.tla', line$.WatchResult + 9, 22, 'cmd.start');
+const $WatchResult_2 = site('RaftWatches.tla', line$.WatchResult + 10, 14, 'cmd.start');
+const $WatchResult_3 = site('RaftWatches.tla', line$.WatchResult + 10, 26, 'history.oldest');
+const $WatchResult_4 = site('RaftWatches.tla', line$.WatchResult + 10, 14, 'cmd.start < history.oldest');
+const $WatchResult_5 = site('RaftWatches.tla', line$.WatchResult + 11, 40, 'Len(rows)');
+const $WatchResult_6 = site('RaftWatches.tla', line$.WatchResult + 11, 37, '1..Len(rows)');
+const $WatchResult_7 = site('RaftWatches.tla', line$.WatchResult + 11, 60, 'rows[n]');
+const $WatchResult_8 = site('RaftWatches.tla', line$.WatchResult + 11, 30, '[n \\in 1..Len(rows) |-> Shown(rows[n])]');
+const $WatchResult_9 = site('RaftWatches.tla', line$.WatchResult + 8, 38, 'cmd.value');
+const $WatchResult_10 = site('RaftWatches.tla', line$.WatchResult + 8, 38, 'cmd.value = "lean"');
+const $WatchResult_11 = site('RaftWatches.tla', line$.WatchResult + 7, 48, 'row.revision');
+const $WatchResult_12 = site('RaftWatches.tla', line$.WatchResult + 7, 48, 'row.revision <= last');
+const $WatchResult_13 = site('RaftWatches.tla', line$.WatchResult + 7, 18, 'SelectSeq(found, LAMBDA row : row.revision <= last)');
+const $WatchResult_14 = site('RaftWatches.tla', line$.WatchResult + 6, 86, 'cmd.start');
+const $WatchResult_15 = site('RaftWatches.tla', line$.WatchResult + 5, 60, 'history.next');
+const $WatchResult_16 = site('RaftWatches.tla', line$.WatchResult + 5, 98, 'scanned + 1');
+const $WatchResult_17 = site('RaftWatches.tla', line$.WatchResult + 4, 32, 'xsm.revision');
+const $WatchResult_18 = site('RaftWatches.tla', line$.WatchResult + 4, 50, 'history.changes');
+const $WatchResult_19 = site('RaftWatches.tla', line$.WatchResult + 4, 74, 'MaxScan - 1');
+const $WatchResult_20 = site('RaftWatches.tla', line$.WatchResult + 4, 66, 'first + MaxScan - 1');
+const $WatchResult_21 = site('RaftWatches.tla', line$.WatchResult + 4, 50, 'history.changes[first + MaxScan - 1]');
+const $WatchResult_22 = site('RaftWatches.tla', line$.WatchResult + 4, 50, 'history.changes[first + MaxScan - 1].revision');
+const $WatchResult_23 = site('RaftWatches.tla', line$.WatchResult + 3, 18, 'history.next');
+const $WatchResult_24 = site('RaftWatches.tla', line$.WatchResult + 3, 18, 'history.next - first');
+const $WatchResult_25 = site('RaftWatches.tla', line$.WatchResult + 3, 18, 'history.next - first <= MaxScan');
+const $WatchResult_26 = site('RaftWatches.tla', line$.WatchResult + 2, 38, 'cmd.start');
+const $WatchResult_27 = site('RaftWatches.tla', line$.WatchResult + 1, 18, 'xsm.history');
+const $ResultAcross_1 = site('RaftWatches.tla', line$.ResultAcross + 1, 6, 'sweeps = <<>>');
+const $ResultAcross_2 = site('RaftWatches.tla', line$.ResultAcross + 3, 14, 'cmd.start');
+const $ResultAcross_3 = site('RaftWatches.tla', line$.ResultAcross + 3, 28, 'sweep.history');
+const $ResultAcross_4 = site('RaftWatches.tla', line$.ResultAcross + 3, 28, 'sweep.history.oldest');
+const $ResultAcross_5 = site('RaftWatches.tla', line$.ResultAcross + 3, 50, 'sweep.revision');
+const $ResultAcross_6 = site('RaftWatches.tla', line$.ResultAcross + 3, 28, 'sweep.history.oldest..sweep.revision');
+const $ResultAcross_7 = site('RaftWatches.tla', line$.ResultAcross + 3, 14, 'cmd.start \\in sweep.history.oldest..sweep.revision');
+const $ResultAcross_8 = site('RaftWatches.tla', line$.ResultAcross + 4, 19, 'cmd.start');
+const $ResultAcross_9 = site('RaftWatches.tla', line$.ResultAcross + 4, 34, 'sweep.revision');
+const $ResultAcross_10 = site('RaftWatches.tla', line$.ResultAcross + 4, 34, 'sweep.revision + 1');
+const $ResultAcross_11 = site('RaftWatches.tla', line$.ResultAcross + 4, 55, 'sweep.last');
+const $ResultAcross_12 = site('RaftWatches.tla', line$.ResultAcross + 4, 33, '(sweep.revision + 1)..sweep.last');
+const $ResultAcross_13 = site('RaftWatches.tla', line$.ResultAcross + 4, 19, 'cmd.start \\in (sweep.revision + 1)..sweep.last');
+const $ResultAcross_14 = site('RaftWatches.tla', line$.ResultAcross + 4, 79, 'sweep.news');
+const $ResultAcross_15 = site('RaftWatches.tla', line$.ResultAcross + 5, 29, 'sweep.last');
+const $ResultAcross_16 = site('RaftWatches.tla', line$.ResultAcross + 6, 29, 'Tail(sweeps)');
+const $ResultAcross_17 = site('RaftWatches.tla', line$.ResultAcross + 2, 21, 'Head(sweeps)');
+const $IsFar_1 = site('RaftWatches.tla', line$.IsFar + 3, 6, 'cmd.start');
+const $IsFar_2 = site('RaftWatches.tla', line$.IsFar + 3, 18, 'history.oldest');
+const $IsFar_3 = site('RaftWatches.tla', line$.IsFar + 3, 6, 'cmd.start < history.oldest');
+const $IsFar_4 = site('RaftWatches.tla', line$.IsFar + 3, 45, 'history.first');
+const $IsFar_5 = site('RaftWatches.tla', line$.IsFar + 3, 37, 'edge >= history.first');
+const $IsFar_6 = site('RaftWatches.tla', line$.IsFar + 3, 62, 'cmd.start');
+const $IsFar_7 = site('RaftWatches.tla', line$.IsFar + 3, 75, 'history.changes');
+const $IsFar_8 = site('RaftWatches.tla', line$.IsFar + 3, 75, 'history.changes[edge]');
+const $IsFar_9 = site('RaftWatches.tla', line$.IsFar + 3, 75, 'history.changes[edge].revision');
+const $IsFar_10 = site('RaftWatches.tla', line$.IsFar + 3, 62, 'cmd.start <= history.changes[edge].revision');
+const $IsFar_11 = site('RaftWatches.tla', line$.IsFar + 2, 18, 'history.next');
+const $IsFar_12 = site('RaftWatches.tla', line$.IsFar + 2, 18, 'history.next - Stride');
+const $IsFar_13 = site('RaftWatches.tla', line$.IsFar + 2, 18, 'history.next - Stride - 1');
+const $IsFar_14 = site('RaftWatches.tla', line$.IsFar + 1, 18, 'xsm.history');
 const $IsNothingNew_1 = site('RaftWatches.tla', line$.IsNothingNew, 30, 'result.kind');
 const $IsNothingNew_2 = site('RaftWatches.tla', line$.IsNothingNew, 30, 'result.kind = "changes"');
 const $IsNothingNew_3 = site('RaftWatches.tla', line$.IsNothingNew, 57, 'result.changes');
@@ -23102,33 +25737,70 @@ const $IsUrgent_4 = site('RaftWatches.tla', line$.IsUrgent, 60, 'xsm.revision');
 const $IsUrgent_5 = site('RaftWatches.tla', line$.IsUrgent, 47, 'cmd.start <= xsm.revision');
 const $QuietUpTo_1 = site('RaftWatches.tla', line$.QuietUpTo, 75, 'revision + 1');
 const $QuietUpTo_2 = site('RaftWatches.tla', line$.QuietUpTo, 33, '[request EXCEPT !.mcmd.start = Greater(@, revision + 1)]');
-const $DueWatchers_1 = site('RaftWatches.tla', line$.DueWatchers + 8, 18, 'DOMAIN watchers');
-const $DueWatchers_2 = site('RaftWatches.tla', line$.DueWatchers + 8, 42, 'watchers[client]');
-const $DueWatchers_3 = site('RaftWatches.tla', line$.DueWatchers + 8, 42, 'watchers[client].mcmd');
-const $DueWatchers_4 = site('RaftWatches.tla', line$.DueWatchers + 8, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
-const $DueWatchers_5 = site('RaftWatches.tla', line$.DueWatchers + 3, 24, 'cmd.start');
-const $DueWatchers_6 = site('RaftWatches.tla', line$.DueWatchers + 3, 37, 'xsm.revision');
-const $DueWatchers_7 = site('RaftWatches.tla', line$.DueWatchers + 3, 24, 'cmd.start <= xsm.revision');
-const $DueWatchers_8 = site('RaftWatches.tla', line$.DueWatchers + 4, 27, 'watched + 1');
-const $DueWatchers_9 = site('RaftWatches.tla', line$.DueWatchers + 4, 41, 'history.oldest');
-const $DueWatchers_10 = site('RaftWatches.tla', line$.DueWatchers + 4, 27, 'watched + 1 < history.oldest');
-const $DueWatchers_11 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'cmd.start');
-const $DueWatchers_12 = site('RaftWatches.tla', line$.DueWatchers + 5, 39, 'GapOf(xsm).to');
-const $DueWatchers_13 = site('RaftWatches.tla', line$.DueWatchers + 5, 27, 'cmd.start < GapOf(xsm).to');
-const $DueWatchers_14 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision');
-const $DueWatchers_15 = site('RaftWatches.tla', line$.DueWatchers + 6, 42, 'cmd.start');
-const $DueWatchers_16 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision - cmd.start');
-const $DueWatchers_17 = site('RaftWatches.tla', line$.DueWatchers + 6, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
-const $DueWatchers_18 = site('RaftWatches.tla', line$.DueWatchers + 7, 27, 'CountIn(changed, cmd) > 0');
-const $DueWatchers_19 = site('RaftWatches.tla', line$.DueWatchers + 2, 73, 'watched + 1');
-const $DueWatchers_20 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next');
-const $DueWatchers_21 = site('RaftWatches.tla', line$.DueWatchers + 2, 88, 'history.next - 1');
-const $DueWatchers_22 = site('RaftWatches.tla', line$.DueWatchers + 2, 53, 'PositionOf(history, watched + 1)..(history.next - 1)');
-const $DueWatchers_23 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes');
-const $DueWatchers_24 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n]');
-const $DueWatchers_25 = site('RaftWatches.tla', line$.DueWatchers + 2, 22, 'history.changes[n].key');
-const $DueWatchers_26 = site('RaftWatches.tla', line$.DueWatchers + 2, 21, '{history.changes[n].key : n \\in PositionOf(history, watched + 1)..(hi...');
-const $DueWatchers_27 = site('RaftWatches.tla', line$.DueWatchers + 1, 21, 'xsm.history');
+const $Touched_1 = site('RaftWatches.tla', line$.Touched + 1, 10, 'DOMAIN watchers');
+const $Touched_2 = site('RaftWatches.tla', line$.Touched + 1, 28, 'watchers[c]');
+const $Touched_3 = site('RaftWatches.tla', line$.Touched + 1, 28, 'watchers[c].mcmd');
+const $Touched_4 = site('RaftWatches.tla', line$.Touched + 1, 28, 'watchers[c].mcmd.start');
+const $Touched_5 = site('RaftWatches.tla', line$.Touched + 1, 54, 'xsm.revision');
+const $Touched_6 = site('RaftWatches.tla', line$.Touched + 1, 28, 'watchers[c].mcmd.start <= xsm.revision');
+const $Touched_7 = site('RaftWatches.tla', line$.Touched + 1, 85, 'watchers[c]');
+const $Touched_8 = site('RaftWatches.tla', line$.Touched + 1, 85, 'watchers[c].mcmd');
+const $Touched_9 = site('RaftWatches.tla', line$.Touched + 1, 3, '{c \\in DOMAIN watchers : watchers[c].mcmd.start <= xsm.revision /\\ Ma...');
+const $MaxWatchLag_1 = site('RaftWatches.tla', line$.MaxWatchLag, 25, 'history.room');
+const $MaxWatchLag_2 = site('RaftWatches.tla', line$.MaxWatchLag, 25, 'history.room \\div 8');
+const $Lagging_1 = site('RaftWatches.tla', line$.Lagging + 4, 13, 'DOMAIN watchers');
+const $Lagging_2 = site('RaftWatches.tla', line$.Lagging + 4, 31, 'watchers[c]');
+const $Lagging_3 = site('RaftWatches.tla', line$.Lagging + 4, 31, 'watchers[c].mcmd');
+const $Lagging_4 = site('RaftWatches.tla', line$.Lagging + 4, 31, 'watchers[c].mcmd.start');
+const $Lagging_5 = site('RaftWatches.tla', line$.Lagging + 4, 31, 'watchers[c].mcmd.start <= stale');
+const $Lagging_6 = site('RaftWatches.tla', line$.Lagging + 4, 6, '{c \\in DOMAIN watchers : watchers[c].mcmd.start <= stale}');
+const $Lagging_7 = site('RaftWatches.tla', line$.Lagging + 3, 30, 'history.first');
+const $Lagging_8 = site('RaftWatches.tla', line$.Lagging + 3, 21, 'recent = history.first');
+const $Lagging_9 = site('RaftWatches.tla', line$.Lagging + 3, 49, 'history.oldest');
+const $Lagging_10 = site('RaftWatches.tla', line$.Lagging + 3, 49, 'history.oldest - 1');
+const $Lagging_11 = site('RaftWatches.tla', line$.Lagging + 3, 73, 'history.changes');
+const $Lagging_12 = site('RaftWatches.tla', line$.Lagging + 3, 89, 'recent - 1');
+const $Lagging_13 = site('RaftWatches.tla', line$.Lagging + 3, 73, 'history.changes[recent - 1]');
+const $Lagging_14 = site('RaftWatches.tla', line$.Lagging + 3, 73, 'history.changes[recent - 1].revision');
+const $Lagging_15 = site('RaftWatches.tla', line$.Lagging + 2, 25, 'history.changes');
+const $Lagging_16 = site('RaftWatches.tla', line$.Lagging + 2, 52, 'history.size');
+const $Lagging_17 = site('RaftWatches.tla', line$.Lagging + 2, 52, 'history.size - MaxWatchLag(history)');
+const $Lagging_18 = site('RaftWatches.tla', line$.Lagging + 2, 89, 'history.first');
+const $Lagging_19 = site('RaftWatches.tla', line$.Lagging + 2, 104, 'history.next');
+const $Lagging_20 = site('RaftWatches.tla', line$.Lagging + 1, 18, 'xsm.history');
+const $RangeOf_1 = site('RaftWatches.tla', line$.RangeOf, 26, 'cmd.key');
+const $RangeOf_2 = site('RaftWatches.tla', line$.RangeOf, 43, 'cmd.end');
+const $IsQuiet_1 = site('RaftWatches.tla', line$.IsQuiet, 41, 'DOMAIN quiet');
+const $IsQuiet_2 = site('RaftWatches.tla', line$.IsQuiet, 24, 'RangeOf(cmd) \\in DOMAIN quiet');
+const $IsQuiet_3 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)]');
+const $IsQuiet_4 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)].from');
+const $IsQuiet_5 = site('RaftWatches.tla', line$.IsQuiet, 85, 'cmd.start');
+const $IsQuiet_6 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)].from <= cmd.start');
+const $WithQuiet_1 = site('RaftWatches.tla', line$.WithQuiet + 1, 6, 'requests = <<>>');
+const $WithQuiet_2 = site('RaftWatches.tla', line$.WithQuiet + 1, 37, 'DOMAIN quiet');
+const $WithQuiet_3 = site('RaftWatches.tla', line$.WithQuiet + 1, 25, 'Cardinality(DOMAIN quiet)');
+const $WithQuiet_4 = site('RaftWatches.tla', line$.WithQuiet + 1, 25, 'Cardinality(DOMAIN quiet) > MaxSessions');
+const $WithQuiet_5 = site('RaftWatches.tla', line$.WithQuiet + 4, 63, 'xsm.history');
+const $WithQuiet_6 = site('RaftWatches.tla', line$.WithQuiet + 4, 63, 'xsm.history.size');
+const $WithQuiet_7 = site('RaftWatches.tla', line$.WithQuiet + 4, 21, '(RangeOf(cmd) :> [from |-> from, size |-> xsm.history.size]) @@ quiet');
+const $WithQuiet_8 = site('RaftWatches.tla', line$.WithQuiet + 4, 92, 'Tail(requests)');
+const $WithQuiet_9 = site('RaftWatches.tla', line$.WithQuiet + 3, 48, 'quiet[RangeOf(cmd)]');
+const $WithQuiet_10 = site('RaftWatches.tla', line$.WithQuiet + 3, 48, 'quiet[RangeOf(cmd)].from');
+const $WithQuiet_11 = site('RaftWatches.tla', line$.WithQuiet + 3, 78, 'cmd.start');
+const $WithQuiet_12 = site('RaftWatches.tla', line$.WithQuiet + 2, 20, 'Head(requests)');
+const $WithQuiet_13 = site('RaftWatches.tla', line$.WithQuiet + 2, 20, 'Head(requests).mcmd');
+const $StillQuiet_1 = site('RaftWatches.tla', line$.StillQuiet + 1, 29, 'DOMAIN quiet');
+const $StillQuiet_2 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history');
+const $StillQuiet_3 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size');
+const $StillQuiet_4 = site('RaftWatches.tla', line$.StillQuiet + 1, 84, 'quiet[r]');
+const $StillQuiet_5 = site('RaftWatches.tla', line$.StillQuiet + 1, 84, 'quiet[r].size');
+const $StillQuiet_6 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size - quiet[r].size');
+const $StillQuiet_7 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size - quiet[r].size > MaxUnused');
+const $StillQuiet_8 = site('RaftWatches.tla', line$.StillQuiet + 1, 22, '{r \\in DOMAIN quiet : MayTouch(news, r) \\/ xsm.history.size - quiet[r...');
+const $RequestsOf_1 = site('RaftWatches.tla', line$.RequestsOf + 1, 13, 'Cardinality(clients)');
+const $RequestsOf_2 = site('RaftWatches.tla', line$.RequestsOf + 1, 10, '1..Cardinality(clients)');
+const $RequestsOf_3 = site('RaftWatches.tla', line$.RequestsOf + 1, 48, 'watchers[KeyAt(clients, n)]');
+const $RequestsOf_4 = site('RaftWatches.tla', line$.RequestsOf + 1, 3, '[n \\in 1..Cardinality(clients) |-> QuietUpTo(watchers[KeyAt(clients, ...');
 const $Refusals_1 = site('RaftClients.tla', line$.Refusals, 13, '{StoreFull, KeyReused, NotUpgraded}');
 const $ClientRequest_1 = site('RaftClients.tla', line$.ClientRequest + 6, 9, 'cluster = Unknown');
 const $ClientRequest_2 = site('RaftClients.tla', line$.ClientRequest + 5, 60, 'common @@ Without(req, "nonce")');
@@ -23167,6 +25839,64 @@ const $ReadResponse_17 = site('RaftClients.tla', line$.ReadResponse + 1, 37, 'cm
 const $ReadResponse_18 = site('RaftClients.tla', line$.ReadResponse + 1, 56, 'xsm.data');
 const $ReadResponse_19 = site('RaftClients.tla', line$.ReadResponse + 1, 49, 'DOMAIN xsm.data');
 const $ReadResponse_20 = site('RaftClients.tla', line$.ReadResponse + 1, 37, 'cmd.key \\in DOMAIN xsm.data');
+const $QuickResponse_1 = site('RaftClients.tla', line$.QuickResponse + 9, 38, 'RevisionsIn(ops) = {}');
+const $QuickResponse_2 = site('RaftClients.tla', line$.QuickResponse + 9, 63, 'SumOver(ops, LAMBDA op : CostOf(op, xsm)) <= Stride');
+const $QuickResponse_3 = site('RaftClients.tla', line$.QuickResponse + 10, 26, 'executed[3]');
+const $QuickResponse_4 = site('RaftClients.tla', line$.QuickResponse + 10, 41, 'Stride * PairWeight');
+const $QuickResponse_5 = site('RaftClients.tla', line$.QuickResponse + 10, 26, 'executed[3] <= Stride * PairWeight');
+const $QuickResponse_6 = site('RaftClients.tla', line$.QuickResponse + 11, 49, 'Len(results)');
+const $QuickResponse_7 = site('RaftClients.tla', line$.QuickResponse + 11, 46, '1..Len(results)');
+const $QuickResponse_8 = site('RaftClients.tla', line$.QuickResponse + 11, 71, 'ops[n]');
+const $QuickResponse_9 = site('RaftClients.tla', line$.QuickResponse + 11, 79, 'results[n]');
+const $QuickResponse_10 = site('RaftClients.tla', line$.QuickResponse + 11, 95, 'results[n]');
+const $QuickResponse_11 = site('RaftClients.tla', line$.QuickResponse + 11, 95, 'results[n].more');
+const $QuickResponse_12 = site('RaftClients.tla', line$.QuickResponse + 11, 37, '\\A n \\in 1..Len(results) : IsPage(ops[n], results[n]) => ~results[n]....');
+const $QuickResponse_13 = site('RaftClients.tla', line$.QuickResponse + 12, 57, 'request.mdest');
+const $QuickResponse_14 = site('RaftClients.tla', line$.QuickResponse + 12, 72, 'request.msource');
+const $QuickResponse_15 = site('RaftClients.tla', line$.QuickResponse + 8, 11, 'cmd.type');
+const $QuickResponse_16 = site('RaftClients.tla', line$.QuickResponse + 8, 11, 'cmd.type = List');
+const $QuickResponse_17 = site('RaftClients.tla', line$.QuickResponse + 8, 33, 'cmd.limit');
+const $QuickResponse_18 = site('RaftClients.tla', line$.QuickResponse + 8, 33, 'cmd.limit <= Stride');
+const $QuickResponse_19 = site('RaftClients.tla', line$.QuickResponse + 7, 11, 'cmd.type');
+const $QuickResponse_20 = site('RaftClients.tla', line$.QuickResponse + 7, 11, 'cmd.type = Get');
+const $QuickResponse_21 = site('RaftClients.tla', line$.QuickResponse + 7, 37, 'response.mresponse');
+const $QuickResponse_22 = site('RaftClients.tla', line$.QuickResponse + 7, 37, 'response.mresponse.value');
+const $QuickResponse_23 = site('RaftClients.tla', line$.QuickResponse + 7, 33, 'Len(response.mresponse.value)');
+const $QuickResponse_24 = site('RaftClients.tla', line$.QuickResponse + 7, 66, 'Stride * PairWeight');
+const $QuickResponse_25 = site('RaftClients.tla', line$.QuickResponse + 7, 33, 'Len(response.mresponse.value) <= Stride * PairWeight');
+const $QuickResponse_26 = site('RaftClients.tla', line$.QuickResponse + 6, 53, 'request.mdest');
+const $QuickResponse_27 = site('RaftClients.tla', line$.QuickResponse + 6, 68, 'request.msource');
+const $QuickResponse_28 = site('RaftClients.tla', line$.QuickResponse + 5, 19, 'executed[2]');
+const $QuickResponse_29 = site('RaftClients.tla', line$.QuickResponse + 3, 31, 'Len(ops)');
+const $QuickResponse_30 = site('RaftClients.tla', line$.QuickResponse + 3, 28, '1..Len(ops)');
+const $QuickResponse_31 = site('RaftClients.tla', line$.QuickResponse + 3, 42, 'ops[n]');
+const $QuickResponse_32 = site('RaftClients.tla', line$.QuickResponse + 3, 42, 'ops[n].op');
+const $QuickResponse_33 = site('RaftClients.tla', line$.QuickResponse + 3, 42, 'ops[n].op = "get"');
+const $QuickResponse_34 = site('RaftClients.tla', line$.QuickResponse + 3, 19, '\\A n \\in 1..Len(ops) : ops[n].op = "get"');
+const $QuickResponse_35 = site('RaftClients.tla', line$.QuickResponse + 2, 19, 'cmd.ops');
+const $QuickResponse_36 = site('RaftClients.tla', line$.QuickResponse + 1, 19, 'request.mcmd');
+const $IsSameRequest_1 = site('RaftClients.tla', line$.IsSameRequest, 24, 'a.msource');
+const $IsSameRequest_2 = site('RaftClients.tla', line$.IsSameRequest, 36, 'b.msource');
+const $IsSameRequest_3 = site('RaftClients.tla', line$.IsSameRequest, 24, 'a.msource = b.msource');
+const $IsSameRequest_4 = site('RaftClients.tla', line$.IsSameRequest, 49, 'a.mcmd');
+const $IsSameRequest_5 = site('RaftClients.tla', line$.IsSameRequest, 49, 'a.mcmd.session');
+const $IsSameRequest_6 = site('RaftClients.tla', line$.IsSameRequest, 66, 'b.mcmd');
+const $IsSameRequest_7 = site('RaftClients.tla', line$.IsSameRequest, 66, 'b.mcmd.session');
+const $IsSameRequest_8 = site('RaftClients.tla', line$.IsSameRequest, 49, 'a.mcmd.session = b.mcmd.session');
+const $IsSameRequest_9 = site('RaftClients.tla', line$.IsSameRequest, 84, 'a.mcmd');
+const $IsSameRequest_10 = site('RaftClients.tla', line$.IsSameRequest, 84, 'a.mcmd.idx');
+const $IsSameRequest_11 = site('RaftClients.tla', line$.IsSameRequest, 97, 'b.mcmd');
+const $IsSameRequest_12 = site('RaftClients.tla', line$.IsSameRequest, 97, 'b.mcmd.idx');
+const $IsSameRequest_13 = site('RaftClients.tla', line$.IsSameRequest, 84, 'a.mcmd.idx = b.mcmd.idx');
+const $Enqueued_1 = site('RaftClients.tla', line$.Enqueued + 1, 18, 'Len(queue)');
+const $Enqueued_2 = site('RaftClients.tla', line$.Enqueued + 1, 15, '1..Len(queue)');
+const $Enqueued_3 = site('RaftClients.tla', line$.Enqueued + 1, 45, 'queue[n]');
+const $Enqueued_4 = site('RaftClients.tla', line$.Enqueued + 1, 6, '\\E n \\in 1..Len(queue) : IsSameRequest(queue[n], request)');
+const $Enqueued_5 = site('RaftClients.tla', line$.Enqueued + 2, 47, 'other.msource');
+const $Enqueued_6 = site('RaftClients.tla', line$.Enqueued + 2, 63, 'request.msource');
+const $Enqueued_7 = site('RaftClients.tla', line$.Enqueued + 2, 47, 'other.msource # request.msource');
+const $Enqueued_8 = site('RaftClients.tla', line$.Enqueued + 2, 15, 'SelectSeq(queue, LAMBDA other : other.msource # request.msource)');
+const $Enqueued_9 = site('RaftClients.tla', line$.Enqueued + 2, 8, 'Append(SelectSeq(queue, LAMBDA other : other.msource # request.msourc...');
 const $OpenedResponse_1 = site('RaftClients.tla', line$.OpenedResponse + 1, 88, '@ @@ [opened |-> session]');
 const $OpenedResponse_2 = site('RaftClients.tla', line$.OpenedResponse + 1, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $AppliedResponse_1 = site('RaftClients.tla', line$.AppliedResponse + 4, 9, 'client = Nil');
@@ -23204,6 +25934,21 @@ const $AppliedResponse_32 = site('RaftClients.tla', line$.AppliedResponse + 7, 2
 const $AppliedResponse_33 = site('RaftClients.tla', line$.AppliedResponse + 7, 24, 'xsm.sessions[client]');
 const $AppliedResponse_34 = site('RaftClients.tla', line$.AppliedResponse + 2, 17, 'entry.client');
 const $AppliedResponse_35 = site('RaftClients.tla', line$.AppliedResponse + 1, 17, 'entry.cmd');
+const $Unanswered_1 = site('RaftClients.tla', line$.Unanswered + 1, 31, 'committed + 1');
+const $Unanswered_2 = site('RaftClients.tla', line$.Unanswered + 2, 28, 'entry.term');
+const $Unanswered_3 = site('RaftClients.tla', line$.Unanswered + 2, 28, 'entry.term = term');
+const $Unanswered_4 = site('RaftClients.tla', line$.Unanswered + 2, 49, 'entry.client');
+const $Unanswered_5 = site('RaftClients.tla', line$.Unanswered + 2, 49, 'entry.client # Nil');
+const $Unanswered_6 = site('RaftClients.tla', line$.Unanswered + 2, 71, 'entry.client');
+const $Unanswered_7 = site('RaftClients.tla', line$.Unanswered + 2, 71, 'entry.client # ClusterClient');
+const $Unanswered_8 = site('RaftClients.tla', line$.Unanswered + 1, 3, 'SelectSeq(EntriesFrom(xlog, committed + 1, LastIndex(xlog)), LAMBDA e...');
+const $IsWithoutEffect_1 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 10, 'entry.cmd');
+const $IsWithoutEffect_2 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 24, 'entry.cmd');
+const $IsWithoutEffect_3 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 24, 'entry.cmd.type');
+const $IsWithoutEffect_4 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 24, 'entry.cmd.type = OpenSession');
+const $IsWithoutEffect_5 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 69, 'entry.cmd');
+const $IsWithoutEffect_6 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 80, 'entry.client');
+const $IsWithoutEffect_7 = site('RaftClients.tla', line$.IsWithoutEffect + 1, 94, 'xsm.sessions');
 const $WithServers_1 = site('RaftClients.tla', line$.WithServers + 1, 13, 'members.servers');
 const $WithServers_2 = site('RaftClients.tla', line$.WithServers + 1, 6, 'DOMAIN members.servers');
 const $WithServers_3 = site('RaftClients.tla', line$.WithServers + 1, 6, 'DOMAIN members.servers = Founders');
@@ -23854,7 +26599,6 @@ const $applyLoop_23 = site('raftkvs.tla', line$.applyLoop + 20, 70, 'members[srv
 const $applyLoop_24 = site('raftkvs.tla', line$.applyLoop + 20, 70, 'members[srvId].index <= commitIndex[srvId]');
 const $SetApplied_1 = site('raftkvs.tla', line$.SetApplied, 47, 'result[1]');
 const $SetApplied_2 = site('raftkvs.tla', line$.SetApplied, 78, 'result[2]');
-const $SetApplied_3 = site('raftkvs.tla', line$.SetApplied, 102, 'srvId');
 const $clientLoop_1 = site('raftkvs.tla', line$.clientLoop + 3, 15, 'reqIdx + 1');
 const $clientLoop_2 = site('raftkvs.tla', line$.clientLoop + 4, 48, 'DOMAIN known');
 const $clientLoop_3 = site('raftkvs.tla', line$.clientLoop + 4, 34, 'leader \\notin DOMAIN known');
@@ -23909,30 +26653,46 @@ const $receiveResponse_23 = site('raftkvs.tla', line$.receiveResponse + 25, 24, 
 const $receiveResponse_24 = site('raftkvs.tla', line$.receiveResponse + 25, 45, 'fd[leader]');
 const $receiveResponse_25 = site('raftkvs.tla', line$.receiveResponse + 25, 64, 'netLen[self] = 0');
 const $receiveResponse_26 = site('raftkvs.tla', line$.receiveResponse + 26, 20, 'session # Nil');
-const $serverExpireLeasesLoop_1 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 3, 11, 'state[srvId] = Leader');
-const $serverExpireLeasesLoop_2 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 4, 82, 'term = ownTerm');
-const $serverExpireLeasesLoop_3 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 6, 15, 'leases.stamp');
-const $serverExpireLeasesLoop_4 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 6, 15, 'leases.stamp > known');
-const $serverExpireLeasesLoop_5 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 7, 39, 'term = ownTerm');
-const $serverExpireLeasesLoop_6 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 8, 36, 'leases.stamp');
-const $serverExpireLeasesLoop_7 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 10, 15, 'term = ownTerm');
-const $serverExpireLeasesLoop_8 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 10, 33, 'deadlines # {}');
-const $serverExpireLeasesLoop_9 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 11, 16, 'isHandingOver[srvId]');
-const $serverExpireLeasesLoop_10 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 13, 23, 'KeyAt(deadlines, 1)[1]');
-const $serverExpireLeasesLoop_11 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 13, 17, 'now > KeyAt(deadlines, 1)[1]');
-const $serverExpireLeasesLoop_12 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 61, 'Len(overdue)');
-const $serverExpireLeasesLoop_13 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 58, '1..Len(overdue)');
-const $serverExpireLeasesLoop_14 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 39, 'overdue[n]');
-const $serverExpireLeasesLoop_15 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 38, '{overdue[n] : n \\in 1..Len(overdue)}');
-const $serverExpireLeasesLoop_16 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 26, 'deadlines \\ {overdue[n] : n \\in 1..Len(overdue)}');
-const $serverExpireLeasesLoop_17 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 16, 17, 'stamps # <<>>');
-const $serverExpireLeasesLoop_18 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 16, 49, 'Command(Expire) @@ [stamps |-> stamps]');
-const $serverExpireLeasesLoop_19 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 20, 15, 'resized # ownTerm');
-const $serverExpireLeasesLoop_20 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 20, 57, 'xsm.history');
-const $serverExpireLeasesLoop_21 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 20, 57, 'xsm.history.room');
-const $serverExpireLeasesLoop_22 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 20, 57, 'xsm.history.room # room');
-const $serverExpireLeasesLoop_23 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 21, 16, 'isHandingOver[srvId]');
-const $serverExpireLeasesLoop_24 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 24, 'Command(Resize) @@ [room |-> room]');
+const $serverExpireLeasesLoop_1 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 3, 9, 'state[srvId] # Leader');
+const $serverExpireLeasesLoop_2 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 3, 40, 'currentTerm[srvId] > led');
+const $serverExpireLeasesLoop_3 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 4, 82, 'term = ownTerm');
+const $serverExpireLeasesLoop_4 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 5, 11, 'state[srvId] # Leader');
+const $serverExpireLeasesLoop_5 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 5, 37, 'leases.stamp');
+const $serverExpireLeasesLoop_6 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 5, 37, 'leases.stamp > 0');
+const $serverExpireLeasesLoop_7 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 5, 57, 'ownTerm > led');
+const $serverExpireLeasesLoop_8 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 6, 15, 'leases.stamp');
+const $serverExpireLeasesLoop_9 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 6, 15, 'leases.stamp > 0');
+const $serverExpireLeasesLoop_10 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 7, 27, 'state[srvId] = Leader');
+const $serverExpireLeasesLoop_11 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 8, 17, 'latest > led');
+const $serverExpireLeasesLoop_12 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 10, 15, 'led > 0');
+const $serverExpireLeasesLoop_13 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 14, 15, 'leases.stamp');
+const $serverExpireLeasesLoop_14 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 14, 15, 'leases.stamp > known');
+const $serverExpireLeasesLoop_15 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 15, 39, 'term = ownTerm');
+const $serverExpireLeasesLoop_16 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 18, 15, 'term = ownTerm');
+const $serverExpireLeasesLoop_17 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 18, 33, 'deadlines # {}');
+const $serverExpireLeasesLoop_18 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 19, 16, 'isHandingOver[srvId]');
+const $serverExpireLeasesLoop_19 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 21, 23, 'KeyAt(deadlines, 1)[1]');
+const $serverExpireLeasesLoop_20 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 21, 17, 'now > KeyAt(deadlines, 1)[1]');
+const $serverExpireLeasesLoop_21 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 29, 'Len(ending)');
+const $serverExpireLeasesLoop_22 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 26, '1..Len(ending)');
+const $serverExpireLeasesLoop_23 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 43, 'ending[n]');
+const $serverExpireLeasesLoop_24 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 67, 'leases.renewals');
+const $serverExpireLeasesLoop_25 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 60, 'DOMAIN leases.renewals');
+const $serverExpireLeasesLoop_26 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 43, 'ending[n] \\notin DOMAIN leases.renewals');
+const $serverExpireLeasesLoop_27 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 22, 17, '\\A n \\in 1..Len(ending) : ending[n] \\notin DOMAIN leases.renewals');
+const $serverExpireLeasesLoop_28 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 24, 61, 'Len(overdue)');
+const $serverExpireLeasesLoop_29 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 24, 58, '1..Len(overdue)');
+const $serverExpireLeasesLoop_30 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 24, 39, 'overdue[n]');
+const $serverExpireLeasesLoop_31 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 24, 38, '{overdue[n] : n \\in 1..Len(overdue)}');
+const $serverExpireLeasesLoop_32 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 24, 26, 'deadlines \\ {overdue[n] : n \\in 1..Len(overdue)}');
+const $serverExpireLeasesLoop_33 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 26, 17, 'ending # <<>>');
+const $serverExpireLeasesLoop_34 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 26, 49, 'Command(Expire) @@ [stamps |-> ending]');
+const $serverExpireLeasesLoop_35 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 30, 15, 'resized # ownTerm');
+const $serverExpireLeasesLoop_36 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 30, 57, 'xsm.history');
+const $serverExpireLeasesLoop_37 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 30, 57, 'xsm.history.room');
+const $serverExpireLeasesLoop_38 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 30, 57, 'xsm.history.room # room');
+const $serverExpireLeasesLoop_39 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 31, 16, 'isHandingOver[srvId]');
+const $serverExpireLeasesLoop_40 = site('raftkvs.tla', line$.serverExpireLeasesLoop + 32, 24, 'Command(Resize) @@ [room |-> room]');
 const $serverTakeSnapshotLoop_1 = site('raftkvs.tla', line$.serverTakeSnapshotLoop + 4, 13, 'config.index');
 const $serverTakeSnapshotLoop_2 = site('raftkvs.tla', line$.serverTakeSnapshotLoop + 4, 13, 'config.index > 0');
 const $serverTakeSnapshotLoop_3 = site('raftkvs.tla', line$.serverTakeSnapshotLoop + 6, 26, 'state[srvId] = Leader');
@@ -24095,18 +26855,24 @@ const $SendJoin_1 = site('raftkvs.tla', line$.SendJoin + 1, 22, 'silent \\ greet
 const $SendJoin_2 = site('raftkvs.tla', line$.SendJoin + 4, 16, 'greeted \\cup {j}');
 const $SendJoin_3 = site('raftkvs.tla', line$.SendJoin + 7, 11, 'greeted # {}');
 const $SendJoin_4 = site('raftkvs.tla', line$.SendJoin + 7, 27, 'joinTimeout');
-const $serverLoop_1 = site('raftkvs.tla', line$.serverLoop + 5, 11, 'm.mtype');
-const $serverLoop_2 = site('raftkvs.tla', line$.serverLoop + 5, 11, 'm.mtype \\in ClientRequests');
-const $serverLoop_3 = site('raftkvs.tla', line$.serverLoop + 13, 11, 'asked = <<>>');
-const $serverLoop_4 = site('raftkvs.tla', line$.serverLoop + 14, 15, 'reads # <<>>');
-const $serverLoop_5 = site('raftkvs.tla', line$.serverLoop + 15, 48, 'arrived = 0');
-const $serverLoop_6 = site('raftkvs.tla', line$.serverLoop + 15, 63, 'Len(reads)');
-const $serverLoop_7 = site('raftkvs.tla', line$.serverLoop + 15, 63, 'Len(reads) >= MaxAppendEntries');
-const $serverLoop_8 = site('raftkvs.tla', line$.serverLoop + 16, 51, 'round + 1');
-const $serverLoop_9 = site('raftkvs.tla', line$.serverLoop + 17, 22, '{srvId}');
-const $serverLoop_10 = site('raftkvs.tla', line$.serverLoop + 18, 13, 'unasked # {}');
-const $serverLoop_11 = site('raftkvs.tla', line$.serverLoop + 20, 15, 'unasked # {}');
-const $serverLoop_12 = site('raftkvs.tla', line$.serverLoop + 21, 15, 'askTimeout');
+const $serverLoop_1 = site('raftkvs.tla', line$.serverLoop + 5, 11, 'backlog # <<>>');
+const $serverLoop_2 = site('raftkvs.tla', line$.serverLoop + 5, 46, 'beforeBacklog + 1');
+const $serverLoop_3 = site('raftkvs.tla', line$.serverLoop + 6, 11, 'due # <<>>');
+const $serverLoop_4 = site('raftkvs.tla', line$.serverLoop + 6, 38, 'beforeDue + 1');
+const $serverLoop_5 = site('raftkvs.tla', line$.serverLoop + 7, 11, 'm.mtype');
+const $serverLoop_6 = site('raftkvs.tla', line$.serverLoop + 7, 11, 'm.mtype \\in ClientRequests');
+const $serverLoop_7 = site('raftkvs.tla', line$.serverLoop + 12, 11, 'owed = <<>>');
+const $serverLoop_8 = site('raftkvs.tla', line$.serverLoop + 15, 11, 'asked = <<>>');
+const $serverLoop_9 = site('raftkvs.tla', line$.serverLoop + 16, 15, 'reads # <<>>');
+const $serverLoop_10 = site('raftkvs.tla', line$.serverLoop + 17, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $serverLoop_11 = site('raftkvs.tla', line$.serverLoop + 18, 48, 'arrived = 0');
+const $serverLoop_12 = site('raftkvs.tla', line$.serverLoop + 18, 63, 'Len(reads)');
+const $serverLoop_13 = site('raftkvs.tla', line$.serverLoop + 18, 63, 'Len(reads) >= MaxAppendEntries');
+const $serverLoop_14 = site('raftkvs.tla', line$.serverLoop + 19, 51, 'round + 1');
+const $serverLoop_15 = site('raftkvs.tla', line$.serverLoop + 20, 22, '{srvId}');
+const $serverLoop_16 = site('raftkvs.tla', line$.serverLoop + 21, 13, 'unasked # {}');
+const $serverLoop_17 = site('raftkvs.tla', line$.serverLoop + 23, 15, 'unasked # {}');
+const $serverLoop_18 = site('raftkvs.tla', line$.serverLoop + 24, 15, 'askTimeout');
 const $OnClientRequest_1 = site('raftkvs.tla', line$.OnClientRequest + 1, 7, 'state[srvId] # Leader');
 const $OnClientRequest_2 = site('raftkvs.tla', line$.OnClientRequest + 1, 32, 'isHandingOver[srvId]');
 const $OnClientRequest_3 = site('raftkvs.tla', line$.OnClientRequest + 2, 9, 'Cardinality(waiting)');
@@ -24140,56 +26906,53 @@ const $OnClientRequest_30 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, '
 const $OnClientRequest_31 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, 'm.mcmd.type');
 const $OnClientRequest_32 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, 'm.mcmd.type = Watch');
 const $OnClientRequest_33 = site('raftkvs.tla', line$.OnClientRequest + 18, 23, 'm.mcmd');
-const $OnClientRequest_34 = site('raftkvs.tla', line$.OnClientRequest + 18, 46, 'TermAt(xlog, committed) = term');
-const $OnClientRequest_35 = site('raftkvs.tla', line$.OnClientRequest + 20, 16, 'Append(reads, m)');
-const $OnClientRequest_36 = site('raftkvs.tla', line$.OnClientRequest + 21, 16, 'isFull[srvId]');
-const $OnClientRequest_37 = site('raftkvs.tla', line$.OnClientRequest + 21, 43, 'm.mcmd');
-const $OnClientRequest_38 = site('raftkvs.tla', line$.OnClientRequest + 21, 51, 'm.msource');
-const $OnClientRequest_39 = site('raftkvs.tla', line$.OnClientRequest + 23, 11, 'ClusterOf(m) # Unknown');
-const $OnClientRequest_40 = site('raftkvs.tla', line$.OnClientRequest + 23, 37, 'm.mcmd');
-const $OnClientRequest_41 = site('raftkvs.tla', line$.OnClientRequest + 23, 37, 'm.mcmd.session');
-const $OnClientRequest_42 = site('raftkvs.tla', line$.OnClientRequest + 23, 55, 'xsm.opened');
-const $OnClientRequest_43 = site('raftkvs.tla', line$.OnClientRequest + 23, 37, 'm.mcmd.session <= xsm.opened');
-const $OnClientRequest_44 = site('raftkvs.tla', line$.OnClientRequest + 24, 13, 'm.msource');
-const $OnClientRequest_45 = site('raftkvs.tla', line$.OnClientRequest + 24, 43, 'm.mcmd');
-const $OnClientRequest_46 = site('raftkvs.tla', line$.OnClientRequest + 24, 69, 'm.msource');
-const $OnClientRequest_47 = site('raftkvs.tla', line$.OnClientRequest + 26, 36, 'm.mcmd');
-const $OnClientRequest_48 = site('raftkvs.tla', line$.OnClientRequest + 29, 24, 'm.mcmd');
-const $OnWatch_1 = site('raftkvs.tla', line$.OnWatch + 1, 16, 'm.msource');
-const $OnWatch_2 = site('raftkvs.tla', line$.OnWatch + 1, 45, 'DOMAIN watchers');
-const $OnWatch_3 = site('raftkvs.tla', line$.OnWatch + 1, 36, 'from \\in DOMAIN watchers');
-const $OnWatch_4 = site('raftkvs.tla', line$.OnWatch + 1, 83, 'm.mcmd');
-const $OnWatch_5 = site('raftkvs.tla', line$.OnWatch + 2, 19, 'watchers[from]');
-const $OnWatch_6 = site('raftkvs.tla', line$.OnWatch + 2, 19, 'watchers[from].mcmd');
-const $OnWatch_7 = site('raftkvs.tla', line$.OnWatch + 2, 19, 'watchers[from].mcmd.session');
-const $OnWatch_8 = site('raftkvs.tla', line$.OnWatch + 2, 49, 'm.mcmd');
-const $OnWatch_9 = site('raftkvs.tla', line$.OnWatch + 2, 49, 'm.mcmd.session');
-const $OnWatch_10 = site('raftkvs.tla', line$.OnWatch + 2, 19, 'watchers[from].mcmd.session = m.mcmd.session');
-const $OnWatch_11 = site('raftkvs.tla', line$.OnWatch + 2, 67, 'watchers[from]');
-const $OnWatch_12 = site('raftkvs.tla', line$.OnWatch + 2, 67, 'watchers[from].mcmd');
-const $OnWatch_13 = site('raftkvs.tla', line$.OnWatch + 2, 67, 'watchers[from].mcmd.idx');
-const $OnWatch_14 = site('raftkvs.tla', line$.OnWatch + 2, 93, 'm.mcmd');
-const $OnWatch_15 = site('raftkvs.tla', line$.OnWatch + 2, 93, 'm.mcmd.idx');
-const $OnWatch_16 = site('raftkvs.tla', line$.OnWatch + 2, 67, 'watchers[from].mcmd.idx = m.mcmd.idx');
-const $OnWatch_17 = site('raftkvs.tla', line$.OnWatch + 3, 15, '{from}');
-const $OnWatch_18 = site('raftkvs.tla', line$.OnWatch + 4, 55, 'm.mcmd');
-const $OnWatch_19 = site('raftkvs.tla', line$.OnWatch + 5, 36, 'm.mcmd');
-const $OnWatch_20 = site('raftkvs.tla', line$.OnWatch + 7, 23, 'DOMAIN watchers');
-const $OnWatch_21 = site('raftkvs.tla', line$.OnWatch + 7, 11, 'Cardinality(DOMAIN watchers)');
-const $OnWatch_22 = site('raftkvs.tla', line$.OnWatch + 7, 11, 'Cardinality(DOMAIN watchers) > MaxSessions');
-const $OnWatch_23 = site('raftkvs.tla', line$.OnWatch + 7, 65, 'DOMAIN watchers');
-const $OnWatch_24 = site('raftkvs.tla', line$.OnWatch + 8, 11, 'DOMAIN watchers');
-const $OnWatch_25 = site('raftkvs.tla', line$.OnWatch + 8, 11, 'DOMAIN watchers = {}');
-const $OnWatch_26 = site('raftkvs.tla', line$.OnWatch + 8, 46, 'xsm.revision');
-const $OnWatch_27 = site('raftkvs.tla', line$.OnWatch + 9, 41, 'xsm.revision');
-const $OnWatch_28 = site('raftkvs.tla', line$.OnWatch + 9, 19, '(from :> QuietUpTo(m, xsm.revision)) @@ watchers');
-const $Release_1 = site('raftkvs.tla', line$.Release + 1, 30, 'watchers[c]');
-const $Release_2 = site('raftkvs.tla', line$.Release + 1, 19, '{QuietUpTo(watchers[c], watched) : c \\in clients}');
-const $Release_3 = site('raftkvs.tla', line$.Release + 1, 10, 'due \\cup {QuietUpTo(watchers[c], watched) : c \\in clients}');
-const $Release_4 = site('raftkvs.tla', line$.Release + 2, 22, 'DOMAIN watchers');
-const $Release_5 = site('raftkvs.tla', line$.Release + 2, 22, 'DOMAIN watchers \\ clients');
-const $Release_6 = site('raftkvs.tla', line$.Release + 2, 52, 'watchers[c]');
-const $Release_7 = site('raftkvs.tla', line$.Release + 2, 15, '[c \\in DOMAIN watchers \\ clients |-> watchers[c]]');
+const $OnClientRequest_34 = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd');
+const $OnClientRequest_35 = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd.type');
+const $OnClientRequest_36 = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd.type = Query');
+const $OnClientRequest_37 = site('raftkvs.tla', line$.OnClientRequest + 18, 70, 'TermAt(xlog, committed) = term');
+const $OnClientRequest_38 = site('raftkvs.tla', line$.OnClientRequest + 21, 16, 'Append(reads, m)');
+const $OnClientRequest_39 = site('raftkvs.tla', line$.OnClientRequest + 22, 16, 'isFull[srvId]');
+const $OnClientRequest_40 = site('raftkvs.tla', line$.OnClientRequest + 22, 43, 'm.mcmd');
+const $OnClientRequest_41 = site('raftkvs.tla', line$.OnClientRequest + 22, 51, 'm.msource');
+const $OnClientRequest_42 = site('raftkvs.tla', line$.OnClientRequest + 24, 11, 'ClusterOf(m) # Unknown');
+const $OnClientRequest_43 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd');
+const $OnClientRequest_44 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd.session');
+const $OnClientRequest_45 = site('raftkvs.tla', line$.OnClientRequest + 24, 55, 'xsm.opened');
+const $OnClientRequest_46 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd.session <= xsm.opened');
+const $OnClientRequest_47 = site('raftkvs.tla', line$.OnClientRequest + 25, 13, 'm.msource');
+const $OnClientRequest_48 = site('raftkvs.tla', line$.OnClientRequest + 25, 43, 'm.mcmd');
+const $OnClientRequest_49 = site('raftkvs.tla', line$.OnClientRequest + 25, 69, 'm.msource');
+const $OnClientRequest_50 = site('raftkvs.tla', line$.OnClientRequest + 27, 36, 'm.mcmd');
+const $OnClientRequest_51 = site('raftkvs.tla', line$.OnClientRequest + 30, 24, 'm.mcmd');
+const $OnClientRequest_52 = site('raftkvs.tla', line$.OnClientRequest + 32, 11, 'seen # <<>>');
+const $OnClientRequest_53 = site('raftkvs.tla', line$.OnClientRequest + 32, 26, 'xlog.index');
+const $OnClientRequest_54 = site('raftkvs.tla', line$.OnClientRequest + 32, 40, 'seen[1]');
+const $OnClientRequest_55 = site('raftkvs.tla', line$.OnClientRequest + 32, 26, 'xlog.index <= seen[1]');
+const $OnClientRequest_56 = site('raftkvs.tla', line$.OnClientRequest + 32, 58, 'm.mcmd');
+const $StartObserving_1 = site('raftkvs.tla', line$.StartObserving + 1, 7, 'seen = <<>>');
+const $StartObserving_2 = site('raftkvs.tla', line$.StartObserving + 2, 54, 'xsm.revision');
+const $StartObserving_3 = site('raftkvs.tla', line$.StartObserving + 3, 41, 'xsm.revision');
+const $StartObserving_4 = site('raftkvs.tla', line$.StartObserving + 3, 13, '[NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.history.size]');
+const $StartObserving_5 = site('raftkvs.tla', line$.StartObserving + 3, 64, 'xsm.history');
+const $StartObserving_6 = site('raftkvs.tla', line$.StartObserving + 3, 64, 'xsm.history.size');
+const $StartObserving_7 = site('raftkvs.tla', line$.StartObserving + 2, 27, 'srvId');
+const $OnWatch_1 = site('raftkvs.tla', line$.OnWatch + 2, 16, 'm.msource');
+const $OnWatch_2 = site('raftkvs.tla', line$.OnWatch + 3, 18, 'DOMAIN watchers');
+const $OnWatch_3 = site('raftkvs.tla', line$.OnWatch + 3, 9, 'from \\in DOMAIN watchers');
+const $OnWatch_4 = site('raftkvs.tla', line$.OnWatch + 3, 51, 'watchers[from]');
+const $OnWatch_5 = site('raftkvs.tla', line$.OnWatch + 4, 15, '{from}');
+const $OnWatch_6 = site('raftkvs.tla', line$.OnWatch + 5, 22, 'm.mcmd');
+const $OnWatch_7 = site('raftkvs.tla', line$.OnWatch + 7, 39, 'm.mcmd');
+const $OnWatch_8 = site('raftkvs.tla', line$.OnWatch + 8, 50, 'm.mcmd');
+const $OnWatch_9 = site('raftkvs.tla', line$.OnWatch + 8, 66, 'Lagging(from :> m, xsm) # {}');
+const $OnWatch_10 = site('raftkvs.tla', line$.OnWatch + 9, 38, 'm.mcmd');
+const $OnWatch_11 = site('raftkvs.tla', line$.OnWatch + 11, 25, 'DOMAIN watchers');
+const $OnWatch_12 = site('raftkvs.tla', line$.OnWatch + 11, 13, 'Cardinality(DOMAIN watchers)');
+const $OnWatch_13 = site('raftkvs.tla', line$.OnWatch + 11, 13, 'Cardinality(DOMAIN watchers) > MaxSessions');
+const $OnWatch_14 = site('raftkvs.tla', line$.OnWatch + 11, 67, 'DOMAIN watchers');
+const $OnWatch_15 = site('raftkvs.tla', line$.OnWatch + 12, 43, 'xsm.revision');
+const $OnWatch_16 = site('raftkvs.tla', line$.OnWatch + 12, 21, '(from :> QuietUpTo(m, xsm.revision)) @@ watchers');
+const $Release_1 = site('raftkvs.tla', line$.Release + 1, 10, 'due \\o RequestsOf(watchers, clients, watched)');
 const $AppendAtLevel_1 = site('raftkvs.tla', line$.AppendAtLevel + 1, 22, 'TermAt(xlog, commitIndex[srvId]) = term');
 const $AppendAtLevel_2 = site('raftkvs.tla', line$.AppendAtLevel + 3, 9, 'CommonLevel(versions, config, logged) >= level');
 const $AppendAtLevel_3 = site('raftkvs.tla', line$.AppendAtLevel + 4, 32, 'm.msource');
@@ -24243,20 +27006,15 @@ const $UpdateTerm_1 = site('raftkvs.tla', line$.UpdateTerm + 1, 7, 'term > curre
 const $UpdateTerm_2 = site('raftkvs.tla', line$.UpdateTerm + 2, 9, 'state[srvId] = Leader');
 const $UpdateTerm_3 = site('raftkvs.tla', line$.UpdateTerm + 5, 42, 'matchIndex[srvId][srvId]');
 const $UpdateTerm_4 = site('raftkvs.tla', line$.UpdateTerm + 6, 13, 'written < LastIndex(xlog)');
-const $UpdateTerm_5 = site('raftkvs.tla', line$.UpdateTerm + 9, 52, 'Len(reads)');
-const $UpdateTerm_6 = site('raftkvs.tla', line$.UpdateTerm + 9, 49, '1..Len(reads)');
-const $UpdateTerm_7 = site('raftkvs.tla', line$.UpdateTerm + 9, 32, 'reads[k]');
-const $UpdateTerm_8 = site('raftkvs.tla', line$.UpdateTerm + 9, 31, '{reads[k] : k \\in 1..Len(reads)}');
-const $UpdateTerm_9 = site('raftkvs.tla', line$.UpdateTerm + 9, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $UpdateTerm_10 = site('raftkvs.tla', line$.UpdateTerm + 9, 90, 'Len(asked)');
-const $UpdateTerm_11 = site('raftkvs.tla', line$.UpdateTerm + 9, 87, '1..Len(asked)');
-const $UpdateTerm_12 = site('raftkvs.tla', line$.UpdateTerm + 9, 70, 'asked[k]');
-const $UpdateTerm_13 = site('raftkvs.tla', line$.UpdateTerm + 9, 69, '{asked[k] : k \\in 1..Len(asked)}');
-const $UpdateTerm_14 = site('raftkvs.tla', line$.UpdateTerm + 9, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $UpdateTerm_15 = site('raftkvs.tla', line$.UpdateTerm + 10, 52, 'DOMAIN watchers');
-const $UpdateTerm_16 = site('raftkvs.tla', line$.UpdateTerm + 10, 32, 'watchers[c]');
-const $UpdateTerm_17 = site('raftkvs.tla', line$.UpdateTerm + 10, 31, '{watchers[c] : c \\in DOMAIN watchers}');
-const $UpdateTerm_18 = site('raftkvs.tla', line$.UpdateTerm + 9, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $ReleaseClients_1 = site('raftkvs.tla', line$.ReleaseClients + 1, 19, 'reads \\o asked');
+const $ReleaseClients_2 = site('raftkvs.tla', line$.ReleaseClients + 1, 19, 'reads \\o asked \\o backlog');
+const $ReleaseClients_3 = site('raftkvs.tla', line$.ReleaseClients + 1, 95, 'Len(pending)');
+const $ReleaseClients_4 = site('raftkvs.tla', line$.ReleaseClients + 1, 92, '1..Len(pending)');
+const $ReleaseClients_5 = site('raftkvs.tla', line$.ReleaseClients + 1, 73, 'pending[k]');
+const $ReleaseClients_6 = site('raftkvs.tla', line$.ReleaseClients + 1, 72, '{pending[k] : k \\in 1..Len(pending)}');
+const $ReleaseClients_7 = site('raftkvs.tla', line$.ReleaseClients + 1, 59, 'waiting \\cup {pending[k] : k \\in 1..Len(pending)}');
+const $ReleaseClients_8 = site('raftkvs.tla', line$.ReleaseClients + 2, 11, 'DOMAIN watchers');
+const $ReleaseClients_9 = site('raftkvs.tla', line$.ReleaseClients + 3, 11, 'owed \\o Unanswered(log[srvId], commitIndex[srvId], currentTerm[srvId])');
 const $OnFollowerResponse_1 = site('raftkvs.tla', line$.OnFollowerResponse + 1, 7, 'm.mterm');
 const $OnFollowerResponse_2 = site('raftkvs.tla', line$.OnFollowerResponse + 1, 7, 'm.mterm = currentTerm[srvId]');
 const $OnFollowerResponse_3 = site('raftkvs.tla', line$.OnFollowerResponse + 1, 39, 'state[srvId] = Leader');
@@ -24532,6 +27290,22 @@ const $Redirect_6 = site('raftkvs.tla', line$.Redirect + 4, 21, 'CHOOSE r \\in w
 const $Redirect_7 = site('raftkvs.tla', line$.Redirect + 5, 18, 'waiting \\ {request}');
 const $Redirect_8 = site('raftkvs.tla', line$.Redirect + 6, 11, 'request.msource');
 const $Redirect_9 = site('raftkvs.tla', line$.Redirect + 2, 69, 'srvId');
+const $Settle_1 = site('raftkvs.tla', line$.Settle + 1, 50, 'Head(owed)');
+const $Settle_2 = site('raftkvs.tla', line$.Settle + 1, 50, 'Head(owed).term');
+const $Settle_3 = site('raftkvs.tla', line$.Settle + 1, 9, 'TermAt(log[srvId], commitIndex[srvId]) > Head(owed).term');
+const $Settle_4 = site('raftkvs.tla', line$.Settle + 2, 17, 'Head(owed)');
+const $Settle_5 = site('raftkvs.tla', line$.Settle + 3, 13, 'Tail(owed)');
+const $Settle_6 = site('raftkvs.tla', line$.Settle + 5, 42, 'entry.cmd');
+const $Settle_7 = site('raftkvs.tla', line$.Settle + 5, 65, 'entry.client');
+const $Settle_8 = site('raftkvs.tla', line$.Settle + 5, 18, 'waiting \\cup {[mcmd |-> entry.cmd, msource |-> entry.client, mdest |-...');
+const $Settle_9 = site('raftkvs.tla', line$.Settle + 6, 16, 'entry.cmd');
+const $Settle_10 = site('raftkvs.tla', line$.Settle + 6, 16, 'entry.cmd.type');
+const $Settle_11 = site('raftkvs.tla', line$.Settle + 6, 16, 'entry.cmd.type # ChangeServer');
+const $Settle_12 = site('raftkvs.tla', line$.Settle + 7, 11, 'answer # <<>>');
+const $Settle_13 = site('raftkvs.tla', line$.Settle + 7, 28, 'answer[1]');
+const $Settle_14 = site('raftkvs.tla', line$.Settle + 7, 28, 'answer[1].msuccess');
+const $Settle_15 = site('raftkvs.tla', line$.Settle + 7, 54, 'entry.client');
+const $Settle_16 = site('raftkvs.tla', line$.Settle + 7, 71, 'answer[1]');
 const $askLoop_1 = site('raftkvs.tla', line$.askLoop + 10, 13, 'asked # <<>>');
 const $askLoop_2 = site('raftkvs.tla', line$.askLoop + 12, 11, 'Thrifty');
 const $askLoop_3 = site('raftkvs.tla', line$.askLoop + 12, 33, 'members[srvId].voters');
@@ -24554,27 +27328,78 @@ const $ApplyCommitted_4 = site('raftkvs.tla', line$.ApplyCommitted + 3, 9, 'from
 const $ApplyCommitted_5 = site('raftkvs.tla', line$.ApplyCommitted + 3, 51, 'from + 1');
 const $ApplyCommitted_6 = site('raftkvs.tla', line$.ApplyCommitted + 6, 14, 'idx - 1');
 const $ApplyCommitted_7 = site('raftkvs.tla', line$.ApplyCommitted + 6, 9, 'to = idx - 1');
-const $ApplyCommitted_8 = site('raftkvs.tla', line$.ApplyCommitted + 2, 47, 'srvId');
-const $ServeWatchers_1 = site('raftkvs.tla', line$.ServeWatchers + 1, 7, 'due # {}');
-const $ServeWatchers_2 = site('raftkvs.tla', line$.ServeWatchers + 1, 33, 'CHOOSE r \\in due : TRUE');
-const $ServeWatchers_3 = site('raftkvs.tla', line$.ServeWatchers + 2, 9, 'request.msource');
-const $ServeWatchers_4 = site('raftkvs.tla', line$.ServeWatchers + 2, 42, 'request.mcmd');
-const $ServeWatchers_5 = site('raftkvs.tla', line$.ServeWatchers + 2, 78, 'request.msource');
-const $ServeWatchers_6 = site('raftkvs.tla', line$.ServeWatchers + 3, 12, 'due \\ {request}');
-const $ServeWatchers_7 = site('raftkvs.tla', line$.ServeWatchers + 5, 11, 'DOMAIN watchers');
-const $ServeWatchers_8 = site('raftkvs.tla', line$.ServeWatchers + 5, 11, 'DOMAIN watchers # {}');
-const $ServeWatchers_9 = site('raftkvs.tla', line$.ServeWatchers + 7, 13, 'xsm.revision');
-const $ServeWatchers_10 = site('raftkvs.tla', line$.ServeWatchers + 7, 13, 'xsm.revision > watched');
-const $ServeWatchers_11 = site('raftkvs.tla', line$.ServeWatchers + 8, 64, 'woken # {}');
-const $ServeWatchers_12 = site('raftkvs.tla', line$.ServeWatchers + 9, 18, 'xsm.revision');
+const $ServeWatchers_1 = site('raftkvs.tla', line$.ServeWatchers + 1, 9, 'seen # <<>>');
+const $ServeWatchers_2 = site('raftkvs.tla', line$.ServeWatchers + 1, 24, 'due # <<>>');
+const $ServeWatchers_3 = site('raftkvs.tla', line$.ServeWatchers + 2, 7, 'DOMAIN watchers');
+const $ServeWatchers_4 = site('raftkvs.tla', line$.ServeWatchers + 2, 7, 'DOMAIN watchers # {}');
+const $ServeWatchers_5 = site('raftkvs.tla', line$.ServeWatchers + 2, 31, 'isHandingOver[srvId]');
+const $ServeWatchers_6 = site('raftkvs.tla', line$.ServeWatchers + 2, 63, 'DOMAIN watchers');
+const $Observe_1 = site('raftkvs.tla', line$.Observe + 1, 9, 'seen # <<>>');
+const $Observe_2 = site('raftkvs.tla', line$.Observe + 2, 49, 'seen[1]');
+const $Observe_3 = site('raftkvs.tla', line$.Observe + 2, 49, 'seen[1] + 1');
+const $Observe_4 = site('raftkvs.tla', line$.Observe + 2, 71, 'seen[2]');
+const $Observe_5 = site('raftkvs.tla', line$.Observe + 3, 11, 'committed >= index');
+const $Observe_6 = site('raftkvs.tla', line$.Observe + 5, 51, 'xlog.index');
+const $Observe_7 = site('raftkvs.tla', line$.Observe + 5, 51, 'xlog.index < index');
+const $Observe_8 = site('raftkvs.tla', line$.Observe + 6, 23, 'LastIndex(trail) < index');
+const $Observe_9 = site('raftkvs.tla', line$.Observe + 8, 62, 'index = committed');
+const $Observe_10 = site('raftkvs.tla', line$.Observe + 10, 51, 'entry.cmd');
+const $Observe_11 = site('raftkvs.tla', line$.Observe + 5, 37, 'srvId');
+const $Advance_1 = site('raftkvs.tla', line$.Advance + 1, 7, 'DOMAIN watchers');
+const $Advance_2 = site('raftkvs.tla', line$.Advance + 1, 7, 'DOMAIN watchers # {}');
+const $Advance_3 = site('raftkvs.tla', line$.Advance + 1, 31, 'DOMAIN quiet');
+const $Advance_4 = site('raftkvs.tla', line$.Advance + 1, 31, 'DOMAIN quiet # {}');
+const $Advance_5 = site('raftkvs.tla', line$.Advance + 2, 9, 'woken # {}');
+const $Advance_6 = site('raftkvs.tla', line$.Advance + 5, 39, 'xsm.revision');
+const $Advance_7 = site('raftkvs.tla', line$.Advance + 7, 9, 'late # {}');
+const $Advance_8 = site('raftkvs.tla', line$.Advance + 10, 7, 'LastIndex(trail) <= index');
+const $AnswerWatcher_1 = site('raftkvs.tla', line$.AnswerWatcher + 1, 9, 'due # <<>>');
+const $AnswerWatcher_2 = site('raftkvs.tla', line$.AnswerWatcher + 2, 19, 'Head(due)');
+const $AnswerWatcher_3 = site('raftkvs.tla', line$.AnswerWatcher + 3, 45, 'request.mcmd');
+const $AnswerWatcher_4 = site('raftkvs.tla', line$.AnswerWatcher + 3, 15, 'QuietUpTo(request, IF IsQuiet(request.mcmd, quiet) THEN watched ELSE ...');
+const $AnswerWatcher_5 = site('raftkvs.tla', line$.AnswerWatcher + 4, 22, 'cmd.key');
+const $AnswerWatcher_6 = site('raftkvs.tla', line$.AnswerWatcher + 4, 31, 'cmd.end');
+const $AnswerWatcher_7 = site('raftkvs.tla', line$.AnswerWatcher + 4, 40, 'cmd.start');
+const $AnswerWatcher_8 = site('raftkvs.tla', line$.AnswerWatcher + 4, 51, 'cmd.value');
+const $AnswerWatcher_9 = site('raftkvs.tla', line$.AnswerWatcher + 6, 23, 'shared # <<>>');
+const $AnswerWatcher_10 = site('raftkvs.tla', line$.AnswerWatcher + 6, 40, 'shared[1]');
+const $AnswerWatcher_11 = site('raftkvs.tla', line$.AnswerWatcher + 6, 40, 'shared[1] = question');
+const $AnswerWatcher_12 = site('raftkvs.tla', line$.AnswerWatcher + 6, 66, 'shared[2]');
+const $AnswerWatcher_13 = site('raftkvs.tla', line$.AnswerWatcher + 7, 11, 'request.msource');
+const $AnswerWatcher_14 = site('raftkvs.tla', line$.AnswerWatcher + 7, 71, 'request.msource');
+const $AnswerWatcher_15 = site('raftkvs.tla', line$.AnswerWatcher + 8, 14, 'Tail(due)');
+const $AnswerWatcher_16 = site('raftkvs.tla', line$.AnswerWatcher + 9, 20, 'due # <<>>');
+const $AnswerWatcher_17 = site('raftkvs.tla', line$.AnswerWatcher + 9, 34, 'result.revision');
+const $AnswerWatcher_18 = site('raftkvs.tla', line$.AnswerWatcher + 9, 53, 'cmd.start');
+const $AnswerWatcher_19 = site('raftkvs.tla', line$.AnswerWatcher + 9, 34, 'result.revision >= cmd.start');
+const $AnswerWatcher_20 = site('raftkvs.tla', line$.AnswerWatcher + 10, 11, 'due = <<>>');
+const $AwaitTurn_1 = site('raftkvs.tla', line$.AwaitTurn + 1, 9, 'seen # <<>>');
+const $AwaitTurn_2 = site('raftkvs.tla', line$.AwaitTurn + 1, 33, 'seen[2]');
+const $AwaitTurn_3 = site('raftkvs.tla', line$.AwaitTurn + 2, 42, 'arrived = 0');
+const $AwaitTurn_4 = site('raftkvs.tla', line$.AwaitTurn + 2, 57, 'overtaken >= MaxAppendEntries');
+const $ServeBacklog_1 = site('raftkvs.tla', line$.ServeBacklog + 1, 9, 'backlog # <<>>');
+const $ServeBacklog_2 = site('raftkvs.tla', line$.ServeBacklog + 2, 19, 'Head(backlog)');
+const $ServeBacklog_3 = site('raftkvs.tla', line$.ServeBacklog + 2, 40, 'request.mcmd');
+const $ServeBacklog_4 = site('raftkvs.tla', line$.ServeBacklog + 2, 61, 'request.msource');
+const $ServeBacklog_5 = site('raftkvs.tla', line$.ServeBacklog + 4, 16, 'Tail(backlog)');
+const $ServeBacklog_6 = site('raftkvs.tla', line$.ServeBacklog + 5, 9, 'cmd.type');
+const $ServeBacklog_7 = site('raftkvs.tla', line$.ServeBacklog + 5, 9, 'cmd.type # Query');
+const $ServeBacklog_8 = site('raftkvs.tla', line$.ServeBacklog + 9, 62, 'cmd.ops');
+const $ServeBacklog_9 = site('raftkvs.tla', line$.ServeBacklog + 10, 13, 'distant # {}');
+const $ServeBacklog_10 = site('raftkvs.tla', line$.ServeBacklog + 11, 49, 'Cardinality(distant)');
+const $ServeBacklog_11 = site('raftkvs.tla', line$.ServeBacklog + 12, 22, 'Append(backlog, request)');
+const $ServeBacklog_12 = site('raftkvs.tla', line$.ServeBacklog + 13, 44, 'cmd.ops');
+const $ServeBacklog_13 = site('raftkvs.tla', line$.ServeBacklog + 13, 32, 'ExecutedAll(cmd.ops, known)[2]');
+const $ServeBacklog_14 = site('raftkvs.tla', line$.ServeBacklog + 15, 37, 'cmd.ops');
+const $ServeBacklog_15 = site('raftkvs.tla', line$.ServeBacklog + 15, 55, 'Len(results)');
 const $answerLoop_1 = site('raftkvs.tla', line$.answerLoop + 1, 14, 'asked # <<>>');
 const $answerLoop_2 = site('raftkvs.tla', line$.answerLoop + 3, 25, 'Head(asked)');
-const $answerLoop_3 = site('raftkvs.tla', line$.answerLoop + 4, 15, 'request.msource');
-const $answerLoop_4 = site('raftkvs.tla', line$.answerLoop + 4, 48, 'request.mcmd');
-const $answerLoop_5 = site('raftkvs.tla', line$.answerLoop + 4, 97, 'request.msource');
+const $answerLoop_3 = site('raftkvs.tla', line$.answerLoop + 4, 15, 'response # <<>>');
+const $answerLoop_4 = site('raftkvs.tla', line$.answerLoop + 4, 38, 'request.msource');
+const $answerLoop_5 = site('raftkvs.tla', line$.answerLoop + 4, 58, 'response[1]');
 const $answerLoop_6 = site('raftkvs.tla', line$.answerLoop + 6, 18, 'Tail(asked)');
-const $answerLoop_7 = site('raftkvs.tla', line$.answerLoop + 4, 65, 'srvId');
-const $answerLoop_8 = site('raftkvs.tla', line$.answerLoop + 4, 82, 'srvId');
+const $answerLoop_7 = site('raftkvs.tla', line$.answerLoop + 3, 75, 'srvId');
+const $answerLoop_8 = site('raftkvs.tla', line$.answerLoop + 3, 92, 'srvId');
 const $isLearner_1 = site('raftkvs.tla', line$.isLearner, 42, 'i \\in EmptiedServers');
 const $isLearner_2 = site('raftkvs.tla', line$.isLearner, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
 const $network_1 = site('raftkvs.tla', line$.network, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');

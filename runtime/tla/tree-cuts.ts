@@ -67,7 +67,11 @@ function leafWhere(leaf: TreeNode, isKept: (position: number) => boolean): Tree 
   if (kept.length === leaf.size) return leaf;
   if (kept.length === 0) return null;
   const keys = kept.map((position) => leaf.keys[position] as Value);
-  return node(keys, leaf.items === leaf.keys ? keys : kept.map((position) => leaf.items[position] as Value), 0);
+  return node(
+    keys,
+    leaf.items === leaf.keys ? keys : kept.map((position) => leaf.items[position] as Value),
+    0,
+  );
 }
 
 /** Replaces each child by what is left of it, which may be lower, or too small for a child. */

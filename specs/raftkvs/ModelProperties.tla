@@ -202,6 +202,14 @@ FailuresOK ==
       LET entry == EntryAt(log[i], k)
       IN (entry.client = a.client /\ entry.cmd.type # OpenSession) => entry.cmd.idx # a.idx
 
+\* A put that is redirected is not in the latest leader's log. This holds for clients that never time out.
+RedirectsOK ==
+  \A c \in ClientSet : \A message \in BagToSet(network[c].bag) :
+    (message.mtype = ClientPutResponse /\ ~message.msuccess) =>
+      \A i \in ServerSet : (state[i] = Leader /\ \A j \in ServerSet : currentTerm[j] <= currentTerm[i]) =>
+        \A k \in 1..LastIndex(log[i]) :
+          LET entry == EntryAt(log[i], k) IN entry.client = c => entry.cmd.idx # message.mresponse.idx
+
 \* A write that repeats an idempotency key within its lifetime changes nothing. It gets the result of the first write,
 \* or an error if it is another request.
 KeyedOnce ==

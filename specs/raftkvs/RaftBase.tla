@@ -32,6 +32,11 @@ Max(s) == LET e == CHOOSE e \in s : TRUE IN MaxAcc(s \ {e}, e)
 
 Without(f, key) == [k \in DOMAIN f \ {key} |-> f[k]]
 
+RECURSIVE SumFrom(_, _, _)
+SumFrom(numbers, n, sum) == IF n > Len(numbers) THEN sum ELSE SumFrom(numbers, n + 1, sum + numbers[n])
+
+SumOver(items, Of(_)) == SumFrom([n \in 1..Len(items) |-> Of(items[n])], 1, 0)
+
 \* Extends a sequence to length n.
 Padded(s, n, filler) == [k \in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]
 ==================================================================================================================

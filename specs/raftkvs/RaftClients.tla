@@ -1,6 +1,6 @@
 ----------------------------------------------- MODULE RaftClients -----------------------------------------------
 (* The requests of clients, the responses of servers, and the answers that clients give their users. *)
-EXTENDS RaftMessages, RaftLevels, RaftReceipts, RaftWatches
+EXTENDS RaftMessages, RaftLevels, RaftStateMachine, RaftWatches
 
 (* The causes of a failed request. *)
 
@@ -45,6 +45,28 @@ ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
      ELSE IF cmd.type = List THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]]
      ELSE response
 
+\* <<the response>> to a read that is little work and needs nothing of RaftPast, or else <<>>.
+QuickResponse(request, xsm, xsmDomain) ==
+  LET cmd      == request.mcmd
+      ops      == cmd.ops
+      areGets  == \A n \in 1..Len(ops) : ops[n].op = "get"
+      executed == ExecutedAll(ops, xsm)
+      results  == executed[2]
+      response == ReadResponse(cmd, xsm, xsmDomain, request.mdest, request.msource)
+  IN CASE cmd.type = Get  -> IF Len(response.mresponse.value) <= Stride * PairWeight THEN <<response>> ELSE <<>>
+       [] cmd.type = List -> IF cmd.limit <= Stride THEN <<response>> ELSE <<>>
+       [] OTHER -> IF /\ areGets \/ (RevisionsIn(ops) = {} /\ SumOver(ops, LAMBDA op : CostOf(op, xsm)) <= Stride)
+                      /\ executed[3] <= Stride * PairWeight
+                      /\ areGets \/ \A n \in 1..Len(results) : IsPage(ops[n], results[n]) => ~results[n].more
+                   THEN <<ResultsResponse(cmd, results, request.mdest, request.msource)>> ELSE <<>>
+
+IsSameRequest(a, b) == a.msource = b.msource /\ a.mcmd.session = b.mcmd.session /\ a.mcmd.idx = b.mcmd.idx
+
+\* A client has one place in a queue, however often it asks.
+Enqueued(queue, request) ==
+  IF \E n \in 1..Len(queue) : IsSameRequest(queue[n], request) THEN queue
+  ELSE Append(SelectSeq(queue, LAMBDA other : other.msource # request.msource), request)
+
 \* The response to OpenSession. `session` is Nil if the cluster cannot open sessions yet.
 OpenedResponse(cmd, session, source, dest) ==
   [ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEPT !.mresponse = @ @@ [opened |-> session]]
@@ -71,6 +93,15 @@ AppliedResponse(entry, xsm, xsmDomain, source) ==
              ELSE IF ~last.ok /\ IsReused(cmd, xsm) THEN <<FailureResponse(cmd, KeyReused, source, client)>>
              ELSE IF ~last.ok /\ IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN Ended
              ELSE <<ClientResponse(cmd, TRUE, value, last.ok, source, source, client)>>
+
+\* The entries of its own term for which a leader's clients still wait.
+Unanswered(xlog, committed, term) ==
+  SelectSeq(EntriesFrom(xlog, committed + 1, LastIndex(xlog)),
+            LAMBDA entry : entry.term = term /\ entry.client # Nil /\ entry.client # ClusterClient)
+
+\* Nothing of this entry is in the state machine, or it does no harm to repeat it.
+IsWithoutEffect(entry, xsm) ==
+  IsRead(entry.cmd) \/ entry.cmd.type = OpenSession \/ IsNewRequest(entry.cmd, entry.client, xsm.sessions)
 
 \* Adds the servers' addresses to a response, if the client's configuration file may lack some.
 WithServers(response, members) ==

@@ -25,10 +25,9 @@ AttachedToFirst(leases, n) ==
 KeyCount(leases, id) ==
   LET n == Rank(DOMAIN leases.granted, id) IN AttachedToFirst(leases, n + 1) - AttachedToFirst(leases, n)
 
-\* The keys of a lease, in order.
 LeasedKeys(leases, id) ==
   LET skipped == Rank(DOMAIN leases.attached, <<id, NoValue>>)
-  IN [n \in 1..KeyCount(leases, id) |-> KeyAt(DOMAIN leases.attached, skipped + n)[2]]
+  IN {KeyAt(DOMAIN leases.attached, skipped + n)[2] : n \in 1..KeyCount(leases, id)}
 
 \* The ids, by the remaining time that their leases show. In seconds, no `at` makes the sum overflow.
 ByRemainingTime(granted) ==
@@ -59,15 +58,36 @@ Expired(xsm, stamps) ==
   ELSE LET renewals == xsm.leases.renewals
        IN Expired(IF Head(stamps) \in DOMAIN renewals THEN Revoked(xsm, renewals[Head(stamps)]) ELSE xsm, Tail(stamps))
 
+(* A new leader gives each lease its whole time again, but only once for each stamp. So every server keeps `takeovers`:
+   when it sees a new leader, it maps its latest stamp to its own time. *)
+
+\* Keeps only those that are the first after some lease's stamp.
+WithTakeover(takeovers, leases, now) ==
+  LET all       == takeovers @@ (leases.stamp :> now)
+      UpTo(s)   == Rank(DOMAIN leases.renewals, s + 1)
+      Before(s) == LET n == Rank(DOMAIN all, s) IN IF n = 0 THEN 0 ELSE KeyAt(DOMAIN all, n)
+  IN [s \in {t \in DOMAIN all : UpTo(t) > UpTo(Before(t))} |-> all[s]]
+
+\* A time at which this server knew the stamp.
+KnownSince(takeovers, stamp, now) ==
+  LET n == Rank(DOMAIN takeovers, stamp)
+  IN IF n = Cardinality(DOMAIN takeovers) THEN now ELSE takeovers[KeyAt(DOMAIN takeovers, n + 1)]
+
 (* The leader's deadlines are a set of <<time, stamp>>. *)
 
-\* Adds deadlines for the stamps after `timed`. Those of outdated stamps are dropped once they are the majority.
-WithDeadlines(deadlines, leases, timed, now) ==
+\* One step times the stamps after `timed` up to this one.
+NextTimed(leases, timed) ==
+  LET last == Rank(DOMAIN leases.renewals, timed + 1) + MaxApply
+  IN IF last < Cardinality(DOMAIN leases.renewals) THEN KeyAt(DOMAIN leases.renewals, last) ELSE leases.stamp
+
+\* Adds their deadlines. Those of outdated stamps are dropped once they are the majority.
+WithDeadlines(deadlines, takeovers, leases, timed, now) ==
   LET stamps  == DOMAIN leases.renewals
-      new     == {KeyAt(stamps, n) : n \in (Rank(stamps, timed + 1) + 1)..Cardinality(stamps)}
+      new     == {KeyAt(stamps, n) : n \in (Rank(stamps, timed + 1) + 1)..Rank(stamps, NextTimed(leases, timed) + 1)}
       current == IF Cardinality(deadlines) > 2 * Cardinality(stamps) THEN {d \in deadlines : d[2] \in stamps}
                  ELSE deadlines
-  IN current \cup {<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>> : s \in new}
+      Ticks(s) == TicksPerSecond * leases.granted[leases.renewals[s]].ttl
+  IN current \cup {<<KnownSince(takeovers, s, now) + Ticks(s), s>> : s \in new}
 
 \* The first deadlines that are before `now`. A clock rounds down, so one that equals `now` may not have passed.
 \* `now` is only compared, so that the leader can sleep until the first one.
@@ -78,6 +98,20 @@ OverdueAfter(deadlines, now, found) ==
        IN IF now > next[1] THEN OverdueAfter(deadlines, now, Append(found, next)) ELSE found
 
 Overdue(deadlines, now) == OverdueAfter(deadlines, now, <<>>)
+
+\* The weight of the changes that a stamp's expiry makes, or some weight above `most`.
+ExpiryWeight(xsm, stamp, most) ==
+  LET id   == xsm.leases.renewals[stamp]
+      rows == KeyCount(xsm.leases, id) * ChangeWeight
+  IN IF stamp \notin DOMAIN xsm.leases.renewals THEN 0
+     ELSE IF rows > most THEN rows
+     ELSE rows + SumOver(InOrder(LeasedKeys(xsm.leases, id)), LAMBDA key : Len(key) + Len(xsm.data[key]))
+
+\* The first n of those deadlines, and as many more as weigh `most`. A heavier lease expires alone.
+RECURSIVE Bearable(_, _, _, _)
+Bearable(overdue, xsm, n, most) ==
+  LET rest == most - ExpiryWeight(xsm, overdue[n + 1][2], most)
+  IN IF n = Len(overdue) \/ (rest < 0 /\ n > 0) THEN SubSeq(overdue, 1, n) ELSE Bearable(overdue, xsm, n + 1, rest)
 
 \* The stamps of those deadlines that their leases still have.
 CurrentStamps(overdue, leases) ==

@@ -1,7 +1,7 @@
 ---------------------------------------------- MODULE RaftOperations ---------------------------------------------
 (* The operations on a store with revisions, and transactions. They mean what they do in etcd. RaftTypes has the fields
    of each operation and each result. An operation that fails changes nothing. *)
-EXTENDS RaftRanges, RaftLeases, RaftRecovery
+EXTENDS RaftRanges, RaftLeases
 
 (* The causes of a failure. *)
 
@@ -33,17 +33,12 @@ FoundPair(xsm, pair) == IF pair.version = 0 THEN Found(xsm, 0, <<>>, FALSE) ELSE
 FoundLease(xsm, id, withKeys) ==
   LET lease == xsm.leases.granted[id]
   IN [kind |-> "lease", revision |-> xsm.revision, ttl |-> lease.ttl, at |-> lease.at,
-      keys |-> IF withKeys THEN LeasedKeys(xsm.leases, id) ELSE <<>>]
+      keys |-> IF withKeys THEN InOrder(LeasedKeys(xsm.leases, id)) ELSE <<>>]
 
 \* A new watch may start at revision `first`.
 FoundHistory(xsm) ==
   [kind |-> "history", revision |-> xsm.revision,
    first |-> Unskipped(xsm, Greater(xsm.history.oldest, xsm.history.compacted))]
-
-RECURSIVE SumFrom(_, _, _)
-SumFrom(numbers, n, sum) == IF n > Len(numbers) THEN sum ELSE SumFrom(numbers, n + 1, sum + numbers[n])
-
-SumOver(items, Of(_)) == SumFrom([n \in 1..Len(items) |-> Of(items[n])], 1, 0)
 
 RECURSIVE WeightOf(_)
 WeightOf(result) ==
@@ -59,8 +54,8 @@ WeightOf(result) ==
 \* A comparison holds if all pairs of its range pass. An empty range counts as NoPair, but has no value to compare.
 Holds(comparison, xsm) ==
   LET keys == KeysIn(DOMAIN xsm.data, comparison)
-  IN IF keys = <<>> THEN comparison.field # "value" /\ Passes(NoPair, comparison)
-     ELSE \A n \in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)
+  IN IF keys = {} THEN comparison.field # "value" /\ Passes(NoPair, comparison)
+     ELSE \A key \in keys : Passes(PairAt(xsm, key), comparison)
 
 \* Replaces each transaction with the list that its comparisons choose.
 RECURSIVE Decided(_, _)
@@ -93,8 +88,7 @@ FaultOf(op, xsm) ==
          ELSE IF LacksKey(op, xsm) THEN NoSuchKey ELSE NoValue
     [] op.op = "range" ->
          IF op.revision > xsm.revision THEN FutureRevision
-         ELSE IF IsSkipped(xsm, op.revision) THEN PastRevision
-         ELSE IF op.revision > 0 /\ op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)
+         ELSE IF op.revision > 0 /\ IsLost(xsm, op.revision)
          THEN PastRevision ELSE NoValue
     [] op.op = "list" ->
          LET Nth(n) == IF LacksKey(op.ops[n], xsm) THEN NoSuchKey ELSE FaultOf(op.ops[n], xsm)
@@ -125,7 +119,7 @@ Performed(op, start, xsm) ==
     [] op.op = "delete" ->
          LET keys  == KeysIn(DOMAIN xsm.data, op)
              after == Deleted(xsm, keys, start.revision + 1)
-         IN <<after, Found(after, Len(keys), IF op.withPairs THEN PairsAt(xsm, keys) ELSE <<>>, FALSE)>>
+         IN <<after, Found(after, Cardinality(keys), IF op.withPairs THEN PairsAt(xsm, keys) ELSE <<>>, FALSE)>>
     [] op.op = "list" ->
          LET all == PerformedAll(op.ops, start, xsm, <<>>)
          IN <<all[1], [kind |-> "txn", revision |-> all[1].revision, ok |-> op.ok, results |-> all[2]]>>

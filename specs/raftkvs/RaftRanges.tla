@@ -3,7 +3,7 @@
 
    A range is any record with the fields `key` and `end`. If `end` is <<>>, it has only that key. If it is <<e>>, it has
    the keys from `key` on that precede e, or all of them if e is NoValue. *)
-EXTENDS RaftRevisions
+EXTENDS RaftRecovery
 
 Precedes(a, b) == Rank({a}, b) = 1
 
@@ -17,19 +17,15 @@ CountIn(keys, range) ==
   ELSE Greater(0, (IF range.end[1] = NoValue THEN Cardinality(keys) ELSE Rank(keys, range.end[1]))
                   - Rank(keys, range.key))
 
-\* Those elements, in order.
+\* Those elements.
 KeysIn(keys, range) ==
-  IF range.end = <<>> THEN (IF range.key \in keys THEN <<range.key>> ELSE <<>>)
-  ELSE LET skipped == Rank(keys, range.key) IN [n \in 1..CountIn(keys, range) |-> KeyAt(keys, skipped + n)]
+  IF range.end = <<>> THEN (IF range.key \in keys THEN {range.key} ELSE {})
+  ELSE LET skipped == Rank(keys, range.key) IN {KeyAt(keys, skipped + n) : n \in 1..CountIn(keys, range)}
 
-PairsAt(xsm, keys) == [n \in 1..Len(keys) |-> PairAt(xsm, keys[n])]
+PairsAt(xsm, keys) == [n \in 1..Cardinality(keys) |-> PairAt(xsm, KeyAt(keys, n))]
 
-\* The changes of a range in the revisions from `first` to `last`, in order.
-ChangesIn(history, range, first, last) ==
-  LET skipped == PositionOf(history, first) - 1
-      all     == [n \in 1..(PositionOf(history, last + 1) - 1 - skipped) |-> history.changes[skipped + n]]
-      rows    == SelectSeq(all, LAMBDA row : IsInRange(row.key, range))
-  IN [n \in 1..Len(rows) |-> ChangeOf(rows[n])]
+\* The rows of a range, from one position of the history to before another.
+RowsIn(history, range, from, to) == SelectSeq(Rows(history, from, to), LAMBDA row : IsInRange(row.key, range))
 
 (* Tests compare a field of a pair with an operand. *)
 
@@ -38,7 +34,7 @@ IsNegative(id) == ~Precedes(id, "8")
 
 IsLess(field, a, b) ==
   IF field = "lease" /\ IsNegative(a) # IsNegative(b) THEN IsNegative(a)
-  ELSE IF field = "key" \/ field = "value" \/ field = "lease" THEN Precedes(a, b) ELSE a < b
+  ELSE IF field = "value" \/ field = "lease" THEN Precedes(a, b) ELSE a < b
 
 Passes(pair, test) ==
   CASE test.relation = "="  -> pair[test.field] = test.operand
@@ -46,22 +42,49 @@ Passes(pair, test) ==
     [] test.relation = "<"  -> IsLess(test.field, pair[test.field], test.operand)
     [] test.relation = ">"  -> IsLess(test.field, test.operand, pair[test.field])
 
-(* A view has the keys of some revision, and the pairs that have changed since. *)
+(* A view shows the store before some position of the history. It has the `keys` of that time, the `tables` of a later
+   one, and an index: `rows` maps each key that changed in between to its first change. *)
 
-\* Undoes the first n changes, from the last to the first.
-RECURSIVE Undone(_, _, _)
-Undone(view, changes, n) ==
+PresentView(xsm) ==
+  [keys |-> DOMAIN xsm.data, rows |-> <<>>,
+   tables |-> [data |-> xsm.data, created |-> xsm.created, updated |-> xsm.updated]]
+
+PairIn(view, key) == IF key \in DOMAIN view.rows THEN PairBefore(view.rows[key]) ELSE PairAt(view.tables, key)
+
+RECURSIVE UndoneFrom(_, _, _)
+UndoneFrom(view, rows, n) ==
   IF n = 0 THEN view
-  ELSE LET key    == changes[n].pair.key
-           before == changes[n].before
-       IN Undone([keys |-> IF before.version = 0 THEN view.keys \ {key} ELSE view.keys \cup {key},
-                  pairs |-> (key :> before) @@ view.pairs], changes, n - 1)
+  ELSE LET row  == rows[n]
+           keys == IF row.oldVersion = 0 THEN view.keys \ {row.key}
+                   ELSE IF row.version = 0 THEN view.keys \cup {row.key} ELSE view.keys
+       IN UndoneFrom([keys |-> keys, rows |-> (row.key :> row) @@ view.rows, tables |-> view.tables], rows, n - 1)
 
-\* The view is right only within the range. Revision 0 means the present.
+\* Undoes a sequence of rows, from the last to the first.
+Undone(view, rows) == UndoneFrom(view, rows, Len(rows))
+
+\* For a query, a leader adds the views that it keeps to the state machine, as the field `past`. See RaftPast.
+HasPast(xsm) == "past" \in DOMAIN xsm
+
+IsPinned(xsm, revision) == HasPast(xsm) /\ revision \in DOMAIN xsm.past.pins
+
+IsLost(xsm, revision) ==
+  \/ revision < xsm.history.compacted \/ IsSkipped(xsm, revision)
+  \/ (revision < xsm.history.oldest - 1 /\ ~IsPinned(xsm, revision))
+
+\* The nearest view of a revision or a later one, and the positions of the rows in between. Revision 0 is the present.
+Route(xsm, revision) ==
+  LET from    == PositionOf(xsm.history, revision + 1)
+      kept    == IF HasPast(xsm) THEN DOMAIN xsm.past.views ELSE {}
+      skipped == Rank(kept, from)
+      At(view) == [view |-> view, from |-> 0, to |-> 0]
+  IN IF revision = 0 \/ revision >= xsm.revision \/ (HasPast(xsm) /\ IsLost(xsm, revision)) THEN At(PresentView(xsm))
+     ELSE IF IsPinned(xsm, revision) THEN At(xsm.past.pins[revision].view)
+     ELSE IF skipped = Cardinality(kept) THEN [view |-> PresentView(xsm), from |-> from, to |-> xsm.history.next]
+     ELSE LET to == KeyAt(kept, skipped + 1) IN [view |-> xsm.past.views[to], from |-> from, to |-> to]
+
+\* The view is right only within the range.
 ViewAt(xsm, range, revision) ==
-  LET present == [keys |-> DOMAIN xsm.data, pairs |-> <<>>]
-      changes == ChangesIn(xsm.history, range, revision + 1, xsm.revision)
-  IN IF revision = 0 THEN present ELSE Undone(present, changes, Len(changes))
+  LET route == Route(xsm, revision) IN Undone(route.view, RowsIn(xsm.history, range, route.from, route.to))
 
 IsInKeyOrder(op) == op.order = "key" /\ op.filters = <<>>
 
@@ -71,24 +94,25 @@ Selection(xsm, op) ==
   LET view      == ViewAt(xsm, op, op.revision)
       count     == CountIn(view.keys, op)
       skipped   == Rank(view.keys, op.key)
-      Nth(n)    == LET key == KeyAt(view.keys, skipped + n)
-                   IN IF key \in DOMAIN view.pairs THEN view.pairs[key] ELSE PairAt(xsm, key)
-      Ahead(p, q) == IF op.isDescending THEN IsLess(op.order, q[op.order], p[op.order])
-                     ELSE IsLess(op.order, p[op.order], q[op.order])
-      sorted    == SortSeq(SelectSeq([n \in 1..count |-> Nth(n)],
-                                     LAMBDA p : \A k \in 1..Len(op.filters) : Passes(p, op.filters[k])), Ahead)
-      available == IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) THEN count ELSE Len(sorted)
+      Nth(n)    == PairIn(view, KeyAt(view.keys, skipped + n))
+      passed    == SelectSeq([n \in 1..count |-> Nth(n)],
+                             LAMBDA p : \A k \in 1..Len(op.filters) : Passes(p, op.filters[k]))
+      sign      == IF op.isDescending THEN -1 ELSE 1
+      ranked    == {<<passed[n][op.order], sign * n>> : n \in 1..Len(passed)}
+      available == IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) THEN count ELSE Len(passed)
       taken     == IF op.limit = 0 THEN available ELSE Lesser(op.limit, available)
-      Shown(n)  == LET pair == IF IsInKeyOrder(op) THEN Nth(IF op.isDescending THEN count + 1 - n ELSE n) ELSE sorted[n]
+      Shown(n)  == LET place == IF op.isDescending THEN available + 1 - n ELSE n
+                       pair  == IF IsInKeyOrder(op) THEN Nth(place) ELSE passed[sign * KeyAt(ranked, place)[2]]
                    IN IF op.shows = "keys" THEN [pair EXCEPT !.value = NoValue] ELSE pair
   IN [count |-> count, pairs |-> [n \in 1..taken |-> Shown(n)], more |-> taken < available]
 
 \* A selection that shows a "page" ends with the pair at which its keys and values reach this length.
 MaxPage == 1048576
 
+\* Each call first needs `length`, so this compiles to a loop. A recursion would overflow the stack.
 RECURSIVE PageEnd(_, _, _)
 PageEnd(pairs, n, length) ==
-  IF n = Len(pairs) \/ length >= MaxPage THEN n
+  IF length >= MaxPage \/ n = Len(pairs) THEN n
   ELSE PageEnd(pairs, n + 1, length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value))
 
 Paged(selection, op) ==
@@ -98,9 +122,9 @@ Paged(selection, op) ==
 
 \* About the number of pairs and changes that Selection visits.
 SelectionCost(xsm, op) ==
-  LET count   == CountIn(DOMAIN xsm.data, op)
-      changes == IF op.revision = 0 \/ op.revision > xsm.revision THEN 0
-                 ELSE xsm.history.next - PositionOf(xsm.history, op.revision + 1)
+  LET route   == Route(xsm, op.revision)
+      count   == CountIn(route.view.keys, op)
+      changes == route.to - route.from
   IN changes + IF op.shows = "count" THEN 0
                ELSE IF IsInKeyOrder(op) /\ op.limit > 0 THEN Lesser(op.limit, count) ELSE count
 ==================================================================================================================

@@ -15,13 +15,16 @@ EXTENDS RaftConstants
 
 NoLease == NoValue
 
+InOrder(set) == [n \in 1..Cardinality(set) |-> KeyAt(set, n)]
+
 \* Weights estimate memory in bytes. Every server must trim its history alike, so they do not depend on the host.
 MaxHistory   == 33554432
 MinHistory   == 8388608
 ChangeWeight == 500
 
-\* The room that a leader with this quota logs. A small quota stands for a small heap.
-RoomFor(quota) == Lesser(MaxHistory, Greater(MinHistory, quota \div 3))
+\* The room that a leader with this quota logs. A small quota stands for a small heap. A host whose operator has chosen
+\* the room gives that instead, as a negative number.
+RoomFor(quota) == IF quota < 0 THEN -quota ELSE Lesser(MaxHistory, Greater(MinHistory, quota \div 3))
 
 HasRevisions(xsm) == "revision" \in DOMAIN xsm
 
@@ -57,13 +60,21 @@ RowOf(offset, before, key, value, lease, revision, version) ==
    created |-> IF before.version = 0 THEN revision ELSE before.created,
    oldValue |-> before.value, oldLease |-> before.lease, oldRevision |-> before.modified, oldVersion |-> before.version]
 
-ChangeOf(row) ==
-  [offset |-> row.offset, revision |-> row.revision,
-   before |-> IF row.oldVersion = 0 THEN NoPair
-              ELSE Pair(row.key, row.oldValue, row.created, row.oldRevision, row.oldVersion, row.oldLease),
+PairBefore(row) ==
+  IF row.oldVersion = 0 THEN NoPair
+  ELSE Pair(row.key, row.oldValue, row.created, row.oldRevision, row.oldVersion, row.oldLease)
+
+ChangeOf(row, before) ==
+  [offset |-> row.offset, revision |-> row.revision, before |-> before,
    pair |-> Pair(row.key, row.value, IF row.version = 0 THEN 0 ELSE row.created, row.revision, row.version, row.lease)]
 
-OffsetAfter(row) == row.offset + ChangeWeight + Len(row.key) + Len(row.value) + Len(row.oldValue)
+RowWeight(row)   == ChangeWeight + Len(row.key) + Len(row.value) + Len(row.oldValue)
+OffsetAfter(row) == row.offset + RowWeight(row)
+
+OffsetAt(history, position) == IF position = history.next THEN history.size ELSE history.changes[position].offset
+
+\* The rows from one position to before another.
+Rows(history, from, to) == [n \in 1..(to - from) |-> history.changes[from + n - 1]]
 
 \* The first position in low..high-1 whose change has at least `bound` in a field that grows, or else `high`.
 RECURSIVE Search(_, _, _, _, _)
@@ -79,21 +90,35 @@ PositionOf(history, revision) == Search(history.changes, "revision", revision, h
 \* A full history gives up a little more than it must, so that most writes trim nothing.
 RoomAfterTrimming(room) == room - room \div 1024
 
-Trimmed(history) ==
+KeptFrom(history, first) ==
   LET rows == history.changes
-  IN IF history.first = history.next \/ history.size - rows[history.first].offset <= history.room THEN history
-     ELSE LET least == history.size - RoomAfterTrimming(history.room)
-              first == Search(rows, "offset", least, history.first + 1, history.next)
-          IN [history EXCEPT !.changes = [n \in first..(history.next - 1) |-> rows[n]], !.first = first,
-                             !.oldest = rows[first - 1].revision + 1]
+  IN [history EXCEPT !.changes = [n \in first..(history.next - 1) |-> rows[n]], !.first = first,
+                     !.oldest = rows[first - 1].revision + 1]
+
+IsWithinRoom(history, first) == history.size - OffsetAt(history, first) <= history.room
+
+\* The first position that stays, if the rows from `first` to before `next` exceed the room.
+FirstKept(history, first, next) ==
+  Search(history.changes, "offset", OffsetAt(history, next) - RoomAfterTrimming(history.room), first + 1, next)
+
+Trimmed(history) ==
+  IF IsWithinRoom(history, history.first) THEN history
+  ELSE KeptFrom(history, FirstKept(history, history.first, history.next))
+
+\* The history as if it had been trimmed after each row. Servers of earlier versions do that when they delete.
+RECURSIVE TrimmedByRow(_, _)
+TrimmedByRow(history, first) ==
+  IF IsWithinRoom(history, first) THEN (IF first = history.first THEN history ELSE KeptFrom(history, first))
+  ELSE LET full == Search(history.changes, "offset", OffsetAt(history, first) + history.room + 1, first, history.next)
+       IN TrimmedByRow(history, FirstKept(history, first, full))
 
 WithRoom(xsm, room) == [xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]
 
 \* Appends a sequence of rows that is not empty.
 WithRows(history, rows) ==
   LET last == history.next - 1
-  IN Trimmed([history EXCEPT !.changes = @ @@ [n \in (last + 1)..(last + Len(rows)) |-> rows[n - last]],
-                             !.next = @ + Len(rows), !.size = OffsetAfter(rows[Len(rows)])])
+  IN [history EXCEPT !.changes = @ @@ [n \in (last + 1)..(last + Len(rows)) |-> rows[n - last]],
+                     !.next = @ + Len(rows), !.size = OffsetAfter(rows[Len(rows)])]
 
 (* Writes. All changes of a transaction get the same `revision`. *)
 
@@ -128,29 +153,47 @@ StoredFrom(tables, puts, rows, revision, offset, lastSize) ==
 \* one at which the history's size reaches `lastSize`.
 StoredAll(xsm, puts, revision, lastSize) ==
   LET stored == StoredFrom(xsm, puts, <<>>, revision, xsm.history.size, lastSize)
-  IN [revision |-> revision + Len(stored[2]) - 1, history |-> WithRows(xsm.history, stored[2])] @@ stored[1] @@ xsm
+  IN [revision |-> revision + Len(stored[2]) - 1, history |-> Trimmed(WithRows(xsm.history, stored[2]))]
+     @@ stored[1] @@ xsm
 
 Stored(xsm, key, value, lease, revision) ==
   StoredAll(xsm, <<[key |-> key, value |-> value, lease |-> lease]>>, revision, 0)
 
-\* Deletes a sequence of existing keys, from position n on.
-RECURSIVE DeletedFrom(_, _, _, _)
-DeletedFrom(xsm, keys, n, revision) ==
-  IF n > Len(keys) THEN xsm
-  ELSE LET key    == keys[n]
-           before == PairAt(xsm, key)
-           row    == RowOf(xsm.history.size, before, key, NoValue, NoLease, revision, 0)
-           after  == [xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.created = WithoutKey(@, key),
-                                 !.updated = WithoutKey(@, key), !.leases = Reattached(@, key, before.lease, NoLease),
-                                 !.history = WithRows(@, <<row>>)]
-       IN DeletedFrom(after, keys, n + 1, revision)
+\* The rows for the deletion of the keys from number n to number `last` of a set.
+RECURSIVE DeletionRows(_, _, _, _, _, _, _)
+DeletionRows(xsm, gone, n, last, revision, offset, rows) ==
+  LET key == KeyAt(gone, n)
+      row == RowOf(offset, PairAt(xsm, key), key, NoValue, NoLease, revision, 0)
+      all == Append(rows, row)
+  IN IF n = last THEN all ELSE DeletionRows(xsm, gone, n + 1, last, revision, OffsetAfter(row), all)
 
-\* If the history cannot hold that many changes, the keys go all at once.
-Deleted(xsm, keys, revision) ==
-  LET gone    == {keys[n] : n \in 1..Len(keys)}
-      Rest(f) == [key \in DOMAIN f \ gone |-> f[key]]
-  IN IF Len(keys) * ChangeWeight <= xsm.history.room THEN DeletedFrom(xsm, keys, 1, revision)
-     ELSE [xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest(@), !.updated = Rest(@),
-                      !.leases.attached = [row \in {r \in DOMAIN @ : r[2] \notin gone} |-> TRUE],
-                      !.history = [@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = revision + 1]]
+\* Appends those rows after the first `done`, in pieces, because short sequences are faster.
+RECURSIVE WithDeletions(_, _, _, _, _)
+WithDeletions(history, xsm, gone, done, revision) ==
+  IF done = Cardinality(gone) THEN TrimmedByRow(history, history.first)
+  ELSE LET last == Lesser(Cardinality(gone), done + 64)
+       IN WithDeletions(WithRows(history, DeletionRows(xsm, gone, done + 1, last, revision, history.size, <<>>)),
+                        xsm, gone, last, revision)
+
+\* The rows of leases.attached for a set of keys, from whichever side is shorter.
+AttachmentsOf(xsm, keys) ==
+  LET all == DOMAIN xsm.leases.attached
+  IN IF Cardinality(all) <= 2 * Cardinality(keys) THEN {row \in all : row[2] \in keys}
+     ELSE {<<xsm.updated[key].lease, key>> :
+             key \in {k \in keys \cap DOMAIN xsm.updated : xsm.updated[k].lease # NoLease}}
+
+\* The runtime cuts a set out of a table in one operation.
+WithoutKeys(f, gone) ==
+  CASE gone = {} -> f
+    [] Cardinality(gone) = 1 -> WithoutKey(f, KeyAt(gone, 1))
+    [] OTHER -> [k \in DOMAIN f \ gone |-> f[k]]
+
+\* Deletes a set of existing keys. If the history cannot hold that many changes, it starts again after them.
+Deleted(xsm, gone, revision) ==
+  IF gone = {} THEN xsm
+  ELSE [xsm EXCEPT !.revision = revision, !.data = WithoutKeys(@, gone), !.created = WithoutKeys(@, gone),
+                   !.updated = WithoutKeys(@, gone), !.leases.attached = WithoutKeys(@, AttachmentsOf(xsm, gone)),
+                   !.history = IF Cardinality(gone) * ChangeWeight <= @.room
+                               THEN WithDeletions(@, xsm, gone, 0, revision)
+                               ELSE [@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = revision + 1]]
 ==================================================================================================================

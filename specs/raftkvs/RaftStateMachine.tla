@@ -68,7 +68,7 @@ WithValue(xsm, key, value) ==
   ELSE [xsm EXCEPT !.data = (key :> value) @@ @]
 
 WithoutValue(xsm, key) ==
-  IF HasRevisions(xsm) THEN Deleted(xsm, <<key>>, xsm.revision + 1) ELSE [xsm EXCEPT !.data = WithoutKey(@, key)]
+  IF HasRevisions(xsm) THEN Deleted(xsm, {key}, xsm.revision + 1) ELSE [xsm EXCEPT !.data = WithoutKey(@, key)]
 
 IsAsExpected(cmd, data) == cmd.expected = (IF cmd.key \in DOMAIN data THEN <<data[cmd.key]>> ELSE <<>>)
 

@@ -19,6 +19,7 @@
                       Leaders: commit, in their own term only (5.4.2)    AServerAdvanceCommitIndex
                       All servers: apply committed entries               ApplyCommitted, applyLoop
     5 Clients         Redirects and reads (8; thesis 6.2, 6.4)           OnClientRequest, AClient, askLoop
+                      Not in the paper: long reads, a former leader      ServeBacklog, Settle
                       Not in the paper: watches, and the end of leases   OnWatch, AServerExpireLeases
     6 Snapshots       Log compaction, InstallSnapshot RPC (7)            AServerTakeSnapshot, OnInstallSnapshotRequest
     7 Membership      One server at a time (thesis 4)                    AServerReconfigure
@@ -120,6 +121,22 @@ macro SendToPeer(message) {
   };
 }
 
+\* Passes the held watch requests of these clients on to AnswerWatcher (part 5).
+macro Release(clients) {
+  due := due \o RequestsOf(watchers, clients, watched);
+  watchers := WithoutKeys(watchers, clients);
+}
+
+\* A leader that steps down leaves no client waiting. It redirects reads, tells watchers how far their ranges were
+\* quiet, and answers writes once it knows their fate.
+macro ReleaseClients() {
+  with (pending = reads \o asked \o backlog) { waiting := waiting \cup {pending[k] : k \in 1..Len(pending)}; };
+  Release(DOMAIN watchers);
+  owed := owed \o Unanswered(log[srvId], commitIndex[srvId], currentTerm[srvId]);
+  reads := <<>>;  asked := <<>>;  backlog := <<>>;
+  seen := <<>>;  trail := EmptyLog;  past := NoPast;  sweeps := <<>>;  quiet := <<>>;
+}
+
 \* Figure 2, all servers: a server that sees a later term adopts it and becomes a follower (section 5.1).
 macro UpdateTerm(term) {
   if (term > currentTerm[srvId]) {
@@ -129,10 +146,8 @@ macro UpdateTerm(term) {
       with (xlog = log[srvId], written = matchIndex[srvId][srvId]) {
         if (written < LastIndex(xlog)) { plog[srvId] := PersistAfter(xlog, written); };
       };
-      \* Pending reads will be redirected to the next leader.
-      waiting := waiting \cup {reads[k] : k \in 1..Len(reads)} \cup {asked[k] : k \in 1..Len(asked)}
-                         \cup {watchers[c] : c \in DOMAIN watchers};
-      reads := <<>>;  asked := <<>>;  watchers := <<>>;  transfers[srvId] := <<>>;
+      ReleaseClients();
+      transfers[srvId] := <<>>;
       debug(<<"stepping down", srvId, term>>);
     };
     currentTerm[srvId] := term;
@@ -615,37 +630,115 @@ macro AppendAtLevel(level, config, xlog, term) {
   };
 }
 
-\* Passes the held watch requests of these clients on to ServeWatchers.
-macro Release(clients) {
-  due := due \cup {QuietUpTo(watchers[c], watched) : c \in clients};
-  watchers := [c \in DOMAIN watchers \ clients |-> watchers[c]];
+\* From its first watch or long query on, a leader follows its state machine. See Observe.
+macro StartObserving(xsm) {
+  if (seen = <<>>) {
+    seen := <<commitIndex[srvId], xsm>>;  watched := xsm.revision;
+    past := [NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.history.size];
+  };
+}
+
+\* Moves on to the state xsm after the entry at `index`, and releases the watchers that have something to hear.
+macro Advance(index, xsm, latest) {
+  if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, woken = Touched(watchers, news, xsm)) {
+    if (woken # {}) { Release(woken); };
+    quiet := StillQuiet(quiet, news, xsm);
+  };
+  seen := <<index, xsm>>;  watched := xsm.revision;
+  with (late = Lagging(watchers, xsm)) {
+    if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm);  Release(late); };
+  };
+  past := Aged(past, xsm);  sweeps := Recent(sweeps, xsm);
+  if (LastIndex(trail) <= index) { trail := EmptyLog; };
+}
+
+\* Usually the history says what has changed since the last look. After a sweep it may not, so the leader goes through
+\* the entries again, one in each step.
+macro Observe() {
+  await seen # <<>>;
+  with (committed = commitIndex[srvId], index = seen[1] + 1, before = seen[2]) {
+    await committed >= index;
+    with (xsm = sm[srvId], isSwept = IsSwept(before, xsm)) {
+      if (isSwept) with (xlog = log[srvId]) { if (xlog.index < index) { trail := xlog; }; };
+      if (~isSwept \/ LastIndex(trail) < index) {
+        Advance(committed, xsm, NewsSince(watched, xsm));
+      } else with (entry = EntryAt(trail, index), after = IF index = committed THEN xsm ELSE AfterEntry(entry, before),
+                   isSweep = IsSwept(before, after),
+                   found = IF isSweep THEN NewsOf(entry.cmd, before, after) ELSE NewsSince(watched, after)) {
+        if (isSweep) { sweeps := WithSweep(sweeps, found, before, after); };
+        Advance(index, after, found);
+      };
+    };
+  };
+}
+
+\* A long step lets the messages in the mailbox go first, but not without end. It also waits for the sweeps up to xsm.
+macro AwaitTurn(overtaken, xsm) {
+  await seen # <<>> => ~IsSwept(seen[2], xsm);
+  with (arrived = netLen[srvId]) { await arrived = 0 \/ overtaken >= MaxAppendEntries; };
+  overtaken := 0;
 }
 
 \* Answers a watch request, or holds it until there is a change. A client that asks again learns that there was none.
 macro OnWatch(xsm) {
-  with (from = m.msource, isHeld = from \in DOMAIN watchers, result = WatchResult(m.mcmd, xsm)) {
-    if (isHeld /\ watchers[from].mcmd.session = m.mcmd.session /\ watchers[from].mcmd.idx = m.mcmd.idx) {
+  StartObserving(xsm);
+  with (from = m.msource) {
+    if (from \in DOMAIN watchers /\ IsSameRequest(watchers[from], m)) {
       Release({from});
-    } else if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm)) {
-      net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from);
-    } else {
-      if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watchers); };  \* Some clients must be gone.
-      if (DOMAIN watchers = {}) { watched := xsm.revision; };
-      watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers;
+    } else if (IsFar(m.mcmd, xsm)) {
+      due := Enqueued(due, m);
+    } else with (result = WatchResult(m.mcmd, xsm)) {
+      if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm) \/ Lagging(from :> m, xsm) # {}) {
+        net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from);
+      } else {
+        if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watchers); };  \* Some clients must be gone.
+        watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers;
+      };
+    };
+  };
+}
+
+\* Watchers in a row that ask the same share one result.
+macro AnswerWatcher() {
+  await due # <<>>;
+  with (request = Head(due), xsm = sm[srvId],
+        cmd = QuietUpTo(request, IF IsQuiet(request.mcmd, quiet) THEN watched ELSE -1).mcmd,
+        question = <<cmd.key, cmd.end, cmd.start, cmd.value>>) {
+    if (IsFar(cmd, xsm)) { AwaitTurn(beforeDue, xsm); };
+    with (result = IF shared # <<>> /\ shared[1] = question THEN shared[2] ELSE ResultAcross(sweeps, cmd, xsm)) {
+      net[request.msource] := ResultsResponse(cmd, <<result>>, srvId, request.msource);
+      due := Tail(due);
+      shared := IF due # <<>> /\ result.revision >= cmd.start THEN <<question, result>> ELSE <<>>;
+      if (due = <<>>) { beforeDue := 0; };
     };
   };
 }
 
 macro ServeWatchers() {
-  if (due # {}) with (request = CHOOSE r \in due : TRUE) {
-    net[request.msource] := ReadResponse(request.mcmd, sm[srvId], {}, srvId, request.msource);
-    due := due \ {request};
-  } else {
-    await DOMAIN watchers # {};
-    with (xsm = sm[srvId]) {
-      await xsm.revision > watched;
-      with (woken = DueWatchers(watchers, watched, xsm)) { if (woken # {}) { Release(woken); }; };
-      watched := xsm.revision;
+  await seen # <<>> \/ due # <<>>;
+  if (DOMAIN watchers # {} /\ isHandingOver[srvId]) { Release(DOMAIN watchers); }
+  else either { Observe(); } or { AnswerWatcher(); };
+}
+
+\* The confirmed reads that are not quick take turns. A query of the distant past needs several, to index the history.
+macro ServeBacklog() {
+  await backlog # <<>>;
+  with (request = Head(backlog), cmd = request.mcmd, from = request.msource, xsm = sm[srvId]) {
+    AwaitTurn(beforeBacklog, xsm);
+    backlog := Tail(backlog);
+    if (cmd.type # Query) {
+      net[from] := ReadResponse(cmd, xsm, smDomain[srvId], srvId, from);
+    } else {
+      StartObserving(xsm);
+      with (known = WithPast(xsm, past), distant = Unindexed(cmd.ops, known)) {
+        if (distant # {}) {
+          past := Indexed(known, KeyAt(distant, Cardinality(distant)));
+          backlog := Append(backlog, request);
+        } else with (results = ExecutedAll(cmd.ops, known)[2]) {
+          net[from] := ResultsResponse(cmd, results, srvId, from);
+          past := AfterPages(known, cmd.ops, results, Len(results));
+        };
+      };
     };
   };
 }
@@ -669,8 +762,9 @@ macro OnClientRequest(config) {
                isFirst = ~HasRevisions(xsm) /\ NeedsRevisions(m.mcmd)) {
     if (m.mcmd.type = Watch /\ ~isFirst) {
       OnWatch(xsm);
-    } else if (IsRead(m.mcmd) /\ ~isFirst /\ TermAt(xlog, committed) = term) {
+    } else if (IsRead(m.mcmd) /\ ~isFirst /\ (m.mcmd.type = Query \/ TermAt(xlog, committed) = term)) {
       \* Thesis 6.4: once the leader has committed an entry of its term, reads bypass the log. See askLoop.
+      \* A query may be too long for the log, so it waits for that entry.
       reads := Append(reads, m);
     } else if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, xsm)) {
       \* A version 1 client, which picks its own session, would not understand the refusal. It asks again.
@@ -682,6 +776,7 @@ macro OnClientRequest(config) {
       AppendAtLevel(IF isFirst THEN RevisionsLevel ELSE KeysLevel, config, xlog, term);
     } else if (~IsLong(m.mcmd) \/ ~IsPending(m, xlog, committed, term)) {
       AppendCommand(config, xlog, term);
+      if (seen # <<>> /\ xlog.index <= seen[1] /\ IsLong(m.mcmd)) { trail := log[srvId]; };
     };
   };
 }
@@ -694,6 +789,20 @@ macro Redirect() {
     with (request = CHOOSE r \in waiting : TRUE) {
       waiting := waiting \ {request};
       net[request.msource] := Redirection(request, hint, config);
+    };
+  };
+}
+
+\* Once a later leader has committed an entry, each entry of a former one has been applied or never will be. An earlier
+\* redirect would tell the client that its request has no effect. So would a failure, which is left to its timeout.
+macro Settle() {
+  await TermAt(log[srvId], commitIndex[srvId]) > Head(owed).term;
+  with (entry = Head(owed), xsm = sm[srvId]) {
+    owed := Tail(owed);
+    if (IsWithoutEffect(entry, xsm)) {
+      waiting := waiting \cup {[mcmd |-> entry.cmd, msource |-> entry.client, mdest |-> srvId]};
+    } else if (entry.cmd.type # ChangeServer) with (answer = AppliedResponse(entry, xsm, {}, srvId)) {
+      if (answer # <<>> /\ answer[1].msuccess) { net[entry.client] := answer[1]; };
     };
   };
 }
@@ -769,32 +878,44 @@ clientLoop:
   };
 }
 
-\* The leader ends the leases that were not renewed in time (RaftLeases). A new leader gives each its whole time again.
+\* The leader ends the leases that were not renewed in time (RaftLeases), one entry after the other.
 \* `clock` must never run fast. Its origin does not matter. The leader also fits the history to its `quota`.
 archetype AServerExpireLeases(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref sm[_], ref appendEntriesCh[_],
   ref isHandingOver[_], ref clock, ref quota)
 variables
   term = 0, timed = 0, deadlines = {},  \* in this term, the stamps up to `timed` have had deadlines
+  ending = <<>>,                        \* the stamps of its last expiry
+  led = 0, takeovers = <<>>,            \* the last term in which this server has seen a leader, and when it saw them
   resized = 0;                          \* the last term in which it logged the history's room
 {
 serverExpireLeasesLoop:
   while (TRUE) {
     StopIfCrashed();
-    await state[srvId] = Leader;
+    if (state[srvId] # Leader) { await currentTerm[srvId] > led; };
     with (leases = LeasesOf(sm[srvId]), ownTerm = currentTerm[srvId], known = IF term = ownTerm THEN timed ELSE 0) {
-      either {
+      if (state[srvId] # Leader \/ (leases.stamp > 0 /\ ownTerm > led)) {
+        await leases.stamp > 0;
+        with (latest = IF state[srvId] = Leader THEN ownTerm ELSE LastTerm(log[srvId])) {
+          await latest > led;
+          \* The first leader in the log of a server that has just started may be long gone.
+          if (led > 0) { takeovers := WithTakeover(takeovers, leases, clock); };
+          led := latest;  ending := <<>>;
+        };
+      } else either {
         await leases.stamp > known;
-        deadlines := WithDeadlines(IF term = ownTerm THEN deadlines ELSE {}, leases, known, clock);
-        term := ownTerm;  timed := leases.stamp;
+        deadlines := WithDeadlines(IF term = ownTerm THEN deadlines ELSE {}, takeovers, leases, known, clock);
+        term := ownTerm;  timed := NextTimed(leases, known);
       } or {
         await term = ownTerm /\ deadlines # {};
         await ~isHandingOver[srvId];
         with (now = clock) {
           await now > KeyAt(deadlines, 1)[1];
-          with (overdue = Overdue(deadlines, now), stamps = CurrentStamps(overdue, leases)) {
+          await \A n \in 1..Len(ending) : ending[n] \notin DOMAIN leases.renewals;
+          with (overdue = Bearable(Overdue(deadlines, now), sm[srvId], 0, MaxAnswer)) {
             deadlines := deadlines \ {overdue[n] : n \in 1..Len(overdue)};
-            if (stamps # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> stamps]); };
+            ending := CurrentStamps(overdue, leases);
+            if (ending # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> ending]); };
           };
         };
       } or with (xsm = sm[srvId], room = RoomFor(quota)) {
@@ -1185,7 +1306,14 @@ variables
   confirmed = {}, next,      \* the servers that have confirmed that round, and the next one to ask
   unasked = {},              \* the voters that the last round did not need
   watchers = <<>>,           \* the watch request that is held for each client
-  watched = 0, due = {},     \* the revision up to which those have no changes, and the requests to answer
+  watched = 0, due = <<>>,   \* the revision up to which those have no changes, and the requests to answer
+  shared = <<>>,             \* <<the last question of those, its result>>
+  seen = <<>>,               \* <<an index, the state machine at that index>>, whose revision is `watched`
+  trail = EmptyLog,          \* a log with the next entries, which a snapshot may drop before Observe needs them
+  past = NoPast, sweeps = <<>>, quiet = <<>>,  \* see RaftPast, RaftSweeps and RaftWatches
+  backlog = <<>>,            \* confirmed reads that need steps of their own
+  beforeBacklog = 0, beforeDue = 0,  \* the number of messages that went before the next of each queue
+  owed = <<>>,               \* the entries that were not answered when this server stepped down
   successor = Nil,           \* the follower to which this server hands over
   incoming = NoParts(0, 0);  \* the snapshot being received
 {
@@ -1194,16 +1322,19 @@ serverLoop:
     StopIfCrashed();
     either {
       m := net[srvId];
+      if (backlog # <<>>) { beforeBacklog := beforeBacklog + 1; };
+      if (due # <<>>) { beforeDue := beforeDue + 1; };
       if (m.mtype \in ClientRequests) { with (config = members[srvId]) { OnClientRequest(config); }; }
       else if (IsForeign(m, cluster[srvId])) { RecordCluster(); }
       else { RecordCluster();  OnPeerMessage(); };
       m := Nil;  \* Models have fewer states without it.
     } or {
-      Redirect();
+      if (owed = <<>>) { Redirect(); } else either { Settle(); } or { Redirect(); };
     } or {
       \* Thesis 6.4, ReadIndex: the leader asks whether it still leads. One round serves all reads that came before it.
       if (asked = <<>>) {
         await reads # <<>>;
+        await TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId];
         with (arrived = netLen[srvId]) { await arrived = 0 \/ Len(reads) >= MaxAppendEntries; };
         asked := reads;  reads := <<>>;  round := round + 1;
         confirmed := {srvId};
@@ -1230,8 +1361,8 @@ serverLoop:
     answerLoop:
       while (asked # <<>>) {
         StopIfCrashed();
-        with (request = Head(asked)) {
-          net[request.msource] := ReadResponse(request.mcmd, sm[srvId], smDomain[srvId], srvId, request.msource);
+        with (request = Head(asked), response = QuickResponse(request, sm[srvId], smDomain[srvId])) {
+          if (response # <<>>) { net[request.msource] := response[1]; } else { backlog := Enqueued(backlog, request); };
         };
         asked := Tail(asked);
       };
@@ -1239,6 +1370,8 @@ serverLoop:
       ApplyCommitted();
     } or {
       ServeWatchers();
+    } or {
+      ServeBacklog();
     };
   };
 }

@@ -10,8 +10,9 @@ VARIABLES sm,       \* the state machine
           ref,      \* the reference; stores[r] maps each key to its pair at revision r
           entries,  \* the number of entries so far
           expected, \* the reference's results for the last batch
-          time      \* only TimedSpec changes this
-vars == <<sm, ref, entries, expected, time>>
+          time,     \* only TimedSpec changes this
+          memory    \* only LeaderSpec changes this
+vars == <<sm, ref, entries, expected, time, memory>>
 
 \* The host's operators. CHOOSE takes the least element.
 StoreRank(set, key) == Cardinality({e \in set \ {key} : (CHOOSE least \in {e, key} : TRUE) = e})
@@ -131,10 +132,11 @@ Init ==
   /\ ref = [stores |-> <<[k \in Keys |-> Absent]>>, hasLease |-> FALSE, renewals |-> 0, compacted |-> -1,
             room |-> MaxHistory]
   /\ entries = 0 /\ expected = <<>>
-  /\ time = [now |-> 0, renewed |-> 0, skew |-> 0, timed |-> 0, deadlines |-> {}, logged |-> {}]
+  /\ time = [now |-> 0, renewed |-> 0, skew |-> 0, timed |-> 0, deadlines |-> {}, logged |-> {}, takeovers |-> <<>>]
+  /\ memory = [past |-> [NoPast EXCEPT !.revision = 1], sweeps |-> <<>>, quiet |-> <<>>]
 
 Next ==
-  /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED time
+  /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED <<time, memory>>
   /\ \/ \E n \in 1..LongestBatch : \E ops \in [1..n -> Ops] : LogBatch(ops)
      \/ LogPut
      \/ ref.room = MaxHistory /\ LogResize
@@ -142,52 +144,89 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
+(* What a leader keeps beside the state machine. `Observed` restates Observe, and `Serve` restates ServeBacklog. *)
+
+WatchOf(range, start) == [start |-> start, value |-> ""] @@ range
+Known == WithPast(sm, memory.past)
+
+\* Every range has a watcher that is up to date.
+Observed(cmd) ==
+  LET isSweep == IsSwept(sm, sm')
+      news    == IF isSweep THEN NewsOf(cmd, sm, sm') ELSE NewsSince(sm.revision, sm')
+      held    == InOrder({[mcmd |-> WatchOf(range, sm.revision + 1)] : range \in Ranges})
+  IN memory' = [past |-> Aged(memory.past, sm'), quiet |-> StillQuiet(WithQuiet(memory.quiet, held, sm), news, sm'),
+                sweeps |-> Recent(IF isSweep THEN WithSweep(memory.sweeps, news, sm, sm') ELSE memory.sweeps, sm')]
+
+PageAt(revision) == <<[RangeOp(Everything, revision) EXCEPT !.limit = 1]>>
+
+Serve(ops) ==
+  memory' = [memory EXCEPT !.past = IF Unindexed(ops, Known) # {} THEN Indexed(Known, ops[1].revision)
+                                    ELSE AfterPages(Known, ops, ExecutedAll(ops, Known)[2], 1)]
+
+\* The long value makes a sweep of one key.
+LeaderOps == {PutOp("k1", "x", ""), PutOp("k1", "a long value", ""), PutOp("k2", "x", ""), DeleteOp(Everything),
+              DeleteOp([key |-> "k1", end |-> <<"k2">>])}
+
+LeaderNext ==
+  \/ /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED time
+     /\ \E op \in LeaderOps : LogBatch(<<op>>) /\ Observed(BatchOf(<<op>>, 0))
+  \/ (\E revision \in 1..sm.revision : Serve(PageAt(revision))) /\ UNCHANGED <<sm, ref, entries, expected, time>>
+
+LeaderSpec == Init /\ [][LeaderNext]_vars
+
 (* Time. `Measure` and `Notice` are two branches of AServerExpireLeases. `logged` has the expiries that are not
-   applied yet. They may outlive their leader, and the next leader's clock is `skew` ahead. *)
+   applied yet. They may outlive their leader, and the next leader's clock is `skew` ahead. That server may
+   then be elected again and again. *)
 
 Clock == time.now + time.skew
-Only(next) == time' = next /\ UNCHANGED <<sm, ref, entries, expected>>
+Only(next) == time' = next /\ UNCHANGED <<sm, ref, entries, expected, memory>>
 
 Request ==
-  /\ entries < MostEntries /\ entries' = entries + 1 /\ time.now <= LastRenewal
+  /\ entries < MostEntries /\ entries' = entries + 1 /\ time.now <= LastRenewal /\ UNCHANGED memory
   /\ \E op \in {GrantOp, RenewOp, PutOp("k1", "y", Id)} : LogBatch(<<op>>)
   /\ time' = IF ref'.renewals > ref.renewals THEN [time EXCEPT !.renewed = time.now] ELSE time
 
 Measure ==
   /\ sm.leases.stamp > time.timed
-  /\ Only([time EXCEPT !.deadlines = WithDeadlines(@, sm.leases, time.timed, Clock), !.timed = sm.leases.stamp])
+  /\ Only([time EXCEPT !.deadlines = WithDeadlines(@, time.takeovers, sm.leases, time.timed, Clock),
+                       !.timed = NextTimed(sm.leases, @)])
 
 Notice ==
-  LET overdue == Overdue(time.deadlines, Clock)
+  LET overdue == Bearable(Overdue(time.deadlines, Clock), sm, 0, MaxAnswer)
   IN /\ overdue # <<>>
      /\ Only([time EXCEPT !.deadlines = @ \ {overdue[n] : n \in DOMAIN overdue},
                           !.logged = (@ \cup {CurrentStamps(overdue, sm.leases)}) \ {<<>>}])
 
 Expiry == \E stamps \in time.logged :
-  LogExpiry(stamps) /\ time' = [time EXCEPT !.logged = @ \ {stamps}] /\ UNCHANGED entries
+  LogExpiry(stamps) /\ time' = [time EXCEPT !.logged = @ \ {stamps}] /\ UNCHANGED <<entries, memory>>
 
 NewLeader ==
   /\ time.skew = 0
   /\ \E kept \in SUBSET time.logged : Only([time EXCEPT !.skew = 5, !.timed = 0, !.deadlines = {}, !.logged = kept])
+
+\* A term lasts until its leader has nothing left to do, which may be less than a tick.
+Reelected ==
+  /\ time.skew > 0 /\ time.timed = sm.leases.stamp /\ Overdue(time.deadlines, Clock) = <<>> /\ time.logged = {}
+  /\ Only([time EXCEPT !.timed = 0, !.deadlines = {}, !.takeovers = WithTakeover(@, sm.leases, Clock)])
 
 \* Time stops once nothing waits for it, which keeps the model finite.
 Tick ==
   /\ time.now < LastRenewal \/ \E d \in time.deadlines : d[1] >= Clock
   /\ Only([time EXCEPT !.now = @ + 1])
 
-TimedNext == Request \/ Measure \/ Notice \/ Expiry \/ NewLeader \/ Tick
-TimedSpec == Init /\ [][TimedNext]_vars /\ WF_vars(Measure \/ Notice \/ Expiry \/ Tick)
+TimedNext == Request \/ Measure \/ Notice \/ Expiry \/ NewLeader \/ Reelected \/ Tick
+TimedSpec == Init /\ [][TimedNext]_vars /\ WF_vars(Measure \/ Notice \/ Expiry) /\ SF_vars(Tick)
 
 (* Properties. *)
 
 PairsOf(store, range) ==
   SelectSeq([n \in DOMAIN AllKeys |-> store[AllKeys[n]]], LAMBDA pair : pair.key \in KeysOf(range))
-Read(range, revision) == Executed(RangeOp(range, revision), sm)[2]
+Read(range, revision) == Executed(RangeOp(range, revision), Known)[2]
 
 StoreOK == sm.revision = Len(ref.stores) /\ \A range \in Ranges : Read(range, 0).pairs = PairsOf(Present(ref), range)
 
 \* A change weighs at most this much here.
-Heaviest == ChangeWeight + 4
+Heaviest == ChangeWeight + 26
 IsBeyondHistory(start) == Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > ref.room
 
 PastOK == \A range \in Ranges, revision \in 1..(Len(ref.stores) + 1) :
@@ -213,7 +252,7 @@ LeaseOK ==
 
 \* This holds for every start and in every state, so a watcher may continue on any server.
 WatchesOK == \A range \in Ranges, start \in 1..(Len(ref.stores) + 1) :
-  LET result  == WatchResult([start |-> start] @@ range, sm)
+  LET result  == ResultAcross(memory.sweeps, WatchOf(range, start), sm)
       changes == result.changes
       wanted  == Changed(range, start, result.revision)
   IN IF result.kind = "history" THEN IsBeyondHistory(start)
@@ -228,9 +267,28 @@ WatchesOK == \A range \in Ranges, start \in 1..(Len(ref.stores) + 1) :
 
 HeldWatchesWake == \A range \in Ranges, watched \in 1..Len(ref.stores) :
   Changed(range, watched + 1, Len(ref.stores)) # {} =>
-    DueWatchers(Client :> [mcmd |-> [start |-> watched + 1] @@ range], watched, sm) = {Client}
+    Touched(Client :> [mcmd |-> WatchOf(range, watched + 1)], NewsSince(watched, sm), sm) = {Client}
+
+\* A request is held only while the history has its position, with room to spare.
+HeldWatchesKeepUp == \A start \in 2..Len(ref.stores) :
+  2 * Cardinality(Changed(Everything, start, Len(ref.stores))) * ChangeWeight > ref.room =>
+    Lagging(Client :> [mcmd |-> WatchOf(Everything, start)], sm) = {Client}
+
+QuietOK == \A range \in DOMAIN memory.quiet : Changed(range, memory.quiet[range].from, Len(ref.stores)) = {}
+
+\* No sweep takes a watcher's position away, unless it changes the watcher's range.
+SweepsSpare ==
+  [][IsSwept(sm, sm') => \A range \in Ranges, start \in sm.history.oldest..(sm.revision + 1) :
+       ResultAcross(memory'.sweeps, WatchOf(range, start), sm').kind = "history"
+         => \E key \in KeysOf(range) : Present(ref')[key] # Present(ref)[key]]_vars
+
+\* A revision that is read in pages stays readable. The models reach none of the limits on pins.
+PagesGoOn == \A revision \in DOMAIN memory.past.pins : Read(Everything, revision).kind = "pairs"
 
 \* A clock rounds down, so more than the time to live must have passed on it.
 NoEarlyExpiry == [][HasLease(sm, Id) /\ ~HasLease(sm', Id) => time.now > time.renewed + TicksPerSecond]_vars
+\* A leader that has seen an earlier election does not start the lease's time again.
+OneExtension  == [][\A stamp \in DOMAIN time.takeovers, d \in time'.deadlines :
+                      d[2] = stamp => d[1] <= time.takeovers[stamp] + TicksPerSecond]_vars
 LeasesExpire  == <>[]~HasLease(sm, Id)
 ====

@@ -39,6 +39,7 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'leaselock', config: 'MC.cfg', result: 'ok', isQuick: false },
   { system: 'raftstore', config: 'MC.cfg', result: 'ok', isQuick: false },
   { system: 'raftstore', config: 'MC_batches.cfg', result: 'ok', isQuick: false },
+  { system: 'raftstore', config: 'MC_leader.cfg', result: 'ok', isQuick: false },
   { system: 'raftstore', config: 'LIVE.cfg', result: 'ok', isQuick: false },
   { system: 'locksvc', config: 'MC.cfg', result: 'ok', isQuick: true },
   { system: 'locksvc', config: 'MC_safety.cfg', result: 'ok', isQuick: true },

@@ -48,6 +48,8 @@ export interface RaftkvsConfig {
   readonly snapshotEntries?: number | undefined;
   /** The size of the data, in bytes, at which writes are refused. Defaults to a fifth of the heap. */
   readonly quota?: number | undefined;
+  /** The size of the history, in bytes. Defaults to a third of the quota, but at least 8 and at most 32 MiB. */
+  readonly history?: number | undefined;
   readonly clientRequestTimeout: number;
   readonly fd: { readonly pullInterval: number; readonly timeout: number };
   readonly mailboxes: {

@@ -48,6 +48,12 @@ const fileLeaf = leaf('the path of a file in PEM format', (raw) =>
   typeof raw === 'string' && /^[^\n]*\S$/u.test(raw) ? raw : undefined,
 );
 
+/** The smallest history has room for the largest request. One step of a server may fill the largest. */
+const historyLeaf = leaf('a size from 8MB to 500MB, with its unit', (raw) => {
+  const bytes = (typeof raw === 'string' ? parseSize(raw) : undefined) ?? 0;
+  return bytes >= 8 * 2 ** 20 && bytes <= 500 * 2 ** 20 ? bytes : undefined;
+});
+
 function choiceLeaf<Word extends string>(words: readonly Word[]) {
   return leaf(`one of ${words.join(', ')}`, (raw) => words.find((word) => word === raw));
 }
@@ -107,6 +113,7 @@ export const configSchema = z.strictObject({
   dataDir: pathLeaf.default('data'),
   snapshotEntries: countLeaf(10_000_000).optional(),
   quota: leaf(sizeExpectation, (raw) => (typeof raw === 'string' ? parseSize(raw) : undefined)).optional(),
+  history: historyLeaf.optional(),
   clientRequestTimeout: durationLeaf(1500),
   fd: group(detectorShape),
   mailboxes: group(mailboxesShape),

@@ -13,6 +13,9 @@ dataDir: data/local-1
 # Writes are refused once the data have this size. The default is a fifth of the server's heap.
 # quota: 800MB
 
+# The changes that are kept for watches and for reads of earlier revisions.
+# history: 32MB
+
 # A client retries an unanswered request after this time, possibly at another server.
 clientRequestTimeout: 1500ms
 

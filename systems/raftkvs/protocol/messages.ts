@@ -135,5 +135,7 @@ function isSmall(command: Value): boolean {
   const isHash = (name: string): boolean => (fieldOf(once as Value, name) as string).length <= hashCharacters;
   if (once !== undefined && !(isHash('key') && isHash('digest'))) return false;
   const [key, value] = [fieldOf(command, 'key') as string, fieldOf(command, 'value') as string];
-  return isStorable(key, value) || (fieldOf(command, 'type') === 'watch' && value === '' && isBound(key));
+  return (
+    isStorable(key, value) || (fieldOf(command, 'type') === 'watch' && isStorable('', value) && isBound(key))
+  );
 }

@@ -20,6 +20,7 @@ import {
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
+import { checkHistory } from './history-room.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
 import { Server } from './running-server.ts';
@@ -87,6 +88,8 @@ export async function startServer(
   const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
   const constants = constantsOf(config, [...config.servers.keys()]);
   const spec = await specOf(options, { role: 'server', constants });
+  const budget = memoryBudget();
+  checkHistory(config, spec, budget.quotaBytes);
   if (options.module !== undefined) {
     const [module, { digest }] = [String(options.module), spec.mpcalModule];
     logger.info({ event: 'module', module, digest }, `running ${module}, with the digest ${digest}`);
@@ -137,7 +140,6 @@ export async function startServer(
     const monitor = await listening('monitorAddr', (address) =>
       newMonitor(address, { ...security.network, connectionLimit }),
     );
-    const budget = memoryBudget();
     return new Server(config, {
       spec,
       node,

@@ -31,6 +31,7 @@ import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
+import { quotaParameter } from './history-room.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
 import { newServerMetrics } from './metrics.ts';
@@ -172,7 +173,7 @@ export class Server implements RunningServer {
       variables: this.variables,
       network: this.network,
       isFull: this.quota,
-      quotaBytes: this.quota.limitBytes,
+      quotaBytes: quotaParameter(config, this.quota.limitBytes),
       isHandingOver: this.succession,
       ...{ storage, bulkTimeout, compaction, circumstances, interpose },
     });

@@ -14,6 +14,15 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'history-beyond-heap',
+    promise: 'A server refuses a history for which its heap has no room.',
+    file: 'systems/raftkvs/server/history-room.ts',
+    edit: ['if (history > most)', 'if (false)'],
+    caughtBy: [
+      ['systems/raftkvs/bounded-steps.test.ts', 'cannot be set to a size that a server could not honour'],
+    ],
+  },
+  {
     name: 'emptied-server-founds',
     promise: 'A server that had another directory never proceeds without silent servers.',
     file: 'systems/raftkvs/server/founding.ts',

@@ -115,10 +115,16 @@ describe('a persistent tree', () => {
         const share = [1, 1, 0.999, 0.9, 0.5, 0.01][Math.floor(6 * random())] as number;
         // The tree has no odd keys.
         const gone = new Set(range.map((key) => (random() < share ? key : key + 1)));
-        expect([0, 1].map((more) => rankIn(tree as TreeNode, (keys[start] as number) + more))).toEqual([start, start + 1]);
+        expect([0, 1].map((more) => rankIn(tree as TreeNode, (keys[start] as number) + more))).toEqual([
+          start,
+          start + 1,
+        ]);
         tree = share === 1 ? cutRange(tree, start, start + range.length) : cutKeys(tree, [...gone]);
         keys = keys.filter((key) => !gone.has(key));
-        expect([listTree(tree, 'keys').join(), listTree(tree, 'items').join()]).toEqual([keys.join(), keys.join()]);
+        expect([listTree(tree, 'keys').join(), listTree(tree, 'items').join()]).toEqual([
+          keys.join(),
+          keys.join(),
+        ]);
         expect(tree === null || isWellFormed(tree, true)).toBe(true);
       }
     }
@@ -134,7 +140,11 @@ describe('a persistent tree', () => {
       [difference(f.domain(), makeSet([-1, ...keys.slice(5_000, 15_000)])), outer],
       [interval(5_000, 14_999), keys.slice(5_000, 15_000)],
     ] as const) {
-      const rest = makeRestriction(set, () => f, () => expect.fail('a key was visited')) as TlaFunction;
+      const rest = makeRestriction(
+        set,
+        () => f,
+        () => expect.fail('a key was visited'),
+      ) as TlaFunction;
       expect(rest.values().join()).toBe(kept.join());
       expect(nodesOf(rest.tree).filter((node) => !known.has(node)).length).toBeLessThan(12);
     }

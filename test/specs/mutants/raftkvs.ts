@@ -199,9 +199,23 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     name: 'read_too_early',
     isSlow: true,
     defect: 'a leader reads before it has committed an entry of its term',
-    edits: [[' /\\ TermAt(xlog, committed) = term) {', ') {']],
+    edits: [
+      ['TermAt(xlog, committed) = term)) {', 'TRUE)) {'],
+      [
+        'await reads # <<>>;\n        await TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId];',
+        'await reads # <<>>;',
+      ],
+    ],
     model: 'MC_reads.cfg',
     caughtBy: ['ReadsOK'],
+  },
+  {
+    name: 'settled_early',
+    isSlow: true,
+    defect: 'a former leader redirects a write that may still take effect',
+    edits: [['await TermAt(log[srvId], commitIndex[srvId]) > Head(owed).term;', '']],
+    model: 'MC_reads.cfg',
+    caughtBy: ['RedirectsOK'],
   },
   {
     name: 'confirmed_for_ever',
@@ -456,7 +470,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
   {
     name: 'watch_skips_change',
     defect: 'a released watch starts after the change that released it',
-    edits: [['QuietUpTo(watchers[c], watched)', 'QuietUpTo(watchers[c], watched + 1)']],
+    edits: [['RequestsOf(watchers, clients, watched)', 'RequestsOf(watchers, clients, watched + 1)']],
     model: 'MC_watches.cfg',
     caughtBy: ['WatchAnswersOK'],
   },
@@ -517,7 +531,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
   {
     name: 'election_counts',
     defect: 'a new leader takes the time of the election off its leases',
-    edits: [['leases, known, clock)', 'leases, known, clock - (IF term = ownTerm THEN 0 ELSE 1500))']],
+    edits: [['WithTakeover(takeovers, leases, clock)', 'WithTakeover(takeovers, leases, clock - 1500)']],
     ...simulated,
     caughtBy: ['NoEarlyExpiry'],
     under: workload,

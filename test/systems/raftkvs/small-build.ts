@@ -34,7 +34,9 @@ const smallLimits = [
   ['MaxHistory   == 33554432', 'MaxHistory   == 8000'],
   ['MaxAnswer == 1048576', 'MaxAnswer == 1200'],
   ['KeptResults(xsm) == xsm.history.room \\div 4', 'KeptResults(xsm) == 600'],
-  ['MaxWatchLag == 5000', 'MaxWatchLag == 5'],
+  ['Stride == 512', 'Stride == 3'],
+  ['MaxScan == 16 * Stride', 'MaxScan == 5'],
+  ['before.history.size > after.history.room \\div 2', 'before.history.size > 1500'],
 ] as const;
 
 /** @param text All modules of raftkvs, perhaps with a planted defect. */

@@ -70,16 +70,23 @@ export class Ledger {
         throw error;
       }
     };
-    operations.changes = async (range, start, ...rest) => {
-      const result = await changes(range, start, ...rest);
+    operations.changes = async (range, start, signal, isUrgent, isLean) => {
+      const result = await changes(range, start, signal, isUrgent, isLean);
       if (result.kind === 'history') this.losses.push({ start, revision: result.revision });
-      else this.sight('a watch request', range, start, result.revision, result.changes);
+      else this.sight('a watch request', range, start, result.revision, result.changes, isLean);
       return result;
     };
   }
 
   /** A watcher has learnt that these are all changes of a range, from revision `first` to `last`. */
-  sight(watcher: string, range: KeyRange, first: number, last: number, all: readonly KeyChange[]): void {
+  sight(
+    watcher: string,
+    range: KeyRange,
+    first: number,
+    last: number,
+    all: readonly KeyChange[],
+    isLean = false,
+  ): void {
     const revisions = all.map(({ pair }) => pair.modified);
     demand(
       'ExactWatches',
@@ -90,7 +97,7 @@ export class Ledger {
       const changes = all.flatMap(({ before, pair }) =>
         pair.modified === revision ? [{ before, pair }] : [],
       );
-      this.sightings.push({ watcher, range, revision, changes, milliseconds: this.now() });
+      this.sightings.push({ watcher, range, revision, changes, isLean, milliseconds: this.now() });
     }
   }
 

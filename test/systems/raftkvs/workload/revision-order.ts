@@ -17,6 +17,8 @@ export interface Call {
 
 /** By this time, a watcher knew that these are all changes of its range at a revision. */
 export interface Sighting {
+  /** The watcher has not asked for the pairs before the changes. */
+  readonly isLean: boolean;
   readonly watcher: string;
   readonly range: KeyRange;
   readonly revision: number;
@@ -162,9 +164,10 @@ class Search {
   /** True if all watchers agree with the step between two stores. */
   private wasSeen(before: Store, { latest }: Store): boolean {
     const sightings = latest === before.latest ? undefined : this.sightings.get(latest.number);
-    return (sightings ?? []).every(({ watcher, range, revision, changes }) => {
+    return (sightings ?? []).every(({ watcher, range, revision, changes, isLean }) => {
       const expected = latest.changes.filter(({ pair }) => contains(range, pair.key));
-      if (isDeepStrictEqual(changes, expected)) return true;
+      const asked = (change: KeyChange): object => (isLean ? change.pair : change);
+      if (isDeepStrictEqual(changes.map(asked), expected.map(asked))) return true;
       const text = `At revision ${revision}, ${watcher} got ${show(changes)} instead of ${show(expected)}.`;
       if (revision > this.mismatch.revision) this.mismatch = { revision, text };
       return false;
