@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'd9237dae',
+  digest: 'fc270401',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -3699,17 +3699,26 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       }>],
       MayTouch: [mayTouch, ['news', 'range'], schema.boolean],
       KeysPutBy: [keysPutBy, ['ops']],
-      NewsOf: [newsOf, ['cmd', 'before', 'after'], schema.record({
-        isKnown: schema.boolean,
-        before: schema.any,
-        after: schema.any,
-        written: schema.any
-      }) as Schema<{
-        readonly isKnown: boolean;
-        readonly before: Plain;
-        readonly after: Plain;
-        readonly written: Plain
-      }>],
+      NewsOf: [newsOf, ['cmd', 'before', 'after'], schema.union(
+        schema.record({
+          isKnown: schema.boolean,
+          before: schema.subset(schema.oneOf()),
+          after: schema.subset(schema.oneOf()),
+          written: schema.any
+        }),
+        schema.record({ isKnown: schema.boolean, before: schema.any, after: schema.any, written: schema.any })
+      ) as Schema<{
+          readonly isKnown: boolean;
+          readonly before: ReadonlySet<never>;
+          readonly after: ReadonlySet<never>;
+          readonly written: Plain
+        }
+        | {
+          readonly isKnown: boolean;
+          readonly before: Plain;
+          readonly after: Plain;
+          readonly written: Plain
+        }>],
       WithSweep: [withSweep, ['sweeps', 'news', 'before', 'after']],
       Recent: [recent, ['sweeps', 'xsm']],
       MaxScan: [maxScan, [], schema.integer],
@@ -3729,13 +3738,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Touched: [touched, ['watchers', 'news', 'xsm']],
       MaxWatchLag: [maxWatchLag, ['history'], schema.integer],
       Lagging: [lagging, ['watchers', 'xsm']],
-      RangeOf: [rangeOf, ['cmd'], schema.record({ key: schema.any, end: schema.any }) as Schema<{
-        readonly key: Plain;
-        readonly end: Plain
-      }>],
-      IsQuiet: [isQuiet, ['cmd', 'quiet'], schema.boolean],
-      WithQuiet: [withQuiet, ['quiet', 'requests', 'xsm']],
-      StillQuiet: [stillQuiet, ['quiet', 'news', 'xsm']],
+      LatestSpans: [latestSpans, ['spans', 'offset']],
+      WithSpan: [withSpan, ['spans', 'news', 'revision', 'last']],
+      FirstInDoubt: [firstInDoubt, ['start', 'spans', 'n', 'range']],
+      CaughtUp: [caughtUp, ['cmd', 'spans', 'xsm']],
       RequestsOf: [requestsOf, ['watchers', 'clients', 'revision']],
       StoreFull: [storeFull, [], schema.string],
       NotUpgraded: [notUpgraded, [], schema.string],
@@ -4130,12 +4136,12 @@ const line$ = {
   RestoredStateMachine: 15, RestoredSnapshot: 20, Acknowledged: 31, AfterSending: 36, PartsSoFar: 45, StoreOf: 50, WithRowsOf: 52, WithPart: 60, IsCoherent: 68,
   LevelCommand: 20, LevelOf: 22, HasFoundingLevel: 25, LevelsIn: 28, AnnouncedLevel: 30, CommonLevel: 34,
   WithPast: 17, RevisionsIn: 21, Unindexed: 28, Indexed: 31, MaxPinned: 43, MaxUnused: 46, WithinLimits: 49, NewPin: 56, IsPage: 62, AfterPages: 66, Aged: 75,
-  IsSwept: 10, NewsSince: 17, MayTouch: 22, KeysPutBy: 28, NewsOf: 34, WithSweep: 41, Recent: 48,
-  MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, RangeOf: 80, IsQuiet: 82, WithQuiet: 85, StillQuiet: 91, RequestsOf: 95,
+  IsSwept: 10, NewsSince: 17, MayTouch: 22, KeysPutBy: 28, NewsOf: 34, WithSweep: 43, Recent: 50,
+  MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, LatestSpans: 82, WithSpan: 86, FirstInDoubt: 94, CaughtUp: 99, RequestsOf: 103,
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
   PerServer: 17, InitialPersistentLogs: 68, InitialConfigurations: 69, InitialIncarnations: 70, InitialLevels: 71, KeySet: 80, ModelRequest: 84, Keyed: 97, AsGuest: 102, Sent: 107, Received: 109, Persisted: 112, ModelFitting: 121, ModelPart: 124, ModelListing: 132, ModelRank: 139, ModelKeyAt: 142, DivergedLogs: 149, FoundedLogs: 160, LogsAfterLoss: 165, LogsAfterGrowth: 175,
-  isLearner: 81, network: 86, requests: 90, debug: 95, StopIfCrashed: 97, Send: 100, SendToPeer: 106, Release: 125, ReleaseClients: 132, UpdateTerm: 141, AcceptLeader: 161, StepDown: 170, CheckQuorum: 178, SeekSuccessor: 190, Nominate: 199, OnTimeoutNow: 211, AwaitEligible: 213, serverRequestVoteLoop: 237, requestVoteLoop: 277, OnRequestVoteRequest: 293, RecordLearnerVote: 305, OnRequestVoteResponse: 312, OnPreVoteRequest: 326, OnPreVoteResponse: 335, AppendFirstEntry: 344, serverBecomeLeaderLoop: 364, AppendCommand: 389, Replicate: 406, serverAppendEntriesLoop: 447, appendEntriesLoop: 458, OnAppendEntriesRequest: 483, OnAppendEntriesResponse: 520, SetApplied: 554, serverAdvanceCommitIndexLoop: 565, applyLoop: 584, ApplyCommitted: 611, AppendAtLevel: 625, StartObserving: 634, Advance: 642, Observe: 657, AwaitTurn: 676, OnWatch: 683, AnswerWatcher: 702, ServeWatchers: 717, ServeBacklog: 724, OnClientRequest: 747, Redirect: 785, Settle: 798, clientLoop: 823, sendRequest: 828, receiveResponse: 848, serverExpireLeasesLoop: 892, serverTakeSnapshotLoop: 939, Restore: 963, OnInstallSnapshotRequest: 972, OnInstallSnapshotResponse: 993, AwaitNoPendingChange: 1010, AppendMembers: 1016, AppendLevel: 1027, ReviewLevel: 1034, serverReconfigureLoop: 1055, TrackLearner: 1119, RecordOrigin: 1133, RecordCluster: 1141, RecordOldCandidate: 1144, OnJoinResponse: 1150, SendJoin: 1157, Trust: 1170, ContinueAlone: 1174, restore: 1187, serverJoinLoop: 1200, OnLeaderRequest: 1248, OnFollowerResponse: 1262, OnPeerMessage: 1275, serverLoop: 1320, askLoop: 1348, answerLoop: 1361, serverCrash: 1469, detectCrash: 1470, server: 1475, serverRequestVote: 1489, serverAppendEntries: 1500, serverAdvanceCommitIndex: 1510, serverBecomeLeader: 1517, serverReconfigure: 1527, serverJoin: 1534, serverTakeSnapshot: 1543, serverExpireLeases: 1550, crasher: 1555, operator: 1558, client: 1562, guest: 1568,
+  isLearner: 81, network: 86, requests: 90, debug: 95, StopIfCrashed: 97, Send: 100, SendToPeer: 106, Release: 125, ReleaseClients: 132, UpdateTerm: 141, AcceptLeader: 161, StepDown: 170, CheckQuorum: 178, SeekSuccessor: 190, Nominate: 199, OnTimeoutNow: 211, AwaitEligible: 213, serverRequestVoteLoop: 237, requestVoteLoop: 277, OnRequestVoteRequest: 293, RecordLearnerVote: 305, OnRequestVoteResponse: 312, OnPreVoteRequest: 326, OnPreVoteResponse: 335, AppendFirstEntry: 344, serverBecomeLeaderLoop: 364, AppendCommand: 389, Replicate: 406, serverAppendEntriesLoop: 447, appendEntriesLoop: 458, OnAppendEntriesRequest: 483, OnAppendEntriesResponse: 520, SetApplied: 554, serverAdvanceCommitIndexLoop: 565, applyLoop: 584, ApplyCommitted: 611, AppendAtLevel: 625, StartObserving: 634, Advance: 642, Observe: 655, AwaitTurn: 674, OnWatch: 681, AnswerWatcher: 700, ServeWatchers: 714, ServeBacklog: 721, OnClientRequest: 744, Redirect: 782, Settle: 795, clientLoop: 820, sendRequest: 825, receiveResponse: 845, serverExpireLeasesLoop: 889, serverTakeSnapshotLoop: 936, Restore: 960, OnInstallSnapshotRequest: 969, OnInstallSnapshotResponse: 990, AwaitNoPendingChange: 1007, AppendMembers: 1013, AppendLevel: 1024, ReviewLevel: 1031, serverReconfigureLoop: 1052, TrackLearner: 1116, RecordOrigin: 1130, RecordCluster: 1138, RecordOldCandidate: 1141, OnJoinResponse: 1147, SendJoin: 1154, Trust: 1167, ContinueAlone: 1171, restore: 1184, serverJoinLoop: 1197, OnLeaderRequest: 1245, OnFollowerResponse: 1259, OnPeerMessage: 1272, serverLoop: 1317, askLoop: 1345, answerLoop: 1358, serverCrash: 1466, detectCrash: 1467, server: 1472, serverRequestVote: 1486, serverAppendEntries: 1497, serverAdvanceCommitIndex: 1507, serverBecomeLeader: 1514, serverReconfigure: 1524, serverJoin: 1531, serverTakeSnapshot: 1540, serverExpireLeases: 1547, crasher: 1552, operator: 1555, client: 1559, guest: 1565,
   RevisionsOf: 122, ValueOf: 177,
 };
 
@@ -4522,10 +4528,11 @@ const record$95bb = (kind: Value, revision: Value, changes: Value): Value => mak
   shape$117e,
   [changes, kind, revision]
 );
-const shape$5884 = recordShape(['end', 'key']);
-const record$7ffd = (key: Value, end: Value): Value => makeRecord(shape$5884, [end, key]);
-const shape$27ba = recordShape(['from', 'size']);
-const record$ed70 = (from_: Value, size: Value): Value => makeRecord(shape$27ba, [from_, size]);
+const shape$0f6c = recordShape(['last', 'news', 'offset', 'revision', 'size']);
+const record$dfc6 = (revision: Value, last: Value, news: Value, offset: Value, size: Value): Value => makeRecord(
+  shape$0f6c,
+  [last, news, offset, revision, size]
+);
 const shape$1280 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
 const record$59f2 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
   shape$1280,
@@ -10524,23 +10531,38 @@ export function keysPutBy(iface: ArchetypeInterface, ops: Value): Value {
 
 /**
  * NewsOf, RaftSweeps.tla
- * The news of one command, without the history.
+ * The news of one command. They need no history, unless that has all its changes, and these are few.
  */
 export function newsOf(iface: ArchetypeInterface, cmd: Value, before: Value, after: Value): Value {
-  return record$c66a(
-    /* isKnown: */ memberOf(
-      fieldOf(cmd, 'type', $NewsOf_1),
-      makeSet([batch(iface), expire(iface), put(iface), compareAndSet(iface), delete_(iface)], $NewsOf_2),
-      $NewsOf_3
-    ),
-    /* before: */ domain(fieldOf(before, 'data', $NewsOf_4), $NewsOf_5),
-    /* after: */ domain(fieldOf(after, 'data', $NewsOf_6), $NewsOf_7),
-    /* written: */ equals(fieldOf(cmd, 'type', $NewsOf_12), batch(iface), $NewsOf_13)
-      ? keysPutBy(iface, fieldOf(cmd, 'ops', $NewsOf_14))
-      : equals(fieldOf(cmd, 'type', $NewsOf_10), expire(iface), $NewsOf_11)
-        ? emptySet
-        : makeSet([fieldOf(cmd, 'key', $NewsOf_8)], $NewsOf_9)
-  );
+  return greaterOrEqual(
+    add(fieldOf(before, 'revision', $NewsOf_1), 1, $NewsOf_2),
+    fieldOf(fieldOf(after, 'history', $NewsOf_3), 'oldest', $NewsOf_4),
+    $NewsOf_5
+  ) &&
+    lessOrEqual(
+      subtract(
+        fieldOf(fieldOf(after, 'history', $NewsOf_6), 'next', $NewsOf_7),
+        fieldOf(fieldOf(before, 'history', $NewsOf_8), 'next', $NewsOf_9),
+        $NewsOf_10
+      ),
+      stride(iface),
+      $NewsOf_11
+    )
+    ? newsSince(iface, fieldOf(before, 'revision', $NewsOf_12), after)
+    : record$c66a(
+      /* isKnown: */ memberOf(
+        fieldOf(cmd, 'type', $NewsOf_13),
+        makeSet([batch(iface), expire(iface), put(iface), compareAndSet(iface), delete_(iface)], $NewsOf_14),
+        $NewsOf_15
+      ),
+      /* before: */ domain(fieldOf(before, 'data', $NewsOf_16), $NewsOf_17),
+      /* after: */ domain(fieldOf(after, 'data', $NewsOf_18), $NewsOf_19),
+      /* written: */ equals(fieldOf(cmd, 'type', $NewsOf_24), batch(iface), $NewsOf_25)
+        ? keysPutBy(iface, fieldOf(cmd, 'ops', $NewsOf_26))
+        : equals(fieldOf(cmd, 'type', $NewsOf_22), expire(iface), $NewsOf_23)
+          ? emptySet
+          : makeSet([fieldOf(cmd, 'key', $NewsOf_20)], $NewsOf_21)
+    );
 }
 
 /**
@@ -10891,70 +10913,115 @@ export function lagging(iface: ArchetypeInterface, watchers: Value, xsm: Value):
   );
 }
 
-/** RangeOf, RaftWatches.tla */
-export function rangeOf(_iface: ArchetypeInterface, cmd: Value): Value {
-  return record$7ffd(/* key: */ fieldOf(cmd, 'key', $RangeOf_1), /* end: */ fieldOf(cmd, 'end', $RangeOf_2));
-}
-
-/** IsQuiet, RaftWatches.tla */
-export function isQuiet(iface: ArchetypeInterface, cmd: Value, quiet: Value): boolean {
-  return inDomain(rangeOf(iface, cmd), quiet, $IsQuiet_1, $IsQuiet_2) &&
-    lessOrEqual(
-      fieldOf(applyFunction(quiet, rangeOf(iface, cmd), $IsQuiet_3), 'from', $IsQuiet_4),
-      fieldOf(cmd, 'start', $IsQuiet_5),
-      $IsQuiet_6
-    );
-}
-
-/** WithQuiet, RaftWatches.tla */
-export function withQuiet(iface: ArchetypeInterface, quiet: Value, requests: Value, xsm: Value): Value {
-  let next_quiet = quiet;
-  let next_requests = requests;
+/** LatestSpans, RaftWatches.tla */
+export function latestSpans(_iface: ArchetypeInterface, spans: Value, offset: Value): Value {
+  let next_spans = spans;
   for (;;) {
-    const quiet = next_quiet;
-    const requests = next_requests;
-    if (equals(requests, emptyTuple, $WithQuiet_1) ||
-      greaterThan(cardinality(domain(quiet, $WithQuiet_2), $WithQuiet_3), maxSessions(iface), $WithQuiet_4)) {
-      return quiet;
+    const spans = next_spans;
+    if (equals(spans, emptyTuple, $LatestSpans_1) ||
+      greaterOrEqual(fieldOf(head(spans, $LatestSpans_2), 'offset', $LatestSpans_3), offset, $LatestSpans_4)) {
+      return spans;
     }
-    const cmd = fieldOf(head(requests, $WithQuiet_12), 'mcmd', $WithQuiet_13);
-    const from_ = isQuiet(iface, cmd, quiet)
-      ? fieldOf(applyFunction(quiet, rangeOf(iface, cmd), $WithQuiet_9), 'from', $WithQuiet_10)
-      : fieldOf(cmd, 'start', $WithQuiet_11);
-    next_quiet = mergeWithPair(
-      rangeOf(iface, cmd),
-      record$ed70(
-        /* from: */ from_,
-        /* size: */ fieldOf(fieldOf(xsm, 'history', $WithQuiet_5), 'size', $WithQuiet_6)
-      ),
-      quiet,
-      $WithQuiet_7
-    );
-    next_requests = tail(requests, $WithQuiet_8);
+    next_spans = tail(spans, $LatestSpans_5);
     continue;
   }
 }
 
-/** StillQuiet, RaftWatches.tla */
-export function stillQuiet(iface: ArchetypeInterface, quiet: Value, news: Value, xsm: Value): Value {
-  return withoutKeys(
-    iface,
-    quiet,
-    setFilter(
-      domain(quiet, $StillQuiet_1),
-      (r) => mayTouch(iface, news, r) ||
-        greaterThan(
-          subtract(
-            fieldOf(fieldOf(xsm, 'history', $StillQuiet_2), 'size', $StillQuiet_3),
-            fieldOf(applyFunction(quiet, r, $StillQuiet_4), 'size', $StillQuiet_5),
-            $StillQuiet_6
-          ),
-          maxUnused(iface),
-          $StillQuiet_7
-        ),
-      $StillQuiet_8
+/**
+ * WithSpan, RaftWatches.tla
+ * News with the keys before a sweep would keep all deleted pairs alive.
+ */
+export function withSpan(iface: ArchetypeInterface, spans: Value, news: Value, revision: Value, last: Value): Value {
+  const offset = lazy(
+    () => equals(spans, emptyTuple, $WithSpan_12)
+      ? 0
+      : fieldOf(applyFunction(spans, len(spans, $WithSpan_13), $WithSpan_14), 'size', $WithSpan_15)
+  );
+  const size = lazy(
+    () => add(
+      add(offset(), pairWeight(iface), $WithSpan_7),
+      sumOver(
+        iface,
+        inOrder(iface, fieldOf(news, 'written', $WithSpan_8)),
+        (key) => add(pairWeight(iface), len(key, $WithSpan_9), $WithSpan_10)
+      ),
+      $WithSpan_11
     )
   );
+  const span = lazy(
+    () => record$dfc6(
+      /* revision: */ revision,
+      /* last: */ last,
+      /* news: */ news,
+      /* offset: */ offset(),
+      /* size: */ size()
+    )
+  );
+  return equals(last, revision, $WithSpan_1) ||
+    notEquals(fieldOf(news, 'before', $WithSpan_2), emptySet, $WithSpan_3)
+    ? spans
+    : latestSpans$lazy(
+      iface,
+      append(spans, span(), $WithSpan_4),
+      lazy(() => subtract(size(), multiply(2, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
+    );
+}
+
+/** FirstInDoubt, RaftWatches.tla */
+export function firstInDoubt(iface: ArchetypeInterface, start: Value, spans: Value, n: Value, range: Value): Value {
+  let next_start = start;
+  let next_n = n;
+  for (;;) {
+    const start = next_start;
+    const n = next_n;
+    if (lessOrEqual(
+      start,
+      equals(n, len(spans, $FirstInDoubt_1), $FirstInDoubt_2)
+        ? start
+        : fieldOf(
+          applyFunction(spans, add(n, 1, $FirstInDoubt_3), $FirstInDoubt_4),
+          'revision',
+          $FirstInDoubt_5
+        ),
+      $FirstInDoubt_6
+    )) {
+      return start;
+    }
+    if (greaterThan(
+      start,
+      fieldOf(applyFunction(spans, add(n, 1, $FirstInDoubt_7), $FirstInDoubt_8), 'last', $FirstInDoubt_9),
+      $FirstInDoubt_10
+    )) {
+      next_start = start;
+      next_n = add(n, 1, $FirstInDoubt_11);
+      continue;
+    }
+    if (mayTouch(
+      iface,
+      fieldOf(applyFunction(spans, add(n, 1, $FirstInDoubt_12), $FirstInDoubt_13), 'news', $FirstInDoubt_14),
+      range
+    )) {
+      return start;
+    }
+    next_start = add(
+      fieldOf(applyFunction(spans, add(n, 1, $FirstInDoubt_15), $FirstInDoubt_16), 'last', $FirstInDoubt_17),
+      1,
+      $FirstInDoubt_18
+    );
+    next_n = add(n, 1, $FirstInDoubt_19);
+    continue;
+  }
+}
+
+/** CaughtUp, RaftWatches.tla */
+export function caughtUp(iface: ArchetypeInterface, cmd: Value, spans: Value, xsm: Value): Value {
+  return greaterOrEqual(
+    fieldOf(cmd, 'start', $CaughtUp_1),
+    fieldOf(fieldOf(xsm, 'history', $CaughtUp_2), 'oldest', $CaughtUp_3),
+    $CaughtUp_4
+  )
+    ? cmd
+    : except(cmd, 'start', (old) => firstInDoubt(iface, old, spans, 0, cmd), $CaughtUp_5);
 }
 
 /**
@@ -14489,6 +14556,20 @@ function mayTouch$lazy(iface: ArchetypeInterface, news: Value, range: () => Valu
       ));
 }
 
+/** LatestSpans, with arguments that are evaluated only when needed. */
+function latestSpans$lazy(_iface: ArchetypeInterface, spans: Value, offset: () => Value): Value {
+  let next_spans = spans;
+  for (;;) {
+    const spans = next_spans;
+    if (equals(spans, emptyTuple, $LatestSpans_1) ||
+      greaterOrEqual(fieldOf(head(spans, $LatestSpans_2), 'offset', $LatestSpans_3), offset(), $LatestSpans_4)) {
+      return spans;
+    }
+    next_spans = tail(spans, $LatestSpans_5);
+    continue;
+  }
+}
+
 /** ResultsResponse, with arguments that are evaluated only when needed. */
 function resultsResponse$lazy(
   iface: ArchetypeInterface,
@@ -14972,26 +15053,80 @@ function touched$lazy(iface: ArchetypeInterface, watchers: Value, news: () => Va
   );
 }
 
-/** StillQuiet, with arguments that are evaluated only when needed. */
-function stillQuiet$lazy(iface: ArchetypeInterface, quiet: Value, news: () => Value, xsm: () => Value): Value {
-  return withoutKeys(
-    iface,
-    quiet,
-    setFilter(
-      domain(quiet, $StillQuiet_1),
-      (r) => mayTouch(iface, news(), r) ||
-        greaterThan(
-          subtract(
-            fieldOf(fieldOf(xsm(), 'history', $StillQuiet_2), 'size', $StillQuiet_3),
-            fieldOf(applyFunction(quiet, r, $StillQuiet_4), 'size', $StillQuiet_5),
-            $StillQuiet_6
-          ),
-          maxUnused(iface),
-          $StillQuiet_7
-        ),
-      $StillQuiet_8
+/** WithSpan, with arguments that are evaluated only when needed. */
+function withSpan$lazy(
+  iface: ArchetypeInterface,
+  spans: Value,
+  news: () => Value,
+  revision: Value,
+  last: Value
+): Value {
+  const offset = lazy(
+    () => equals(spans, emptyTuple, $WithSpan_12)
+      ? 0
+      : fieldOf(applyFunction(spans, len(spans, $WithSpan_13), $WithSpan_14), 'size', $WithSpan_15)
+  );
+  const size = lazy(
+    () => add(
+      add(offset(), pairWeight(iface), $WithSpan_7),
+      sumOver(
+        iface,
+        inOrder(iface, fieldOf(news(), 'written', $WithSpan_8)),
+        (key) => add(pairWeight(iface), len(key, $WithSpan_9), $WithSpan_10)
+      ),
+      $WithSpan_11
     )
   );
+  const span = lazy(
+    () => record$dfc6(
+      /* revision: */ revision,
+      /* last: */ last,
+      /* news: */ news(),
+      /* offset: */ offset(),
+      /* size: */ size()
+    )
+  );
+  return equals(last, revision, $WithSpan_1) ||
+    notEquals(fieldOf(news(), 'before', $WithSpan_2), emptySet, $WithSpan_3)
+    ? spans
+    : latestSpans$lazy(
+      iface,
+      append(spans, span(), $WithSpan_4),
+      lazy(() => subtract(size(), multiply(2, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
+    );
+}
+
+/** NewsOf, with arguments that are evaluated only when needed. */
+function newsOf$lazy(iface: ArchetypeInterface, cmd: () => Value, before: Value, after: Value): Value {
+  return greaterOrEqual(
+    add(fieldOf(before, 'revision', $NewsOf_1), 1, $NewsOf_2),
+    fieldOf(fieldOf(after, 'history', $NewsOf_3), 'oldest', $NewsOf_4),
+    $NewsOf_5
+  ) &&
+    lessOrEqual(
+      subtract(
+        fieldOf(fieldOf(after, 'history', $NewsOf_6), 'next', $NewsOf_7),
+        fieldOf(fieldOf(before, 'history', $NewsOf_8), 'next', $NewsOf_9),
+        $NewsOf_10
+      ),
+      stride(iface),
+      $NewsOf_11
+    )
+    ? newsSince(iface, fieldOf(before, 'revision', $NewsOf_12), after)
+    : record$c66a(
+      /* isKnown: */ memberOf(
+        fieldOf(cmd(), 'type', $NewsOf_13),
+        makeSet([batch(iface), expire(iface), put(iface), compareAndSet(iface), delete_(iface)], $NewsOf_14),
+        $NewsOf_15
+      ),
+      /* before: */ domain(fieldOf(before, 'data', $NewsOf_16), $NewsOf_17),
+      /* after: */ domain(fieldOf(after, 'data', $NewsOf_18), $NewsOf_19),
+      /* written: */ equals(fieldOf(cmd(), 'type', $NewsOf_24), batch(iface), $NewsOf_25)
+        ? keysPutBy(iface, fieldOf(cmd(), 'ops', $NewsOf_26))
+        : equals(fieldOf(cmd(), 'type', $NewsOf_22), expire(iface), $NewsOf_23)
+          ? emptySet
+          : makeSet([fieldOf(cmd(), 'key', $NewsOf_20)], $NewsOf_21)
+    );
 }
 
 /** Unindexed, with arguments that are evaluated only when needed. */
@@ -19235,7 +19370,7 @@ class AServerFrame extends Frame {
   trail: Value = defaultInitValue;
   past: Value = defaultInitValue;
   sweeps: Value = defaultInitValue;
-  quiet: Value = defaultInitValue;
+  spans: Value = defaultInitValue;
   backlog: Value = defaultInitValue;
   beforeBacklog: Value = defaultInitValue;
   beforeDue: Value = defaultInitValue;
@@ -19261,7 +19396,7 @@ function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void 
   frame.trail = emptyLog(iface);
   frame.past = noPast(iface);
   frame.sweeps = emptyTuple;
-  frame.quiet = emptyTuple;
+  frame.spans = emptyTuple;
   frame.backlog = emptyTuple;
   frame.beforeBacklog = 0;
   frame.beforeDue = 0;
@@ -19290,7 +19425,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let trail = frame.trail;
   let past = frame.past;
   let sweeps = frame.sweeps;
-  let quiet = frame.quiet;
+  let spans = frame.spans;
   let backlog = frame.backlog;
   let beforeBacklog = frame.beforeBacklog;
   let beforeDue = frame.beforeDue;
@@ -19792,8 +19927,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 past = noPast(iface);
                 // sweeps := <<>>
                 sweeps = emptyTuple;
-                // quiet := <<>>
-                quiet = emptyTuple;
+                // spans := <<>>
+                spans = emptyTuple;
                 // transfers[srvId] := <<>>  (macro UpdateTerm)
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
                 // if (Debug) { print x; }  (macro debug)
@@ -21243,7 +21378,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       frame.trail = trail;
       frame.past = past;
       frame.sweeps = sweeps;
-      frame.quiet = quiet;
+      frame.spans = spans;
       frame.backlog = backlog;
       frame.beforeBacklog = beforeBacklog;
       frame.beforeDue = beforeDue;
@@ -21550,33 +21685,29 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             }
             // if (~isSwept \/ LastIndex(trail) < index)
             if (!isSwept_2 || lessThan(lastIndex(iface, trail), index, $Observe_8)) {
-              // if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, w...  (macro Advance)
-              if (notEquals(domain(watchers, $Advance_1), emptySet, $Advance_2) ||
-                notEquals(domain(quiet, $Advance_3), emptySet, $Advance_4)) {
-                // with (news = latest, woken = Touched(watchers, news, xsm))
+              // with (news = latest, woken = Touched(watchers, news, xsm))  (macro Advance)
+              {
                 const news = lazy(() => newsSince(iface, watched, xsm));
                 const woken = touched$lazy(iface, watchers, news, () => xsm);
                 // if (woken # {}) { Release(woken); }
-                if (notEquals(woken, emptySet, $Advance_5)) {
+                if (notEquals(woken, emptySet, $Advance_1)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
                   due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_1);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, woken);
                 }
-                // quiet := StillQuiet(quiet, news, xsm)  (macro Advance)
-                quiet = stillQuiet$lazy(iface, quiet, news, () => xsm);
+                // spans := WithSpan(spans, news, watched, xsm.revision)  (macro Advance)
+                spans = withSpan$lazy(iface, spans, news, watched, fieldOf(xsm, 'revision', $Advance_2));
               }
               // seen := <<index, xsm>>
               seen = makeTuple(committed, xsm);
               // watched := xsm.revision
-              watched = fieldOf(xsm, 'revision', $Advance_6);
-              // with (late = Lagging(watchers, xsm))
+              watched = fieldOf(xsm, 'revision', $Advance_3);
+              // with (late = Lagging(watchers, xsm)) { if (late # {}) { Release(late)...
               {
                 const late = lagging(iface, watchers, xsm);
-                // if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late,...
-                if (notEquals(late, emptySet, $Advance_7)) {
-                  // quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm)
-                  quiet = withQuiet(iface, quiet, requestsOf(iface, watchers, late, 0), xsm);
+                // if (late # {}) { Release(late); }
+                if (notEquals(late, emptySet, $Advance_4)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
                   due = concat(due, requestsOf(iface, watchers, late, watched), $Release_1);
                   // watchers := WithoutKeys(watchers, clients)
@@ -21588,7 +21719,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // sweeps := Recent(sweeps, xsm)
               sweeps = recent(iface, sweeps, xsm);
               // if (LastIndex(trail) <= index) { trail := EmptyLog; }
-              if (lessOrEqual(lastIndex(iface, trail), committed, $Advance_8)) {
+              if (lessOrEqual(lastIndex(iface, trail), committed, $Advance_5)) {
                 // trail := EmptyLog
                 trail = emptyLog(iface);
               }
@@ -21601,7 +21732,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               const watched_2 = watched;
               const found_2 = lazy(
                 () => isSweep
-                  ? newsOf(iface, fieldOf(entry(), 'cmd', $Observe_10), before(), after)
+                  ? newsOf$lazy(iface, lazy(() => fieldOf(entry(), 'cmd', $Observe_10)), before(), after)
                   : newsSince(iface, watched_2, after)
               );
               // if (isSweep) { sweeps := WithSweep(sweeps, found, before, after); }
@@ -21609,33 +21740,29 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // sweeps := WithSweep(sweeps, found, before, after)
                 sweeps = withSweep(iface, sweeps, found_2(), before(), after);
               }
-              // if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, w...  (macro Advance)
-              if (notEquals(domain(watchers, $Advance_1), emptySet, $Advance_2) ||
-                notEquals(domain(quiet, $Advance_3), emptySet, $Advance_4)) {
-                // with (news = latest, woken = Touched(watchers, news, xsm))
+              // with (news = latest, woken = Touched(watchers, news, xsm))  (macro Advance)
+              {
                 const news = lazy(() => found_2());
                 const woken = touched$lazy(iface, watchers, news, () => after);
                 // if (woken # {}) { Release(woken); }
-                if (notEquals(woken, emptySet, $Advance_5)) {
+                if (notEquals(woken, emptySet, $Advance_1)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
                   due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_1);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, woken);
                 }
-                // quiet := StillQuiet(quiet, news, xsm)  (macro Advance)
-                quiet = stillQuiet$lazy(iface, quiet, news, () => after);
+                // spans := WithSpan(spans, news, watched, xsm.revision)  (macro Advance)
+                spans = withSpan$lazy(iface, spans, news, watched, fieldOf(after, 'revision', $Advance_2));
               }
               // seen := <<index, xsm>>
               seen = makeTuple(index, after);
               // watched := xsm.revision
-              watched = fieldOf(after, 'revision', $Advance_6);
-              // with (late = Lagging(watchers, xsm))
+              watched = fieldOf(after, 'revision', $Advance_3);
+              // with (late = Lagging(watchers, xsm)) { if (late # {}) { Release(late)...
               {
                 const late = lagging(iface, watchers, after);
-                // if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late,...
-                if (notEquals(late, emptySet, $Advance_7)) {
-                  // quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm)
-                  quiet = withQuiet(iface, quiet, requestsOf(iface, watchers, late, 0), after);
+                // if (late # {}) { Release(late); }
+                if (notEquals(late, emptySet, $Advance_4)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
                   due = concat(due, requestsOf(iface, watchers, late, watched), $Release_1);
                   // watchers := WithoutKeys(watchers, clients)
@@ -21647,7 +21774,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // sweeps := Recent(sweeps, xsm)
               sweeps = recent(iface, sweeps, after);
               // if (LastIndex(trail) <= index) { trail := EmptyLog; }
-              if (lessOrEqual(lastIndex(iface, trail), index, $Advance_8)) {
+              if (lessOrEqual(lastIndex(iface, trail), index, $Advance_5)) {
                 // trail := EmptyLog
                 trail = emptyLog(iface);
               }
@@ -21657,30 +21784,13 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           default: {
             // await due # <<>>  (macro AnswerWatcher)
             if (!notEquals(due, emptyTuple, $AnswerWatcher_1)) return BLOCKED;
-            // with (request = Head(due), xsm = sm[srvId],
+            // with (request = Head(due), xsm = sm[srvId])
             const due_2 = due;
             const request = lazy(() => head(due_2, $AnswerWatcher_2));
             const xsm = iface.readAt(frame.sm, srvId);
             if (xsm === undefined) return BLOCKED;
-            const cmd = fieldOf(
-              quietUpTo$lazy(
-                iface,
-                request(),
-                lazy(() => isQuiet(iface, fieldOf(request(), 'mcmd', $AnswerWatcher_3), quiet) ? watched : -1)
-              ),
-              'mcmd',
-              $AnswerWatcher_4
-            );
-            const question = lazy(
-              () => makeTuple(
-                fieldOf(cmd, 'key', $AnswerWatcher_5),
-                fieldOf(cmd, 'end', $AnswerWatcher_6),
-                fieldOf(cmd, 'start', $AnswerWatcher_7),
-                fieldOf(cmd, 'value', $AnswerWatcher_8)
-              )
-            );
-            // if (IsFar(cmd, xsm)) { AwaitTurn(beforeDue, xsm); }
-            if (isFar(iface, cmd, xsm)) {
+            // if (IsFar(request.mcmd, xsm)) { AwaitTurn(beforeDue, xsm); }
+            if (isFar(iface, fieldOf(request(), 'mcmd', $AnswerWatcher_3), xsm)) {
               // await seen # <<>> => ~IsSwept(seen[2], xsm)  (macro AwaitTurn)
               if (!(!notEquals(seen, emptyTuple, $AwaitTurn_1) ||
                 !isSwept(iface, applyFunction(seen, 2, $AwaitTurn_2), xsm)))
@@ -21697,7 +21807,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // overtaken := 0
               beforeDue = 0;
             }
-            // with (result = IF shared # <<>> /\ shared[1] = question THEN shared[2...  (macro AnswerWatcher)
+            // with (cmd = CaughtUp(request.mcmd, spans, xsm), question = <<cmd.key,...  (macro AnswerWatcher)
+            const cmd = caughtUp(iface, fieldOf(request(), 'mcmd', $AnswerWatcher_4), spans, xsm);
+            const question = lazy(
+              () => makeTuple(
+                fieldOf(cmd, 'key', $AnswerWatcher_5),
+                fieldOf(cmd, 'end', $AnswerWatcher_6),
+                fieldOf(cmd, 'start', $AnswerWatcher_7),
+                fieldOf(cmd, 'value', $AnswerWatcher_8)
+              )
+            );
             const shared_2 = shared;
             const result = lazy(
               () => notEquals(shared_2, emptyTuple, $AnswerWatcher_9) &&
@@ -21745,7 +21864,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       frame.trail = trail;
       frame.past = past;
       frame.sweeps = sweeps;
-      frame.quiet = quiet;
+      frame.spans = spans;
       frame.beforeDue = beforeDue;
       return label$AServer_serverLoop;
     }
@@ -22712,7 +22831,7 @@ export const AServer: MPCalArchetype = {
     'trail',
     'past',
     'sweeps',
-    'quiet',
+    'spans',
     'backlog',
     'beforeBacklog',
     'beforeDue',
@@ -25610,20 +25729,32 @@ const $KeysPutBy_15 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 37, 'ops[n].ke
 const $KeysPutBy_16 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 36, '{ops[n].key}');
 const $KeysPutBy_17 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 9, '{CASE ops[n].op = "put" -> {ops[n].key} [] ops[n].op = "txn" -> KeysP...');
 const $KeysPutBy_18 = site('RaftSweeps.tla', line$.KeysPutBy + 1, 3, 'UNION {CASE ops[n].op = "put" -> {ops[n].key} [] ops[n].op = "txn" ->...');
-const $NewsOf_1 = site('RaftSweeps.tla', line$.NewsOf + 1, 16, 'cmd.type');
-const $NewsOf_2 = site('RaftSweeps.tla', line$.NewsOf + 1, 29, '{Batch, Expire, Put, CompareAndSet, Delete}');
-const $NewsOf_3 = site('RaftSweeps.tla', line$.NewsOf + 1, 16, 'cmd.type \\in {Batch, Expire, Put, CompareAndSet, Delete}');
-const $NewsOf_4 = site('RaftSweeps.tla', line$.NewsOf + 2, 22, 'before.data');
-const $NewsOf_5 = site('RaftSweeps.tla', line$.NewsOf + 2, 15, 'DOMAIN before.data');
-const $NewsOf_6 = site('RaftSweeps.tla', line$.NewsOf + 2, 52, 'after.data');
-const $NewsOf_7 = site('RaftSweeps.tla', line$.NewsOf + 2, 45, 'DOMAIN after.data');
-const $NewsOf_8 = site('RaftSweeps.tla', line$.NewsOf + 3, 100, 'cmd.key');
-const $NewsOf_9 = site('RaftSweeps.tla', line$.NewsOf + 3, 99, '{cmd.key}');
-const $NewsOf_10 = site('RaftSweeps.tla', line$.NewsOf + 3, 63, 'cmd.type');
-const $NewsOf_11 = site('RaftSweeps.tla', line$.NewsOf + 3, 63, 'cmd.type = Expire');
-const $NewsOf_12 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type');
-const $NewsOf_13 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type = Batch');
-const $NewsOf_14 = site('RaftSweeps.tla', line$.NewsOf + 3, 51, 'cmd.ops');
+const $NewsOf_1 = site('RaftSweeps.tla', line$.NewsOf + 1, 6, 'before.revision');
+const $NewsOf_2 = site('RaftSweeps.tla', line$.NewsOf + 1, 6, 'before.revision + 1');
+const $NewsOf_3 = site('RaftSweeps.tla', line$.NewsOf + 1, 29, 'after.history');
+const $NewsOf_4 = site('RaftSweeps.tla', line$.NewsOf + 1, 29, 'after.history.oldest');
+const $NewsOf_5 = site('RaftSweeps.tla', line$.NewsOf + 1, 6, 'before.revision + 1 >= after.history.oldest');
+const $NewsOf_6 = site('RaftSweeps.tla', line$.NewsOf + 1, 53, 'after.history');
+const $NewsOf_7 = site('RaftSweeps.tla', line$.NewsOf + 1, 53, 'after.history.next');
+const $NewsOf_8 = site('RaftSweeps.tla', line$.NewsOf + 1, 74, 'before.history');
+const $NewsOf_9 = site('RaftSweeps.tla', line$.NewsOf + 1, 74, 'before.history.next');
+const $NewsOf_10 = site('RaftSweeps.tla', line$.NewsOf + 1, 53, 'after.history.next - before.history.next');
+const $NewsOf_11 = site('RaftSweeps.tla', line$.NewsOf + 1, 53, 'after.history.next - before.history.next <= Stride');
+const $NewsOf_12 = site('RaftSweeps.tla', line$.NewsOf + 2, 18, 'before.revision');
+const $NewsOf_13 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type');
+const $NewsOf_14 = site('RaftSweeps.tla', line$.NewsOf + 3, 34, '{Batch, Expire, Put, CompareAndSet, Delete}');
+const $NewsOf_15 = site('RaftSweeps.tla', line$.NewsOf + 3, 21, 'cmd.type \\in {Batch, Expire, Put, CompareAndSet, Delete}');
+const $NewsOf_16 = site('RaftSweeps.tla', line$.NewsOf + 4, 27, 'before.data');
+const $NewsOf_17 = site('RaftSweeps.tla', line$.NewsOf + 4, 20, 'DOMAIN before.data');
+const $NewsOf_18 = site('RaftSweeps.tla', line$.NewsOf + 4, 57, 'after.data');
+const $NewsOf_19 = site('RaftSweeps.tla', line$.NewsOf + 4, 50, 'DOMAIN after.data');
+const $NewsOf_20 = site('RaftSweeps.tla', line$.NewsOf + 5, 105, 'cmd.key');
+const $NewsOf_21 = site('RaftSweeps.tla', line$.NewsOf + 5, 104, '{cmd.key}');
+const $NewsOf_22 = site('RaftSweeps.tla', line$.NewsOf + 5, 68, 'cmd.type');
+const $NewsOf_23 = site('RaftSweeps.tla', line$.NewsOf + 5, 68, 'cmd.type = Expire');
+const $NewsOf_24 = site('RaftSweeps.tla', line$.NewsOf + 5, 26, 'cmd.type');
+const $NewsOf_25 = site('RaftSweeps.tla', line$.NewsOf + 5, 26, 'cmd.type = Batch');
+const $NewsOf_26 = site('RaftSweeps.tla', line$.NewsOf + 5, 56, 'cmd.ops');
 const $WithSweep_1 = site('RaftSweeps.tla', line$.WithSweep + 3, 23, 'Len(kept)');
 const $WithSweep_2 = site('RaftSweeps.tla', line$.WithSweep + 3, 20, '1..Len(kept)');
 const $WithSweep_3 = site('RaftSweeps.tla', line$.WithSweep + 3, 38, 'kept[n]');
@@ -25768,35 +25899,50 @@ const $Lagging_17 = site('RaftWatches.tla', line$.Lagging + 2, 52, 'history.size
 const $Lagging_18 = site('RaftWatches.tla', line$.Lagging + 2, 89, 'history.first');
 const $Lagging_19 = site('RaftWatches.tla', line$.Lagging + 2, 104, 'history.next');
 const $Lagging_20 = site('RaftWatches.tla', line$.Lagging + 1, 18, 'xsm.history');
-const $RangeOf_1 = site('RaftWatches.tla', line$.RangeOf, 26, 'cmd.key');
-const $RangeOf_2 = site('RaftWatches.tla', line$.RangeOf, 43, 'cmd.end');
-const $IsQuiet_1 = site('RaftWatches.tla', line$.IsQuiet, 41, 'DOMAIN quiet');
-const $IsQuiet_2 = site('RaftWatches.tla', line$.IsQuiet, 24, 'RangeOf(cmd) \\in DOMAIN quiet');
-const $IsQuiet_3 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)]');
-const $IsQuiet_4 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)].from');
-const $IsQuiet_5 = site('RaftWatches.tla', line$.IsQuiet, 85, 'cmd.start');
-const $IsQuiet_6 = site('RaftWatches.tla', line$.IsQuiet, 57, 'quiet[RangeOf(cmd)].from <= cmd.start');
-const $WithQuiet_1 = site('RaftWatches.tla', line$.WithQuiet + 1, 6, 'requests = <<>>');
-const $WithQuiet_2 = site('RaftWatches.tla', line$.WithQuiet + 1, 37, 'DOMAIN quiet');
-const $WithQuiet_3 = site('RaftWatches.tla', line$.WithQuiet + 1, 25, 'Cardinality(DOMAIN quiet)');
-const $WithQuiet_4 = site('RaftWatches.tla', line$.WithQuiet + 1, 25, 'Cardinality(DOMAIN quiet) > MaxSessions');
-const $WithQuiet_5 = site('RaftWatches.tla', line$.WithQuiet + 4, 63, 'xsm.history');
-const $WithQuiet_6 = site('RaftWatches.tla', line$.WithQuiet + 4, 63, 'xsm.history.size');
-const $WithQuiet_7 = site('RaftWatches.tla', line$.WithQuiet + 4, 21, '(RangeOf(cmd) :> [from |-> from, size |-> xsm.history.size]) @@ quiet');
-const $WithQuiet_8 = site('RaftWatches.tla', line$.WithQuiet + 4, 92, 'Tail(requests)');
-const $WithQuiet_9 = site('RaftWatches.tla', line$.WithQuiet + 3, 48, 'quiet[RangeOf(cmd)]');
-const $WithQuiet_10 = site('RaftWatches.tla', line$.WithQuiet + 3, 48, 'quiet[RangeOf(cmd)].from');
-const $WithQuiet_11 = site('RaftWatches.tla', line$.WithQuiet + 3, 78, 'cmd.start');
-const $WithQuiet_12 = site('RaftWatches.tla', line$.WithQuiet + 2, 20, 'Head(requests)');
-const $WithQuiet_13 = site('RaftWatches.tla', line$.WithQuiet + 2, 20, 'Head(requests).mcmd');
-const $StillQuiet_1 = site('RaftWatches.tla', line$.StillQuiet + 1, 29, 'DOMAIN quiet');
-const $StillQuiet_2 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history');
-const $StillQuiet_3 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size');
-const $StillQuiet_4 = site('RaftWatches.tla', line$.StillQuiet + 1, 84, 'quiet[r]');
-const $StillQuiet_5 = site('RaftWatches.tla', line$.StillQuiet + 1, 84, 'quiet[r].size');
-const $StillQuiet_6 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size - quiet[r].size');
-const $StillQuiet_7 = site('RaftWatches.tla', line$.StillQuiet + 1, 65, 'xsm.history.size - quiet[r].size > MaxUnused');
-const $StillQuiet_8 = site('RaftWatches.tla', line$.StillQuiet + 1, 22, '{r \\in DOMAIN quiet : MayTouch(news, r) \\/ xsm.history.size - quiet[r...');
+const $LatestSpans_1 = site('RaftWatches.tla', line$.LatestSpans + 1, 6, 'spans = <<>>');
+const $LatestSpans_2 = site('RaftWatches.tla', line$.LatestSpans + 1, 22, 'Head(spans)');
+const $LatestSpans_3 = site('RaftWatches.tla', line$.LatestSpans + 1, 22, 'Head(spans).offset');
+const $LatestSpans_4 = site('RaftWatches.tla', line$.LatestSpans + 1, 22, 'Head(spans).offset >= offset');
+const $LatestSpans_5 = site('RaftWatches.tla', line$.LatestSpans + 1, 79, 'Tail(spans)');
+const $WithSpan_1 = site('RaftWatches.tla', line$.WithSpan + 4, 9, 'last = revision');
+const $WithSpan_2 = site('RaftWatches.tla', line$.WithSpan + 4, 28, 'news.before');
+const $WithSpan_3 = site('RaftWatches.tla', line$.WithSpan + 4, 28, 'news.before # {}');
+const $WithSpan_4 = site('RaftWatches.tla', line$.WithSpan + 4, 73, 'Append(spans, span)');
+const $WithSpan_5 = site('RaftWatches.tla', line$.WithSpan + 4, 101, '2 * MaxAnswer');
+const $WithSpan_6 = site('RaftWatches.tla', line$.WithSpan + 4, 94, 'size - 2 * MaxAnswer');
+const $WithSpan_7 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + PairWeight');
+const $WithSpan_8 = site('RaftWatches.tla', line$.WithSpan + 2, 55, 'news.written');
+const $WithSpan_9 = site('RaftWatches.tla', line$.WithSpan + 2, 96, 'Len(key)');
+const $WithSpan_10 = site('RaftWatches.tla', line$.WithSpan + 2, 83, 'PairWeight + Len(key)');
+const $WithSpan_11 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + PairWeight + SumOver(InOrder(news.written), LAMBDA key : Pai...');
+const $WithSpan_12 = site('RaftWatches.tla', line$.WithSpan + 1, 20, 'spans = <<>>');
+const $WithSpan_13 = site('RaftWatches.tla', line$.WithSpan + 1, 51, 'Len(spans)');
+const $WithSpan_14 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)]');
+const $WithSpan_15 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)].size');
+const $FirstInDoubt_1 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 23, 'Len(spans)');
+const $FirstInDoubt_2 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 19, 'n = Len(spans)');
+const $FirstInDoubt_3 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 56, 'n + 1');
+const $FirstInDoubt_4 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 50, 'spans[n + 1]');
+const $FirstInDoubt_5 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 50, 'spans[n + 1].revision');
+const $FirstInDoubt_6 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 6, 'start <= (IF n = Len(spans) THEN start ELSE spans[n + 1].revision)');
+const $FirstInDoubt_7 = site('RaftWatches.tla', line$.FirstInDoubt + 2, 25, 'n + 1');
+const $FirstInDoubt_8 = site('RaftWatches.tla', line$.FirstInDoubt + 2, 19, 'spans[n + 1]');
+const $FirstInDoubt_9 = site('RaftWatches.tla', line$.FirstInDoubt + 2, 19, 'spans[n + 1].last');
+const $FirstInDoubt_10 = site('RaftWatches.tla', line$.FirstInDoubt + 2, 11, 'start > spans[n + 1].last');
+const $FirstInDoubt_11 = site('RaftWatches.tla', line$.FirstInDoubt + 2, 69, 'n + 1');
+const $FirstInDoubt_12 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 26, 'n + 1');
+const $FirstInDoubt_13 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 20, 'spans[n + 1]');
+const $FirstInDoubt_14 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 20, 'spans[n + 1].news');
+const $FirstInDoubt_15 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 81, 'n + 1');
+const $FirstInDoubt_16 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 75, 'spans[n + 1]');
+const $FirstInDoubt_17 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 75, 'spans[n + 1].last');
+const $FirstInDoubt_18 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 75, 'spans[n + 1].last + 1');
+const $FirstInDoubt_19 = site('RaftWatches.tla', line$.FirstInDoubt + 3, 105, 'n + 1');
+const $CaughtUp_1 = site('RaftWatches.tla', line$.CaughtUp + 1, 6, 'cmd.start');
+const $CaughtUp_2 = site('RaftWatches.tla', line$.CaughtUp + 1, 19, 'xsm.history');
+const $CaughtUp_3 = site('RaftWatches.tla', line$.CaughtUp + 1, 19, 'xsm.history.oldest');
+const $CaughtUp_4 = site('RaftWatches.tla', line$.CaughtUp + 1, 6, 'cmd.start >= xsm.history.oldest');
+const $CaughtUp_5 = site('RaftWatches.tla', line$.CaughtUp + 1, 52, '[cmd EXCEPT !.start = FirstInDoubt(@, spans, 0, cmd)]');
 const $RequestsOf_1 = site('RaftWatches.tla', line$.RequestsOf + 1, 13, 'Cardinality(clients)');
 const $RequestsOf_2 = site('RaftWatches.tla', line$.RequestsOf + 1, 10, '1..Cardinality(clients)');
 const $RequestsOf_3 = site('RaftWatches.tla', line$.RequestsOf + 1, 48, 'watchers[KeyAt(clients, n)]');
@@ -27345,34 +27491,31 @@ const $Observe_8 = site('raftkvs.tla', line$.Observe + 6, 23, 'LastIndex(trail) 
 const $Observe_9 = site('raftkvs.tla', line$.Observe + 8, 62, 'index = committed');
 const $Observe_10 = site('raftkvs.tla', line$.Observe + 10, 51, 'entry.cmd');
 const $Observe_11 = site('raftkvs.tla', line$.Observe + 5, 37, 'srvId');
-const $Advance_1 = site('raftkvs.tla', line$.Advance + 1, 7, 'DOMAIN watchers');
-const $Advance_2 = site('raftkvs.tla', line$.Advance + 1, 7, 'DOMAIN watchers # {}');
-const $Advance_3 = site('raftkvs.tla', line$.Advance + 1, 31, 'DOMAIN quiet');
-const $Advance_4 = site('raftkvs.tla', line$.Advance + 1, 31, 'DOMAIN quiet # {}');
-const $Advance_5 = site('raftkvs.tla', line$.Advance + 2, 9, 'woken # {}');
-const $Advance_6 = site('raftkvs.tla', line$.Advance + 5, 39, 'xsm.revision');
-const $Advance_7 = site('raftkvs.tla', line$.Advance + 7, 9, 'late # {}');
-const $Advance_8 = site('raftkvs.tla', line$.Advance + 10, 7, 'LastIndex(trail) <= index');
+const $Advance_1 = site('raftkvs.tla', line$.Advance + 2, 9, 'woken # {}');
+const $Advance_2 = site('raftkvs.tla', line$.Advance + 3, 45, 'xsm.revision');
+const $Advance_3 = site('raftkvs.tla', line$.Advance + 5, 39, 'xsm.revision');
+const $Advance_4 = site('raftkvs.tla', line$.Advance + 6, 46, 'late # {}');
+const $Advance_5 = site('raftkvs.tla', line$.Advance + 8, 7, 'LastIndex(trail) <= index');
 const $AnswerWatcher_1 = site('raftkvs.tla', line$.AnswerWatcher + 1, 9, 'due # <<>>');
 const $AnswerWatcher_2 = site('raftkvs.tla', line$.AnswerWatcher + 2, 19, 'Head(due)');
-const $AnswerWatcher_3 = site('raftkvs.tla', line$.AnswerWatcher + 3, 45, 'request.mcmd');
-const $AnswerWatcher_4 = site('raftkvs.tla', line$.AnswerWatcher + 3, 15, 'QuietUpTo(request, IF IsQuiet(request.mcmd, quiet) THEN watched ELSE ...');
-const $AnswerWatcher_5 = site('raftkvs.tla', line$.AnswerWatcher + 4, 22, 'cmd.key');
-const $AnswerWatcher_6 = site('raftkvs.tla', line$.AnswerWatcher + 4, 31, 'cmd.end');
-const $AnswerWatcher_7 = site('raftkvs.tla', line$.AnswerWatcher + 4, 40, 'cmd.start');
-const $AnswerWatcher_8 = site('raftkvs.tla', line$.AnswerWatcher + 4, 51, 'cmd.value');
-const $AnswerWatcher_9 = site('raftkvs.tla', line$.AnswerWatcher + 6, 23, 'shared # <<>>');
-const $AnswerWatcher_10 = site('raftkvs.tla', line$.AnswerWatcher + 6, 40, 'shared[1]');
-const $AnswerWatcher_11 = site('raftkvs.tla', line$.AnswerWatcher + 6, 40, 'shared[1] = question');
-const $AnswerWatcher_12 = site('raftkvs.tla', line$.AnswerWatcher + 6, 66, 'shared[2]');
-const $AnswerWatcher_13 = site('raftkvs.tla', line$.AnswerWatcher + 7, 11, 'request.msource');
-const $AnswerWatcher_14 = site('raftkvs.tla', line$.AnswerWatcher + 7, 71, 'request.msource');
-const $AnswerWatcher_15 = site('raftkvs.tla', line$.AnswerWatcher + 8, 14, 'Tail(due)');
-const $AnswerWatcher_16 = site('raftkvs.tla', line$.AnswerWatcher + 9, 20, 'due # <<>>');
-const $AnswerWatcher_17 = site('raftkvs.tla', line$.AnswerWatcher + 9, 34, 'result.revision');
-const $AnswerWatcher_18 = site('raftkvs.tla', line$.AnswerWatcher + 9, 53, 'cmd.start');
-const $AnswerWatcher_19 = site('raftkvs.tla', line$.AnswerWatcher + 9, 34, 'result.revision >= cmd.start');
-const $AnswerWatcher_20 = site('raftkvs.tla', line$.AnswerWatcher + 10, 11, 'due = <<>>');
+const $AnswerWatcher_3 = site('raftkvs.tla', line$.AnswerWatcher + 3, 15, 'request.mcmd');
+const $AnswerWatcher_4 = site('raftkvs.tla', line$.AnswerWatcher + 4, 26, 'request.mcmd');
+const $AnswerWatcher_5 = site('raftkvs.tla', line$.AnswerWatcher + 4, 66, 'cmd.key');
+const $AnswerWatcher_6 = site('raftkvs.tla', line$.AnswerWatcher + 4, 75, 'cmd.end');
+const $AnswerWatcher_7 = site('raftkvs.tla', line$.AnswerWatcher + 4, 84, 'cmd.start');
+const $AnswerWatcher_8 = site('raftkvs.tla', line$.AnswerWatcher + 4, 95, 'cmd.value');
+const $AnswerWatcher_9 = site('raftkvs.tla', line$.AnswerWatcher + 5, 23, 'shared # <<>>');
+const $AnswerWatcher_10 = site('raftkvs.tla', line$.AnswerWatcher + 5, 40, 'shared[1]');
+const $AnswerWatcher_11 = site('raftkvs.tla', line$.AnswerWatcher + 5, 40, 'shared[1] = question');
+const $AnswerWatcher_12 = site('raftkvs.tla', line$.AnswerWatcher + 5, 66, 'shared[2]');
+const $AnswerWatcher_13 = site('raftkvs.tla', line$.AnswerWatcher + 6, 11, 'request.msource');
+const $AnswerWatcher_14 = site('raftkvs.tla', line$.AnswerWatcher + 6, 71, 'request.msource');
+const $AnswerWatcher_15 = site('raftkvs.tla', line$.AnswerWatcher + 7, 14, 'Tail(due)');
+const $AnswerWatcher_16 = site('raftkvs.tla', line$.AnswerWatcher + 8, 20, 'due # <<>>');
+const $AnswerWatcher_17 = site('raftkvs.tla', line$.AnswerWatcher + 8, 34, 'result.revision');
+const $AnswerWatcher_18 = site('raftkvs.tla', line$.AnswerWatcher + 8, 53, 'cmd.start');
+const $AnswerWatcher_19 = site('raftkvs.tla', line$.AnswerWatcher + 8, 34, 'result.revision >= cmd.start');
+const $AnswerWatcher_20 = site('raftkvs.tla', line$.AnswerWatcher + 9, 11, 'due = <<>>');
 const $AwaitTurn_1 = site('raftkvs.tla', line$.AwaitTurn + 1, 9, 'seen # <<>>');
 const $AwaitTurn_2 = site('raftkvs.tla', line$.AwaitTurn + 1, 33, 'seen[2]');
 const $AwaitTurn_3 = site('raftkvs.tla', line$.AwaitTurn + 2, 42, 'arrived = 0');

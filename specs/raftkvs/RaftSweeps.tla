@@ -30,11 +30,13 @@ KeysPutBy(ops) ==
            [] ops[n].op = "txn" -> KeysPutBy(ops[n].success \o ops[n].failure)
            [] OTHER -> {} : n \in 1..Len(ops)}
 
-\* The news of one command, without the history.
+\* The news of one command. They need no history, unless that has all its changes, and these are few.
 NewsOf(cmd, before, after) ==
-  [isKnown |-> cmd.type \in {Batch, Expire, Put, CompareAndSet, Delete},
-   before |-> DOMAIN before.data, after |-> DOMAIN after.data,
-   written |-> CASE cmd.type = Batch -> KeysPutBy(cmd.ops) [] cmd.type = Expire -> {} [] OTHER -> {cmd.key}]
+  IF before.revision + 1 >= after.history.oldest /\ after.history.next - before.history.next <= Stride
+  THEN NewsSince(before.revision, after)
+  ELSE [isKnown |-> cmd.type \in {Batch, Expire, Put, CompareAndSet, Delete},
+        before |-> DOMAIN before.data, after |-> DOMAIN after.data,
+        written |-> CASE cmd.type = Batch -> KeysPutBy(cmd.ops) [] cmd.type = Expire -> {} [] OTHER -> {cmd.key}]
 
 \* A sweep has the `history` and the `revision` before it, its `last` revision, and its `news`. It is kept until other
 \* entries than sweeps have filled the history again, at the size `until`.

@@ -74,22 +74,30 @@ Lagging(watchers, xsm) ==
       stale   == IF recent = history.first THEN history.oldest - 1 ELSE history.changes[recent - 1].revision
   IN {c \in DOMAIN watchers : watchers[c].mcmd.start <= stale}
 
-(* Large writes may fill the whole history before such a client has asked again. So the leader goes on observing its
-   range. `quiet` maps ranges to the revision `from` which they have no changes, and the history's size then. *)
+(* Large values may fill the whole history between two requests of a client. So a leader keeps the keys of its latest
+   news for longer. A span has the `news` after one `revision` up to the `last`. The spans weigh `offset` before it, and
+   `size` with it. *)
 
-RangeOf(cmd) == [key |-> cmd.key, end |-> cmd.end]
+RECURSIVE LatestSpans(_, _)
+LatestSpans(spans, offset) ==
+  IF spans = <<>> \/ Head(spans).offset >= offset THEN spans ELSE LatestSpans(Tail(spans), offset)
 
-IsQuiet(cmd, quiet) == RangeOf(cmd) \in DOMAIN quiet /\ quiet[RangeOf(cmd)].from <= cmd.start
+\* News with the keys before a sweep would keep all deleted pairs alive.
+WithSpan(spans, news, revision, last) ==
+  LET offset == IF spans = <<>> THEN 0 ELSE spans[Len(spans)].size
+      size   == offset + PairWeight + SumOver(InOrder(news.written), LAMBDA key : PairWeight + Len(key))
+      span   == [revision |-> revision, last |-> last, news |-> news, offset |-> offset, size |-> size]
+  IN IF last = revision \/ news.before # {} THEN spans ELSE LatestSpans(Append(spans, span), size - 2 * MaxAnswer)
 
-RECURSIVE WithQuiet(_, _, _)
-WithQuiet(quiet, requests, xsm) ==
-  IF requests = <<>> \/ Cardinality(DOMAIN quiet) > MaxSessions THEN quiet
-  ELSE LET cmd  == Head(requests).mcmd
-           from == IF IsQuiet(cmd, quiet) THEN quiet[RangeOf(cmd)].from ELSE cmd.start
-       IN WithQuiet((RangeOf(cmd) :> [from |-> from, size |-> xsm.history.size]) @@ quiet, Tail(requests), xsm)
+\* The first revision from `start` on in which the range may have changed, by the spans after number n.
+RECURSIVE FirstInDoubt(_, _, _, _)
+FirstInDoubt(start, spans, n, range) ==
+  IF start <= (IF n = Len(spans) THEN start ELSE spans[n + 1].revision) THEN start
+  ELSE IF start > spans[n + 1].last THEN FirstInDoubt(start, spans, n + 1, range)
+  ELSE IF MayTouch(spans[n + 1].news, range) THEN start ELSE FirstInDoubt(spans[n + 1].last + 1, spans, n + 1, range)
 
-StillQuiet(quiet, news, xsm) ==
-  WithoutKeys(quiet, {r \in DOMAIN quiet : MayTouch(news, r) \/ xsm.history.size - quiet[r].size > MaxUnused})
+CaughtUp(cmd, spans, xsm) ==
+  IF cmd.start >= xsm.history.oldest THEN cmd ELSE [cmd EXCEPT !.start = FirstInDoubt(@, spans, 0, cmd)]
 
 \* The requests of some clients, whose ranges have no changes up to a revision.
 RequestsOf(watchers, clients, revision) ==

@@ -134,7 +134,7 @@ macro ReleaseClients() {
   Release(DOMAIN watchers);
   owed := owed \o Unanswered(log[srvId], commitIndex[srvId], currentTerm[srvId]);
   reads := <<>>;  asked := <<>>;  backlog := <<>>;
-  seen := <<>>;  trail := EmptyLog;  past := NoPast;  sweeps := <<>>;  quiet := <<>>;
+  seen := <<>>;  trail := EmptyLog;  past := NoPast;  sweeps := <<>>;  spans := <<>>;
 }
 
 \* Figure 2, all servers: a server that sees a later term adopts it and becomes a follower (section 5.1).
@@ -640,14 +640,12 @@ macro StartObserving(xsm) {
 
 \* Moves on to the state xsm after the entry at `index`, and releases the watchers that have something to hear.
 macro Advance(index, xsm, latest) {
-  if (DOMAIN watchers # {} \/ DOMAIN quiet # {}) with (news = latest, woken = Touched(watchers, news, xsm)) {
+  with (news = latest, woken = Touched(watchers, news, xsm)) {
     if (woken # {}) { Release(woken); };
-    quiet := StillQuiet(quiet, news, xsm);
+    spans := WithSpan(spans, news, watched, xsm.revision);
   };
   seen := <<index, xsm>>;  watched := xsm.revision;
-  with (late = Lagging(watchers, xsm)) {
-    if (late # {}) { quiet := WithQuiet(quiet, RequestsOf(watchers, late, 0), xsm);  Release(late); };
-  };
+  with (late = Lagging(watchers, xsm)) { if (late # {}) { Release(late); }; };
   past := Aged(past, xsm);  sweeps := Recent(sweeps, xsm);
   if (LastIndex(trail) <= index) { trail := EmptyLog; };
 }
@@ -701,11 +699,10 @@ macro OnWatch(xsm) {
 \* Watchers in a row that ask the same share one result.
 macro AnswerWatcher() {
   await due # <<>>;
-  with (request = Head(due), xsm = sm[srvId],
-        cmd = QuietUpTo(request, IF IsQuiet(request.mcmd, quiet) THEN watched ELSE -1).mcmd,
-        question = <<cmd.key, cmd.end, cmd.start, cmd.value>>) {
-    if (IsFar(cmd, xsm)) { AwaitTurn(beforeDue, xsm); };
-    with (result = IF shared # <<>> /\ shared[1] = question THEN shared[2] ELSE ResultAcross(sweeps, cmd, xsm)) {
+  with (request = Head(due), xsm = sm[srvId]) {
+    if (IsFar(request.mcmd, xsm)) { AwaitTurn(beforeDue, xsm); };
+    with (cmd = CaughtUp(request.mcmd, spans, xsm), question = <<cmd.key, cmd.end, cmd.start, cmd.value>>,
+          result = IF shared # <<>> /\ shared[1] = question THEN shared[2] ELSE ResultAcross(sweeps, cmd, xsm)) {
       net[request.msource] := ResultsResponse(cmd, <<result>>, srvId, request.msource);
       due := Tail(due);
       shared := IF due # <<>> /\ result.revision >= cmd.start THEN <<question, result>> ELSE <<>>;
@@ -1310,7 +1307,7 @@ variables
   shared = <<>>,             \* <<the last question of those, its result>>
   seen = <<>>,               \* <<an index, the state machine at that index>>, whose revision is `watched`
   trail = EmptyLog,          \* a log with the next entries, which a snapshot may drop before Observe needs them
-  past = NoPast, sweeps = <<>>, quiet = <<>>,  \* see RaftPast, RaftSweeps and RaftWatches
+  past = NoPast, sweeps = <<>>, spans = <<>>,  \* see RaftPast, RaftSweeps and RaftWatches
   backlog = <<>>,            \* confirmed reads that need steps of their own
   beforeBacklog = 0, beforeDue = 0,  \* the number of messages that went before the next of each queue
   owed = <<>>,               \* the entries that were not answered when this server stepped down

@@ -133,7 +133,7 @@ Init ==
             room |-> MaxHistory]
   /\ entries = 0 /\ expected = <<>>
   /\ time = [now |-> 0, renewed |-> 0, skew |-> 0, timed |-> 0, deadlines |-> {}, logged |-> {}, takeovers |-> <<>>]
-  /\ memory = [past |-> [NoPast EXCEPT !.revision = 1], sweeps |-> <<>>, quiet |-> <<>>]
+  /\ memory = [past |-> [NoPast EXCEPT !.revision = 1], sweeps |-> <<>>, spans |-> <<>>]
 
 Next ==
   /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED <<time, memory>>
@@ -149,12 +149,10 @@ Spec == Init /\ [][Next]_vars
 WatchOf(range, start) == [start |-> start, value |-> ""] @@ range
 Known == WithPast(sm, memory.past)
 
-\* Every range has a watcher that is up to date.
 Observed(cmd) ==
   LET isSweep == IsSwept(sm, sm')
       news    == IF isSweep THEN NewsOf(cmd, sm, sm') ELSE NewsSince(sm.revision, sm')
-      held    == InOrder({[mcmd |-> WatchOf(range, sm.revision + 1)] : range \in Ranges})
-  IN memory' = [past |-> Aged(memory.past, sm'), quiet |-> StillQuiet(WithQuiet(memory.quiet, held, sm), news, sm'),
+  IN memory' = [past |-> Aged(memory.past, sm'), spans |-> WithSpan(memory.spans, news, sm.revision, sm'.revision),
                 sweeps |-> Recent(IF isSweep THEN WithSweep(memory.sweeps, news, sm, sm') ELSE memory.sweeps, sm')]
 
 PageAt(revision) == <<[RangeOp(Everything, revision) EXCEPT !.limit = 1]>>
@@ -163,9 +161,9 @@ Serve(ops) ==
   memory' = [memory EXCEPT !.past = IF Unindexed(ops, Known) # {} THEN Indexed(Known, ops[1].revision)
                                     ELSE AfterPages(Known, ops, ExecutedAll(ops, Known)[2], 1)]
 
-\* The long value makes a sweep of one key.
-LeaderOps == {PutOp("k1", "x", ""), PutOp("k1", "a long value", ""), PutOp("k2", "x", ""), DeleteOp(Everything),
-              DeleteOp([key |-> "k1", end |-> <<"k2">>])}
+\* The last put makes a sweep that leaves k2 alone.
+LeaderOps == {PutOp("k1", "x", ""), PutOp("k2", "x", ""), DeleteOp(Everything),
+              DeleteOp([key |-> "k1", end |-> <<"k2">>]), PutOp("k1", "a value that outweighs the history", "")}
 
 LeaderNext ==
   \/ /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED time
@@ -226,7 +224,8 @@ Read(range, revision) == Executed(RangeOp(range, revision), Known)[2]
 StoreOK == sm.revision = Len(ref.stores) /\ \A range \in Ranges : Read(range, 0).pairs = PairsOf(Present(ref), range)
 
 \* A change weighs at most this much here.
-Heaviest == ChangeWeight + 26
+Heaviest == ChangeWeight + 4
+HeaviestOfLeader == ChangeWeight + 70
 IsBeyondHistory(start) == Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > ref.room
 
 PastOK == \A range \in Ranges, revision \in 1..(Len(ref.stores) + 1) :
@@ -252,7 +251,7 @@ LeaseOK ==
 
 \* This holds for every start and in every state, so a watcher may continue on any server.
 WatchesOK == \A range \in Ranges, start \in 1..(Len(ref.stores) + 1) :
-  LET result  == ResultAcross(memory.sweeps, WatchOf(range, start), sm)
+  LET result  == ResultAcross(memory.sweeps, CaughtUp(WatchOf(range, start), memory.spans, sm), sm)
       changes == result.changes
       wanted  == Changed(range, start, result.revision)
   IN IF result.kind = "history" THEN IsBeyondHistory(start)
@@ -274,15 +273,13 @@ HeldWatchesKeepUp == \A start \in 2..Len(ref.stores) :
   2 * Cardinality(Changed(Everything, start, Len(ref.stores))) * ChangeWeight > ref.room =>
     Lagging(Client :> [mcmd |-> WatchOf(Everything, start)], sm) = {Client}
 
-QuietOK == \A range \in DOMAIN memory.quiet : Changed(range, memory.quiet[range].from, Len(ref.stores)) = {}
-
 \* No sweep takes a watcher's position away, unless it changes the watcher's range.
 SweepsSpare ==
   [][IsSwept(sm, sm') => \A range \in Ranges, start \in sm.history.oldest..(sm.revision + 1) :
        ResultAcross(memory'.sweeps, WatchOf(range, start), sm').kind = "history"
          => \E key \in KeysOf(range) : Present(ref')[key] # Present(ref)[key]]_vars
 
-\* A revision that is read in pages stays readable. The models reach none of the limits on pins.
+\* A revision that is read in pages stays readable. Only a limit ends its pin.
 PagesGoOn == \A revision \in DOMAIN memory.past.pins : Read(Everything, revision).kind = "pairs"
 
 \* A clock rounds down, so more than the time to live must have passed on it.

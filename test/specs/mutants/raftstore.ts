@@ -207,13 +207,13 @@ export const raftstoreMutants: readonly SpecMutant[] = [
     caughtBy: ['SweepsSpare'],
   },
   {
-    name: 'quiet_for_ever',
-    defect: 'a range counts as quiet after a change',
-    edits: [['MayTouch(news, r) \\/ ', '']],
+    name: 'span_hides_change',
+    defect: 'a watch passes a lost change of its range',
+    edits: [['MayTouch(spans[n + 1].news, range)', 'FALSE']],
     model: 'MC_leader.cfg',
-    properties: 'INVARIANT QuietOK',
+    properties: 'INVARIANT WatchesOK',
     isSlow: true,
-    caughtBy: ['QuietOK'],
+    caughtBy: ['WatchesOK'],
   },
   {
     name: 'held_too_long',
