@@ -97,7 +97,7 @@ it.for(seeds)('in simulated time, also when the leader restarts (seed %i)', limi
 
 // The server and both clients run in this process. Its CPU time for plain writes is the unit, which suits any machine.
 it.for(seeds)(
-  'no write waits for as much work as storing the pairs took (seed %i)',
+  'no write waits for a third of the work that storing the pairs took (seed %i)',
   limit,
   async (seed, context) => {
     const random = seededRandom(seed);
@@ -116,7 +116,7 @@ it.for(seeds)(
     for (const [name, deed] of shuffledDeeds(random)) {
       const share = (await during(deed({ ...heavy, size, random, sleep }))) / unit;
       console.log(`${share.toFixed(2)} of ${Math.round(unit / 1000)} ms during ${name}`);
-      expect.soft(share, name).toBeLessThan(1);
+      expect.soft(share, name).toBeLessThan(1 / 3);
     }
   },
 );
