@@ -239,9 +239,16 @@ bench-list:
 bench-%:
 	@echo 'There is no benchmark "$*". These exist:'; $(MAKE) --silent bench-list; exit 2
 
-# Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 100 clients.
-bench-raftkvs: $(DIST)
+# Measure raftkvs: library, and then tails with two sizes and grpc, if etcd is on the PATH.
+bench-raftkvs: bench-library
+	@if command -v etcd >/dev/null; then \
+	  $(MAKE) bench-tails ARGS= && $(MAKE) bench-tails ARGS='--pairs 1000000' && $(MAKE) bench-grpc ARGS=; \
+	else echo 'etcd is not on the PATH, so nothing was compared with it. See bench/README.md.'; fi
+
+# Measure the library of raftkvs at 1, 10 and 100 clients, and a put with a million keys.
+bench-library: $(DIST)
 	npx tsx bench/raftkvs.ts
+	npx tsx bench/raftkvs.ts --growth 1000000
 
 # Measure the gRPC throughput of raftkvs and etcd with h2load.
 bench-grpc: $(DIST)
@@ -290,7 +297,7 @@ bench-crdt: $(DIST)
 
 # Measure raftkvs under the workloads A to F of YCSB.
 bench-ycsb: $(DIST)
-	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100 --ways library
+	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
 # Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (ARGS='--profile --only Bakery').
 bench-checker: $(DIST)

@@ -24,7 +24,7 @@ const usage = `Measures the latency of steady writes to a large store, and its r
   --duration 20    seconds of steady writes, after a tenth of that as a warm-up
   --rate 1200      writes per second
 
-A run without options also updates docs/reference/performance.md.`;
+A run without options, or with only --pairs 1000000, also updates docs/reference/performance.md.`;
 
 const { values } = parseArgs({
   options: {
@@ -183,3 +183,4 @@ const lines = [
 ];
 process.stdout.write(`${lines.join('\n')}\n`);
 if (process.argv.length === 2) publish('raftkvs tails', lines);
+if (process.argv.slice(2).join(' ') === '--pairs 1000000') publish('raftkvs tails with a million', lines);

@@ -4,34 +4,30 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Authority } from '../test/certificates.ts';
 import { endurance, enduranceText } from './raftkvs/endurance.ts';
-import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
-import type { EtcdCluster } from './raftkvs/etcd.ts';
-import { grpcClient, leaderAmong } from './raftkvs/grpc-client.ts';
-import { separately } from './raftkvs/load.ts';
-import { publish } from './page.ts';
+import { fill, Load, separately } from './raftkvs/load.ts';
+import { publish, tableHead, tableRow } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { measure, planFlags, planOf, positive } from './raftkvs/measure.ts';
 import type { Plan } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
-import type { OurCluster } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
-import { comparisonLines, ratiosOf, ratioTable, rowTable, table, tlsLines } from './raftkvs/report.ts';
+import { rowTable, table, tlsLines } from './raftkvs/report.ts';
 import type { Row } from './raftkvs/report.ts';
+import { workloadNamed } from './raftkvs/workloads.ts';
 
-const usage = `Measures raftkvs, and etcd if it is on the PATH: three server processes and one client process on loopback, every write synced.
+const usage = `Measures raftkvs with its library: three server processes and one client process on loopback, every write synced.
 
   npx tsx bench/raftkvs.ts [options]
 
   --clients 1,10,100   concurrent clients, each in a closed loop
   --workloads put,get  also A to F of YCSB
-  --ways separate,library,grpc
-                       a connection of our library for each client, one for all, or etcd's API
+  --separate           a connection for each client, so that nothing is packed
   --duration 6         seconds measured per row, in three rounds after a warm-up
   --warm-up 2          seconds before measuring
   --keys 10000         different keys
   --value-bytes 100    bytes per value
-  --no-etcd            raftkvs only
+  --growth 1000000     instead: the cost of a put with so many keys, beside a store with --keys
   --tls                instead: raftkvs with mutual TLS against plain TCP
   --idle               instead: CPU of idle servers over 20 s, after 25 s of rest
   --endurance 200000   instead: memory and disk over so many puts, then a restart
@@ -39,89 +35,81 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
   --help               prints this
 
 Results go to standard output and, as JSON, to bench/results/.
-A run with etcd and without options, or with only --tls, also updates docs/reference/performance.md.`;
+A run without options, or with only --tls or --growth 1000000, also updates docs/reference/performance.md.`;
 
 interface Options extends Plan {
-  readonly ways: readonly WayName[];
+  readonly separate: boolean;
   readonly profile: boolean;
 }
 
-/** The ways in which clients reach the stores. The first has the most log entries, so it warms the servers up best. */
-const ways = {
-  separate: {
-    section: 'raftkvs with separate connections',
-    caption: 'a connection for each client: our library, and a gRPC client for etcd',
-    ours: (cluster: OurCluster, count: number) => separately(count, () => cluster.guest()),
-    etcd: (url: string, count: number) => separately(count, () => grpcClient(url)),
-  },
-  library: {
-    section: 'raftkvs',
-    caption: 'the same, with one connection',
-    ours: (cluster: OurCluster) => Promise.resolve(cluster.client),
-    etcd: grpcClient,
-  },
-  grpc: {
-    section: 'raftkvs over gRPC',
-    caption: 'one connection of the same gRPC client for both',
-    ours: async ({ urls }: OurCluster) => grpcClient(await leaderAmong(urls)),
-    etcd: grpcClient,
-  },
-};
+const rounded = (figure: number): string => Math.round(figure).toLocaleString('en');
+const figureHeads = ['per second', 'median latency, ms', "servers' CPU, µs"];
 
-type WayName = keyof typeof ways;
-
-function wayNamed(name: string): WayName {
-  if (Object.hasOwn(ways, name)) return name as WayName;
-  throw new RangeError(`--ways expects some of ${Object.keys(ways).join(', ')}, but got ${name}`);
+function figuresOf(row: Row): readonly string[] {
+  return [rounded(row.perSecond), row.p50Milliseconds.toFixed(2), rounded(row.serverMicroseconds)];
 }
 
-/** Only the library is measured with fewer than the most clients. */
-async function measureWay(
-  name: WayName,
-  ours: OurCluster,
-  etcd: EtcdCluster | undefined,
-  plan: Plan,
-): Promise<Row[]> {
-  const count = Math.max(...plan.clients);
-  const views: Cluster[] = [{ ...ours, client: await ways[name].ours(ours, count) }];
+async function measureLibrary(options: Options): Promise<void> {
+  const profiles = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
-    if (etcd !== undefined)
-      views.push({ ...etcd, client: await ways[name].etcd(await leaderAmong(etcd.urls), count) });
-    return await measure(views, name === 'library' ? plan : { ...plan, clients: [count] });
-  } finally {
-    for (const { client } of views) if (client !== ours.client) await client.close();
-  }
-}
-
-async function compare(options: Options, withEtcd: boolean): Promise<void> {
-  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
-  try {
-    const profiles = join(directory, 'profiles');
-    mkdirSync(profiles);
     const nodeArguments = options.profile ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
-    const version = withEtcd ? etcdVersion() : undefined;
-    const servesEtcd = options.ways.includes('grpc');
-    const ours = await startRaftkvs(Math.max(...options.clients), { nodeArguments, servesEtcd });
-    let etcd: EtcdCluster | undefined;
-    const results = new Map<WayName, readonly Row[]>();
+    const count = Math.max(...options.clients);
+    const cluster = await startRaftkvs(count, { nodeArguments });
+    let { client } = cluster;
+    let rows: Row[];
     try {
-      if (version !== undefined) etcd = await startEtcd(directory);
-      for (const name of options.ways) results.set(name, await measureWay(name, ours, etcd, options));
+      if (options.separate) client = await separately(count, () => cluster.guest());
+      rows = await measure([{ ...cluster, client }], options);
     } finally {
-      await Promise.all([ours.stop(), etcd?.stop()]);
+      if (client !== cluster.client) await client.close();
+      await cluster.stop();
     }
-    for (const [name, rows] of results) {
-      process.stdout.write(`\n${ways[name].caption}\n${rowTable(rows)}\n`);
-      if (version === undefined) continue;
-      process.stdout.write(`\n${ratioTable(ratiosOf(rows, 'raftkvs', 'etcd'))}\n`);
-      if (process.argv.length === 2) publish(ways[name].section, comparisonLines(rows, version));
-    }
-    process.stdout.write(`\n${version ?? 'Without etcd: it is not on the PATH, or was not asked for.'}\n`);
+    process.stdout.write(`\n${rowTable(rows)}\n`);
+    const lines = rows.map((row) => tableRow([row.workload, String(row.clients), ...figuresOf(row)]));
+    if (process.argv.length === 2)
+      publish('raftkvs', [...tableHead(['load', 'clients', ...figureHeads]), ...lines]);
     if (options.profile) process.stdout.write(`\nCPU of the servers\n${topOfProfiles(profiles, 40)}\n`);
-    save('raftkvs', { options, etcd: version ?? null, rows: Object.fromEntries(results) });
+    save('raftkvs', { options, rows });
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    rmSync(profiles, { recursive: true, force: true });
   }
+}
+
+/** The result covers all turns, because a median would leave out the snapshots. */
+async function compareSizes(manyKeys: number, options: Options): Promise<void> {
+  const [clients, workload, { valueBytes }] = [Math.max(...options.clients), workloadNamed('put'), options];
+  const clusters: Cluster[] = [];
+  const loads = new Map<number, Load>();
+  try {
+    for (const keyCount of [options.keyCount, manyKeys]) {
+      const cluster = await startRaftkvs(clients);
+      clusters.push(cluster);
+      await fill(cluster.client, 1000, keyCount, valueBytes);
+      const load = new Load(cluster.client, cluster.pids, { workload, clients, keyCount, valueBytes });
+      await load.run(3 * options.warmUpMilliseconds);
+      load.reset();
+      loads.set(keyCount, load);
+    }
+    for (let turn = 0; turn < 5; turn += 1)
+      for (const load of loads.values()) await load.run(options.durationMilliseconds);
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
+  }
+  const rows = [...loads].map(([keys, { result }]) => ({
+    store: rounded(keys),
+    workload: 'put',
+    clients,
+    ...result,
+  }));
+  const ratioOf = (row: Row): string =>
+    (row.serverMicroseconds / (rows[0] as Row).serverMicroseconds).toFixed(2);
+  const lines = [
+    ...tableHead(['keys', ...figureHeads, 'CPU, ratio']),
+    ...rows.map((row) => tableRow([row.store, ...figuresOf(row), ratioOf(row)])),
+  ];
+  process.stdout.write(`${lines.join('\n')}\n`);
+  if (process.argv.slice(2).join(' ') === '--growth 1000000') publish('raftkvs growth', lines);
+  save('raftkvs-growth', { options, rows });
 }
 
 async function compareTls(options: Options): Promise<void> {
@@ -186,8 +174,8 @@ async function main(): Promise<void> {
     options: {
       ...planFlags,
       'value-bytes': { type: 'string', default: '100' },
-      ways: { type: 'string', default: Object.keys(ways).join(',') },
-      'no-etcd': { type: 'boolean', default: false },
+      separate: { type: 'boolean', default: false },
+      growth: { type: 'string' },
       tls: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       endurance: { type: 'string' },
@@ -197,14 +185,15 @@ async function main(): Promise<void> {
   });
   const options: Options = {
     ...planOf(values, positive('value-bytes', values['value-bytes'])),
-    ways: values.ways.split(',').map(wayNamed),
+    separate: values.separate,
     profile: values.profile,
   };
   if (values.help) process.stdout.write(`${usage}\n`);
   else if (values.tls) await compareTls(options);
   else if (values.idle) await idle();
   else if (values.endurance !== undefined) await endure(positive('endurance', values.endurance), options);
-  else await compare(options, !values['no-etcd']);
+  else if (values.growth !== undefined) await compareSizes(positive('growth', values.growth), options);
+  else await measureLibrary(options);
 }
 
 await main();
