@@ -9,12 +9,34 @@ import { spareInspection } from '../../tla/host/require-value.ts';
 const longestCopied = 128;
 /** V8 hashes a longer string by its length alone. */
 const longestHashed = 16_383;
+/** Keeps a small table from walking through a large one. */
+const mostPassedKeys = 16;
 
 const isLong = (key: Value): key is string => typeof key === 'string' && key.length > longestCopied;
 
 /** Tables often have the same keys, alone or in tuples. Decoding would give each its own copy of them. */
 export class SharedKeys {
   private readonly texts = new Map<string, string>();
+  /** The keys of the largest table of texts so far. */
+  private model: readonly Value[] = [];
+  private position = 0;
+
+  /** Like `of`, for the keys of one table in order. Those of an earlier table need no search, so short ones are shared too. */
+  next(key: Value): Value {
+    if (typeof key !== 'string') return this.of(key);
+    const end = Math.min(this.position + mostPassedKeys, this.model.length);
+    for (; this.position < end; this.position += 1) {
+      const known = this.model[this.position] as Value;
+      if (known === key) return this.model[this.position++] as Value;
+      if (typeof known === 'string' && known > key) break;
+    }
+    return this.of(key);
+  }
+
+  endTable(keys: readonly Value[]): void {
+    if (keys.length >= this.model.length && typeof keys[0] === 'string') this.model = keys;
+    this.position = 0;
+  }
 
   of(key: Value): Value {
     if (typeof key === 'object') {

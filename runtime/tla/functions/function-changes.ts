@@ -20,24 +20,27 @@ export type NextChange = () => ElementChange | undefined;
  * equal copy counts as a change. If one function was derived from the other, shared subtrees are skipped and the time
  * depends on the number of changes. Tuples and small functions are compared element by element.
  * @param from Start after this key.
+ * @param mostSkipped Bounds the time of a call. After so many equal elements of trees, it gives the next even if it is equal.
  */
 export function changesBetween(
   before: TlaFunctionLike | TreeNode,
   after: TlaFunctionLike | TreeNode,
   from?: Value,
+  mostSkipped = Infinity,
 ): NextChange {
   const old = cursorOf(before, from);
   const now = cursorOf(after, from);
   return () => {
-    for (;;) {
-      if (old instanceof TreeCursor && now instanceof TreeCursor) skipShared(old, now);
+    for (let left = Math.min(mostSkipped, 2 ** 30 - 1); ;) {
+      const areTrees = old instanceof TreeCursor && now instanceof TreeCursor;
+      if (areTrees) left = skipShared(old, now, left - 1);
       const oldKey = old.key();
       const nowKey = now.key();
       if (oldKey === undefined && nowKey === undefined) return undefined;
       const order = oldKey === undefined ? 1 : nowKey === undefined ? -1 : compare(oldKey, nowKey);
       const earlier = order <= 0 ? old.take() : undefined;
       const later = order >= 0 ? now.take() : undefined;
-      if (earlier === later) continue;
+      if (earlier === later && left > 0) continue;
       return { key: (order <= 0 ? oldKey : nowKey) as Value, before: earlier, after: later };
     }
   };
@@ -126,19 +129,24 @@ class TreeCursor implements Cursor {
   }
 }
 
-/** Skips shared subtrees and shared elements. Opening the higher subtree first lines up the shared ones. */
-function skipShared(a: TreeCursor, b: TreeCursor): void {
-  for (;;) {
+/**
+ * Skips shared subtrees and shared elements, and returns how many of `most` steps are left. Opening the higher subtree first
+ * lines up the shared ones.
+ */
+function skipShared(a: TreeCursor, b: TreeCursor, most: number): number {
+  for (let rest = most; rest > 0; rest -= 1) {
     if (a.isInLeaf || b.isInLeaf) {
       const key = a.key();
-      if (key === undefined || key !== b.key() || a.values[a.position] !== b.values[b.position]) return;
+      // `===` reads the objects even if they are the same, which misses the cache for each element of a large tree.
+      if (key === undefined || !Object.is(key, b.key())) return rest;
+      if (!Object.is(a.values[a.position], b.values[b.position])) return rest;
       a.position += 1;
       b.position += 1;
       continue;
     }
     const left = a.later.at(-1);
     const right = b.later.at(-1);
-    if (left === undefined || right === undefined) return;
+    if (left === undefined || right === undefined) return rest;
     if (left === right) {
       a.later.pop();
       b.later.pop();
@@ -147,4 +155,5 @@ function skipShared(a: TreeCursor, b: TreeCursor): void {
     if (left.height >= right.height) a.open();
     if (right.height >= left.height) b.open();
   }
+  return 0;
 }

@@ -17,6 +17,8 @@ const patienceMilliseconds = 5_000;
 const mostNewKeys = 10_000;
 const replayedShare = 0.1;
 const leastReplayedEntries = 2_000;
+/** With more keys, few writes between two snapshots hit the same one. Then that share of the log's bytes is enough too. */
+const manyKeys = 100_000;
 
 /** A large snapshot takes up to half of a server's time. With different limits, a majority is seldom slow at once. */
 export function staggered(budget: MemoryBudget, server: number): MemoryBudget {
@@ -121,8 +123,11 @@ export class CompactionPolicy extends Gauge {
     const hasGrown = this.keys - this.fewestKeys >= mostNewKeys && length > 0;
     const isStale =
       length - this.keptEntries >= Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
+    const isHeavy =
+      this.keys >= manyKeys &&
+      this.bytesBehind(Math.min(this.keptEntries, length)) >= replayedShare * this.budget.logBytes;
     // Surplus sessions end if they are idle between two snapshots.
-    const isEarly = (hasGrown || isStale) && this.sessions <= maxSessions;
+    const isEarly = (hasGrown || isStale || isHeavy) && this.sessions <= maxSessions;
     if (length < this.longestLogEntries && bytes < this.budget.logBytes && !isEarly) return;
     const free = bytes < this.budget.heldLogBytes ? this.firstNeeded() - this.start : length;
     // A snapshot that frees little would soon be followed by the next.

@@ -1,8 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
-/** The garbage that may gather in the heap between two full collections, unless that is less than `leastGrowthPercent`. */
-const garbageBytes = 24 * 1024 * 1024;
-const leastGrowthPercent = 10;
+/** The garbage that may gather between two full collections. Each costs as much as the live data, so it grows with them. */
+const leastGrowthPercent = 30;
 /** Garbage may also fill a heap up to this size. */
 const smallHeapBytes = 200 * 1024 * 1024;
 const reviewMilliseconds = 250;
@@ -27,13 +26,11 @@ export function limitGarbage(): void {
   let growthPercent = 0;
   const review = (): void => {
     const { used_heap_size: used } = getHeapStatistics();
-    const wanted = (100 * Math.max(garbageBytes, smallHeapBytes - used)) / used;
+    const wanted = (100 * (smallHeapBytes - used)) / used;
     const percent = wanted > 300 ? 0 : Math.max(leastGrowthPercent, 5 * Math.ceil(wanted / 5));
     if (percent === growthPercent) return;
     growthPercent = percent;
     setFlagsFromString(`--heap-growing-percent=${percent}`);
-    // With this, full collections of a large heap also close the gaps between its objects.
-    setFlagsFromString(`--${percent === leastGrowthPercent ? '' : 'no-'}optimize-for-size`);
   };
   setInterval(review, reviewMilliseconds).unref();
 }

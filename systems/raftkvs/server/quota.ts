@@ -15,6 +15,7 @@ const attachmentBytes = 150;
 const shortKeyBytes = 128;
 /** So many changes are measured in about a millisecond. */
 const changesPerSlice = 500;
+const equalPairsPerChange = 128;
 /** Fewer pairs are quick to measure at any time. */
 const leastFollowedPairs = 20_000;
 
@@ -176,7 +177,7 @@ export class Quota extends Gauge {
     const { data } = this;
     // After a large delete, the rest is quicker to count.
     if (2 * data.size < this.measured.size) [this.measured, this.measuredBytes] = [emptyTuple, 0];
-    this.uncounted = changesBetween(this.measured, data);
+    this.uncounted = changesBetween(this.measured, data, undefined, equalPairsPerChange);
     this.measured = data;
   }
 

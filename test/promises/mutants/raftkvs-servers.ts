@@ -2,6 +2,18 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const raftkvsServerMutants: readonly CodeMutant[] = [
   {
+    name: 'pages-unmarked',
+    promise: '0.2.0 refuses a directory with pages.',
+    file: 'systems/raftkvs/server/storage.ts',
+    edit: ['mark.set(pagesLevel);', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/large-snapshots.test.ts',
+        'are taken and sent in pages, which closes the directories to 0.2.0',
+      ],
+    ],
+  },
+  {
     name: 'moved-back-directory-votes',
     promise: 'An outdated data directory does not vote until the cluster accepts it.',
     file: 'systems/raftkvs/server/storage.ts',

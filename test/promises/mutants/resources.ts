@@ -2,6 +2,54 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const resourcesMutants: readonly CodeMutant[] = [
   {
+    name: 'pages-freed-early',
+    promise: 'A large change counts only with its last batch.',
+    file: 'runtime/resources/durable/pages/writer.ts',
+    edit: ['if (isCommitted) this', 'if (false) this'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/pages.test.ts',
+        'has its last commit after a crash at any batch, also during the move to pages',
+      ],
+    ],
+  },
+  {
+    name: 'pages-reused-number',
+    promise: 'A crash during a large change harms no later one.',
+    file: 'runtime/resources/durable/pages/writer.ts',
+    edit: ['this.garbage.delete(key);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/pages.test.ts',
+        'has its last commit after a crash at any batch, also during the move to pages',
+      ],
+    ],
+  },
+  {
+    name: 'output-waits-for-background',
+    promise: 'No output waits for a background writer.',
+    file: 'runtime/kernel/durable-store.ts',
+    edit: ['if (participants.length > 0) this', 'this'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/background-structure.test.ts',
+        'holds back no output, and other changes only for one small batch',
+      ],
+    ],
+  },
+  {
+    name: 'background-starves',
+    promise: 'A background writer commits even if it cannot catch up.',
+    file: 'runtime/resources/durable/persistent-structure.ts',
+    edit: ['!this.isCatchingUp || ', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/background-structure.test.ts',
+        'commits a value that changes faster than it is written, which the tools then read',
+      ],
+    ],
+  },
+  {
     name: 'task-before-sync',
     promise: "The start of a task waits until its section's changes are on disk.",
     file: 'runtime/resources/calls/task.ts',

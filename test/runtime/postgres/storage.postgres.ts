@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import * as rt from '../../../runtime/index.ts';
 import type { StorageOperation } from '../../../runtime/kernel/index.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import type { IdentifiedStorage } from '../../../runtime/resources/durable/identified-storage.ts';
+import { Harness } from '../../../runtime/testing/index.ts';
 import { storageSuite } from '../../../runtime/testing/storage-suite.ts';
 import { testDatabase } from './database.ts';
 import { startRelay } from './relay.ts';
@@ -42,6 +44,23 @@ it('keys of any length and content keep the order of JavaScript', async () => {
   expect(await storage.get?.(`${long}b`)).toEqual(Uint8Array.of(keys.indexOf(`${long}b`)));
   await storage.write([{ kind: 'delete', key: `${long}b` }]);
   expect((await storage.page?.(long, long, 5))?.map(([key]) => key)).toEqual([`${long}a`, `${long}c`]);
+});
+
+it('holds a structure in pages', async () => {
+  const database = testDatabase();
+  let last: rt.Value = 0;
+  for (const size of [2_000, 2_001, 50, 3]) {
+    const store = new rt.DurableStore(
+      await database.open({ name: 'shop' }),
+      new rt.Scheduler(rt.nodeEnvironment()),
+    );
+    const structure = await rt.newPersistentStructure('s', store, 0);
+    expect(rt.sameValue(structure.value, last)).toBe(true);
+    last = rt.makeFunction(rt.interval(2, size), () => 'x'.repeat(1_000));
+    structure.write(new Harness().attempt(), last);
+    structure.commit({ durable: (one) => store.markDirty(one), release: (effect) => store.release(effect) });
+    await store.close();
+  }
 });
 
 it('a standby waits for the name, and then finds the data', async () => {

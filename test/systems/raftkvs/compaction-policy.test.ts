@@ -62,6 +62,12 @@ it('a restart has at most 2,000 entries to apply again, unless sessions would en
   expect([policy.upTo(2_107, 5_000), policy.upTo(2_107, 19_999)]).toEqual([undefined, undefined]);
 });
 
+it('a store with many keys takes a snapshot after a tenth of the bytes', () => {
+  const [policy, value] = [new Policy(1_000, memoryBudget(2 ** 32), new ManualClock()), 'x'.repeat(2 ** 20)];
+  policy.observeKeys(100_000);
+  expect([policy.upTo(0, 3, value), policy.upTo(0, 4, value)]).toEqual([undefined, 1]);
+});
+
 it('many new keys bring a snapshot forward, which keeps the log', () => {
   const policy = new Policy(100, memoryBudget(2 ** 32), new ManualClock());
   const upTo = (keys: number, index: number, length: number): Value | undefined => {

@@ -113,5 +113,6 @@ describe('the memory of a server', () => {
 
   it('counts overheads, and two bytes for each character of a text that is not ASCII', () => {
     expect([bytesOfPair('ab', 'c'), bytesOfPair('a€', 'c'), bytesOfLeases(1, 2)]).toEqual([253, 255, 800]);
+    expect(bytesOfPair('k'.repeat(1_128), '')).toBe(250 + 128 + 2_000);
   });
 });

@@ -56,7 +56,7 @@ class Assembly {
   add(path: Path, key: Value, value: Value | undefined): void {
     if (value === undefined) return;
     if (path !== this.path) this.moveTo(path);
-    this.open.keys.push(this.shared.of(key));
+    this.open.keys.push(this.shared.next(key));
     this.open.values.push(value);
   }
 
@@ -70,6 +70,7 @@ class Assembly {
     const kept = sharedLength(path, this.path);
     for (let depth = this.path.length; depth > kept; depth -= 1) {
       const { keys, values, outer } = this.open;
+      this.shared.endTable(keys);
       this.open = outer as OpenFunction;
       this.open.values.push(loadedFunction(keys, values));
     }

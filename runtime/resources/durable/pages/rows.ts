@@ -5,6 +5,9 @@ import type { NextChange } from '../../../tla/functions/function-changes.ts';
 import { bytesOf, rootKey, storedByElement } from '../structure-changes.ts';
 import type { Path } from '../structure-changes.ts';
 
+/** Trees may be equal without sharing nodes. One in so many of their rows then counts as changed, which bounds each step. */
+const mostSkipped = 2048;
+
 /** The place of an element: the path of its function, and its key there. */
 export interface Place {
   readonly path: Path;
@@ -52,11 +55,11 @@ export class RowChanges {
     let now = canonicalFunction([rootKey], [after]);
     let path: Path = [];
     for (const key of from === undefined ? [] : [...from.path, from.key]) {
-      this.frames.push({ path, next: changesBetween(old, now, key) });
+      this.frames.push({ path, next: changesBetween(old, now, key, mostSkipped) });
       [old, now, path] = [elementsOf(old.get(key)), elementsOf(now.get(key)), [...path, key]];
       if (old === now) return;
     }
-    this.frames.push({ path, next: changesBetween(old, now) });
+    this.frames.push({ path, next: changesBetween(old, now, undefined, mostSkipped) });
   }
 
   next(): Row | undefined {
@@ -75,10 +78,12 @@ export class RowChanges {
       if (old !== undefined || now !== undefined)
         this.frames.push({
           path: [...path, key],
-          next: changesBetween(old ?? emptyTuple, now ?? emptyTuple),
+          next: changesBetween(old ?? emptyTuple, now ?? emptyTuple, undefined, mostSkipped),
         });
       const had = old === undefined ? before : undefined;
       const value = now === undefined ? after : undefined;
+      if (value !== undefined && had === value)
+        return { path, key, value, bytes: bytesOf(key) + newBytes + mostSkipped };
       if (had === undefined || value === undefined ? had === value : sameValue(had, value)) continue;
       const bytes = Math.max(had === undefined ? 0 : oldBytes, value === undefined ? 0 : newBytes);
       return { path, key, value, bytes: bytesOf(key) + bytes };

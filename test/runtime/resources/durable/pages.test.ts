@@ -21,7 +21,6 @@ class Disk {
   records!: StoredStructure;
   value: Value | undefined = undefined;
   writtenBytes = 0;
-  crashes = 0;
   crashesAtEachBatch = false;
   pageBytes = 2_000;
 
@@ -36,9 +35,10 @@ class Disk {
       deletedPerBatch: 3,
       pageBytes: this.pageBytes,
     };
-    const { value, records } = await loadStructure(prefix, this.storage, sizes);
+    const loading = loadStructure(prefix, this.storage, sizes);
+    if (this.crashesAtEachBatch) await expect(loading.then(() => 'loaded', String)).resolves.toBe('loaded');
+    const { value, records } = await loading;
     expect(sameValue(value ?? 'none', this.value ?? 'none')).toBe(true);
-    this.crashes += 1;
     return records;
   }
 
@@ -97,6 +97,7 @@ describe('a structure in pages', () => {
           await disk.stage(value, position < 10 ? 0 : stagedSteps);
           if (fate === 0) await disk.restart();
           if (fate <= 1) value = changedAt(value, edits[0]?.[0] ?? ['a'], position);
+          if (stagedSteps === Infinity && position >= 10) await disk.stage(value, Infinity);
           await disk.commit(value);
           if (restarts) await disk.restart();
         }
@@ -132,6 +133,13 @@ describe('a structure in pages', () => {
     await disk.restart();
     await disk.stage(disk.value as Value, Infinity);
     expect(disk.bytes).toBeLessThan(20_000);
+  });
+
+  it('compares equal trees that share no node in bounded steps', async () => {
+    const disk = await diskWith(table(2, 10_000));
+    expect(disk.records.needsStaging(disk.value, table(2, 10_000))).toBe(true);
+    await disk.commit(table(2, 10_000));
+    await disk.load();
   });
 
   it('reports each missing or damaged record', async () => {
