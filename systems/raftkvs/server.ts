@@ -90,6 +90,7 @@ async function main(values: FlagValues): Promise<number> {
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
+  const garbageLimit = limitGarbage();
   const server = await startServer(config, id, {
     logger,
     module,
@@ -100,7 +101,7 @@ async function main(values: FlagValues): Promise<number> {
     },
     trustData: values.text('trust-data'),
   });
-  limitGarbage();
+  garbageLimit.loaded();
   tuneEngine();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }

@@ -135,6 +135,13 @@ class TreeCursor implements Cursor {
  */
 function skipShared(a: TreeCursor, b: TreeCursor, most: number): number {
   for (let rest = most; rest > 0; rest -= 1) {
+    if (a.isInLeaf && a.keys === b.keys && a.position === b.position) {
+      let at = a.position;
+      while (at < a.keys.length && Object.is(a.values[at], b.values[at])) at += 1;
+      rest -= at - a.position;
+      a.position = b.position = at;
+      if (at < a.keys.length) return rest;
+    }
     if (a.isInLeaf || b.isInLeaf) {
       const key = a.key();
       // `===` reads the objects even if they are the same, which misses the cache for each element of a large tree.

@@ -14,7 +14,7 @@ describe('large snapshots', () => {
   it('are taken and sent in pages, which closes the directories to 0.2.0', async (context) => {
     const cluster = await TestCluster.during(context, {
       servers: 3,
-      settings: `${quickSettings}\nsnapshotEntries: 10`,
+      settings: quickSettings.replace(/snapshotEntries: \d+/u, 'snapshotEntries: 10'),
     });
     const store = await cluster.connect();
     const pairs = Array.from(
