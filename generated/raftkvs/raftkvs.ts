@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'fc270401',
+  digest: '92a5afa3',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -10933,19 +10933,19 @@ export function latestSpans(_iface: ArchetypeInterface, spans: Value, offset: Va
  */
 export function withSpan(iface: ArchetypeInterface, spans: Value, news: Value, revision: Value, last: Value): Value {
   const offset = lazy(
-    () => equals(spans, emptyTuple, $WithSpan_12)
+    () => equals(spans, emptyTuple, $WithSpan_14)
       ? 0
-      : fieldOf(applyFunction(spans, len(spans, $WithSpan_13), $WithSpan_14), 'size', $WithSpan_15)
+      : fieldOf(applyFunction(spans, len(spans, $WithSpan_15), $WithSpan_16), 'size', $WithSpan_17)
   );
   const size = lazy(
     () => add(
-      add(offset(), pairWeight(iface), $WithSpan_7),
+      add(offset(), multiply(4, pairWeight(iface), $WithSpan_7), $WithSpan_8),
       sumOver(
         iface,
-        inOrder(iface, fieldOf(news, 'written', $WithSpan_8)),
-        (key) => add(pairWeight(iface), len(key, $WithSpan_9), $WithSpan_10)
+        inOrder(iface, fieldOf(news, 'written', $WithSpan_9)),
+        (key) => add(divide(pairWeight(iface), 5, $WithSpan_10), len(key, $WithSpan_11), $WithSpan_12)
       ),
-      $WithSpan_11
+      $WithSpan_13
     )
   );
   const span = lazy(
@@ -10963,7 +10963,7 @@ export function withSpan(iface: ArchetypeInterface, spans: Value, news: Value, r
     : latestSpans$lazy(
       iface,
       append(spans, span(), $WithSpan_4),
-      lazy(() => subtract(size(), multiply(2, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
+      lazy(() => subtract(size(), multiply(8, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
     );
 }
 
@@ -15062,19 +15062,19 @@ function withSpan$lazy(
   last: Value
 ): Value {
   const offset = lazy(
-    () => equals(spans, emptyTuple, $WithSpan_12)
+    () => equals(spans, emptyTuple, $WithSpan_14)
       ? 0
-      : fieldOf(applyFunction(spans, len(spans, $WithSpan_13), $WithSpan_14), 'size', $WithSpan_15)
+      : fieldOf(applyFunction(spans, len(spans, $WithSpan_15), $WithSpan_16), 'size', $WithSpan_17)
   );
   const size = lazy(
     () => add(
-      add(offset(), pairWeight(iface), $WithSpan_7),
+      add(offset(), multiply(4, pairWeight(iface), $WithSpan_7), $WithSpan_8),
       sumOver(
         iface,
-        inOrder(iface, fieldOf(news(), 'written', $WithSpan_8)),
-        (key) => add(pairWeight(iface), len(key, $WithSpan_9), $WithSpan_10)
+        inOrder(iface, fieldOf(news(), 'written', $WithSpan_9)),
+        (key) => add(divide(pairWeight(iface), 5, $WithSpan_10), len(key, $WithSpan_11), $WithSpan_12)
       ),
-      $WithSpan_11
+      $WithSpan_13
     )
   );
   const span = lazy(
@@ -15092,7 +15092,7 @@ function withSpan$lazy(
     : latestSpans$lazy(
       iface,
       append(spans, span(), $WithSpan_4),
-      lazy(() => subtract(size(), multiply(2, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
+      lazy(() => subtract(size(), multiply(8, maxAnswer(iface), $WithSpan_5), $WithSpan_6))
     );
 }
 
@@ -25908,17 +25908,19 @@ const $WithSpan_1 = site('RaftWatches.tla', line$.WithSpan + 4, 9, 'last = revis
 const $WithSpan_2 = site('RaftWatches.tla', line$.WithSpan + 4, 28, 'news.before');
 const $WithSpan_3 = site('RaftWatches.tla', line$.WithSpan + 4, 28, 'news.before # {}');
 const $WithSpan_4 = site('RaftWatches.tla', line$.WithSpan + 4, 73, 'Append(spans, span)');
-const $WithSpan_5 = site('RaftWatches.tla', line$.WithSpan + 4, 101, '2 * MaxAnswer');
-const $WithSpan_6 = site('RaftWatches.tla', line$.WithSpan + 4, 94, 'size - 2 * MaxAnswer');
-const $WithSpan_7 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + PairWeight');
-const $WithSpan_8 = site('RaftWatches.tla', line$.WithSpan + 2, 55, 'news.written');
-const $WithSpan_9 = site('RaftWatches.tla', line$.WithSpan + 2, 96, 'Len(key)');
-const $WithSpan_10 = site('RaftWatches.tla', line$.WithSpan + 2, 83, 'PairWeight + Len(key)');
-const $WithSpan_11 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + PairWeight + SumOver(InOrder(news.written), LAMBDA key : Pai...');
-const $WithSpan_12 = site('RaftWatches.tla', line$.WithSpan + 1, 20, 'spans = <<>>');
-const $WithSpan_13 = site('RaftWatches.tla', line$.WithSpan + 1, 51, 'Len(spans)');
-const $WithSpan_14 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)]');
-const $WithSpan_15 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)].size');
+const $WithSpan_5 = site('RaftWatches.tla', line$.WithSpan + 4, 101, '8 * MaxAnswer');
+const $WithSpan_6 = site('RaftWatches.tla', line$.WithSpan + 4, 94, 'size - 8 * MaxAnswer');
+const $WithSpan_7 = site('RaftWatches.tla', line$.WithSpan + 2, 26, '4 * PairWeight');
+const $WithSpan_8 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + 4 * PairWeight');
+const $WithSpan_9 = site('RaftWatches.tla', line$.WithSpan + 2, 59, 'news.written');
+const $WithSpan_10 = site('RaftWatches.tla', line$.WithSpan + 2, 87, 'PairWeight \\div 5');
+const $WithSpan_11 = site('RaftWatches.tla', line$.WithSpan + 2, 107, 'Len(key)');
+const $WithSpan_12 = site('RaftWatches.tla', line$.WithSpan + 2, 87, 'PairWeight \\div 5 + Len(key)');
+const $WithSpan_13 = site('RaftWatches.tla', line$.WithSpan + 2, 17, 'offset + 4 * PairWeight + SumOver(InOrder(news.written), LAMBDA key :...');
+const $WithSpan_14 = site('RaftWatches.tla', line$.WithSpan + 1, 20, 'spans = <<>>');
+const $WithSpan_15 = site('RaftWatches.tla', line$.WithSpan + 1, 51, 'Len(spans)');
+const $WithSpan_16 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)]');
+const $WithSpan_17 = site('RaftWatches.tla', line$.WithSpan + 1, 45, 'spans[Len(spans)].size');
 const $FirstInDoubt_1 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 23, 'Len(spans)');
 const $FirstInDoubt_2 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 19, 'n = Len(spans)');
 const $FirstInDoubt_3 = site('RaftWatches.tla', line$.FirstInDoubt + 1, 56, 'n + 1');

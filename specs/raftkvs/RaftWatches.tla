@@ -85,9 +85,9 @@ LatestSpans(spans, offset) ==
 \* News with the keys before a sweep would keep all deleted pairs alive.
 WithSpan(spans, news, revision, last) ==
   LET offset == IF spans = <<>> THEN 0 ELSE spans[Len(spans)].size
-      size   == offset + PairWeight + SumOver(InOrder(news.written), LAMBDA key : PairWeight + Len(key))
+      size   == offset + 4 * PairWeight + SumOver(InOrder(news.written), LAMBDA key : PairWeight \div 5 + Len(key))
       span   == [revision |-> revision, last |-> last, news |-> news, offset |-> offset, size |-> size]
-  IN IF last = revision \/ news.before # {} THEN spans ELSE LatestSpans(Append(spans, span), size - 2 * MaxAnswer)
+  IN IF last = revision \/ news.before # {} THEN spans ELSE LatestSpans(Append(spans, span), size - 8 * MaxAnswer)
 
 \* The first revision from `start` on in which the range may have changed, by the spans after number n.
 RECURSIVE FirstInDoubt(_, _, _, _)
