@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '92a5afa3',
+  digest: '3a87a6d0',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -9561,18 +9561,22 @@ export function applyLog(
   xsm: Value,
   xsmDomain: Value
 ): Value {
-  if (greaterThan(start, end, $ApplyLog_1)) {
-    return makeTuple(xsm, xsmDomain);
+  let next_start = start;
+  let next_xsm = xsm;
+  for (;;) {
+    const start = next_start;
+    const xsm = next_xsm;
+    if (greaterThan(start, end, $ApplyLog_1)) {
+      return makeTuple(xsm, xsmDomain);
+    }
+    const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
+    if (equals(start, end, $ApplyLog_2)) {
+      return applied;
+    }
+    next_start = add(start, 1, $ApplyLog_3);
+    next_xsm = applyFunction(applied, 1, $ApplyLog_4);
+    continue;
   }
-  const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-  return applyLog$lazy(
-    iface,
-    () => xlog,
-    add(start, 1, $ApplyLog_2),
-    end,
-    applyFunction(applied, 1, $ApplyLog_3),
-    lazy(() => applyFunction(applied, 2, $ApplyLog_4))
-  );
 }
 
 /**
@@ -14344,29 +14348,6 @@ function withoutValue$lazy(iface: ArchetypeInterface, xsm: Value, key: () => Val
     : except(xsm, 'data', (old) => withoutKey(iface, old, key()), $WithoutValue_4);
 }
 
-/** ApplyLog, with arguments that are evaluated only when needed. */
-function applyLog$lazy(
-  iface: ArchetypeInterface,
-  xlog: () => Value,
-  start: Value,
-  end: Value,
-  xsm: Value,
-  xsmDomain: () => Value
-): Value {
-  if (greaterThan(start, end, $ApplyLog_1)) {
-    return makeTuple(xsm, xsmDomain());
-  }
-  const applied = applyLogEntry$lazy(iface, entryAt(iface, xlog(), start), xsm, xsmDomain);
-  return applyLog$lazy(
-    iface,
-    xlog,
-    add(start, 1, $ApplyLog_2),
-    end,
-    applyFunction(applied, 1, $ApplyLog_3),
-    lazy(() => applyFunction(applied, 2, $ApplyLog_4))
-  );
-}
-
 /** WithRowsOf, with arguments that are evaluated only when needed. */
 function withRowsOf$lazy(_iface: ArchetypeInterface, old: () => Value, store: Value): Value {
   return exceptPath(
@@ -15381,18 +15362,6 @@ function inSession$lazy(iface: ArchetypeInterface, xentry: () => Value, xsm: Val
     )
   );
   return except(xsm, 'sessions', (old) => mergeWithPair(client(), session(), old, $InSession_1), $InSession_2);
-}
-
-/** ApplyLogEntry, with arguments that are evaluated only when needed. */
-function applyLogEntry$lazy(iface: ArchetypeInterface, xentry: Value, xsm: Value, _xsmDomain: () => Value): Value {
-  const after = afterEntry(
-    iface,
-    xentry,
-    !hasRevisions(iface, xsm) && needsRevisions(iface, fieldOf(xentry, 'cmd', $ApplyLogEntry_3))
-      ? withRevisions(iface, xsm)
-      : xsm
-  );
-  return makeTuple(after, domain(fieldOf(after, 'data', $ApplyLogEntry_1), $ApplyLogEntry_2));
 }
 
 /** ReadResponse, with arguments that are evaluated only when needed. */
@@ -25381,9 +25350,9 @@ const $ApplyLogEntry_1 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 2, 2
 const $ApplyLogEntry_2 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 2, 15, 'DOMAIN after.data');
 const $ApplyLogEntry_3 = site('RaftStateMachine.tla', line$.ApplyLogEntry + 1, 75, 'xentry.cmd');
 const $ApplyLog_1 = site('RaftStateMachine.tla', line$.ApplyLog + 1, 6, 'start > end');
-const $ApplyLog_2 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 26, 'start + 1');
-const $ApplyLog_3 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 42, 'applied[1]');
-const $ApplyLog_4 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 54, 'applied[2]');
+const $ApplyLog_2 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 14, 'start = end');
+const $ApplyLog_3 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 59, 'start + 1');
+const $ApplyLog_4 = site('RaftStateMachine.tla', line$.ApplyLog + 3, 75, 'applied[1]');
 const $RestoredStateMachine_1 = site('RaftSnapshots.tla', line$.RestoredStateMachine + 2, 49, 'saved.revision');
 const $RestoredStateMachine_2 = site('RaftSnapshots.tla', line$.RestoredStateMachine + 2, 49, 'saved.revision = 1');
 const $RestoredStateMachine_3 = site('RaftSnapshots.tla', line$.RestoredStateMachine + 2, 80, 'saved.revision');

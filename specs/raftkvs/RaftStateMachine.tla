@@ -112,5 +112,5 @@ RECURSIVE ApplyLog(_, _, _, _, _)
 ApplyLog(xlog, start, end, xsm, xsmDomain) ==
   IF start > end THEN <<xsm, xsmDomain>>
   ELSE LET applied == ApplyLogEntry(EntryAt(xlog, start), xsm, xsmDomain)
-       IN ApplyLog(xlog, start + 1, end, applied[1], applied[2])
+       IN IF start = end THEN applied ELSE ApplyLog(xlog, start + 1, end, applied[1], xsmDomain)
 ==================================================================================================================

@@ -159,7 +159,7 @@ describe('a leader', () => {
     const { operations } = await cluster.open();
     const start = performance.now();
     await operations.execute({ op: 'grant', id: '0000000000000001', ttl: 1, at: 0 });
-    for (let round = 0; round < 8 && (await cluster.leader()).status().leases > 0; round += 1) {
+    for (let round = 0; round < 8 && (await cluster.leader()).status().leases === 1; round += 1) {
       const next = performance.now() + 400;
       await until('the next change', () => performance.now() > next);
       await (await cluster.leader()).handOver();
@@ -209,7 +209,7 @@ describe('the state machine', () => {
       .filter(([, call = '', , body = '']) => [' ', '('].some((before) => body.includes(before + call)))
       .map(([, , name]) => name);
     const byNesting = ['weightOf', 'decided', 'costOf', 'faultOf', 'mayGrow', 'revisionsIn', 'keysPutBy'];
-    expect(new Set(recursive)).toEqual(new Set([...byNesting, 'bearable', 'applyLog']));
+    expect(new Set(recursive)).toEqual(new Set([...byNesting, 'bearable']));
   });
 
   it('gives a lean watch no old pairs', () => {

@@ -221,8 +221,8 @@ it(`no operation fails on a damaged snapshot from seed ${seed} that a follower a
     installed += 1;
     // A part without `store` is that of an earlier version. A server starts the revisions before it uses them.
     const received = rt.toValue(spec.WithRevisions(snapshot));
-    spec.WatchResult({ key: '', end: [''], start: number() }, received);
-    spec.WithDeadlines(new Set(), spec.LeasesOf(received), 0, 2 ** 40);
+    spec.WatchResult({ key: '', end: [''], start: number(), value: '' }, received);
+    spec.WithDeadlines(new Set(), [], spec.LeasesOf(received), 0, 2 ** 40);
     spec.Expired(afterBatches(received, 10), [1, 2, 3, 4, 5]);
   }
   expect(installed).toBeGreaterThan(count / 200);
