@@ -108,6 +108,9 @@ test-etcd: $(DIST) ## Compare raftkvs with the etcd on the PATH: random requests
 
 ### Check at length
 
+test-etcd-apps: $(DIST) ## Run the kube-apiserver and the Patroni on the PATH against raftkvs
+	npx vitest run --project app $(VITEST_FLAGS)
+
 test-long: test-bulk test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults crdt-faults replication-faults ## Run the slow tests, the oracle, the races, the mutants, the models and the simulated faults
 
 soak: $(DIST) ## Run the campaigns and fuzzers with fresh seeds (MINUTES=10, ONLY=name; SEED=n and COUNT=n repeat a round)

@@ -61,6 +61,7 @@ const onRequest = {
   chromium: {},
   postgres: { isolate: false, globalSetup: 'test/runtime/postgres/server-setup.ts' },
   etcd: { globalSetup: 'test/systems/raftkvs/etcd-oracle/programs-setup.ts' },
+  app: { ...slow, fileParallelism: false },
   tlc: {},
   editor: { testTimeout: 300_000, hookTimeout: 300_000 },
 };

@@ -10,6 +10,7 @@ import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsCallMutants } from './raftkvs-calls.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
+import { raftkvsEtcdMutants } from './raftkvs-etcd.ts';
 import { raftkvsServerMutants } from './raftkvs-servers.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
@@ -30,6 +31,7 @@ const areas = {
   profile: profileMutants,
   'raftkvs-calls': raftkvsCallMutants,
   'raftkvs-clients': raftkvsClientMutants,
+  'raftkvs-etcd': raftkvsEtcdMutants,
   'raftkvs-servers': raftkvsServerMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,

@@ -74,7 +74,7 @@ export class Session {
     this.watching.send({ cancel_request: request });
     this.watching.send(isEarly ? { create_request: { key: 'b', range_end: 'a' } } : { progress_request: {} });
     const replies = [await this.nextReply()];
-    if (replies[0]?.['canceled']) replies.push(await this.nextReply());
+    if (replies[0]?.['canceled'] && !replies[0]['created']) replies.push(await this.nextReply());
     this.watches.delete(idOf(request));
     return { replies };
   }

@@ -27,7 +27,7 @@ export async function startEtcdStore(size: number): Promise<Store> {
 }
 
 /** Runs `raftkvs-server --etcd`. */
-export async function startOurProcesses(size: number): Promise<Store> {
+export async function startOurProcesses(size: number): Promise<Store & { readonly cluster: LocalCluster }> {
   const ports = await freePorts(size);
   const addressOf = (id: number): string => `127.0.0.1:${ports[id - 1]}`;
   const cluster = await LocalCluster.start({
@@ -46,6 +46,7 @@ export async function startOurProcesses(size: number): Promise<Store> {
       async () => (await cluster.isReady(id)) || undefined,
     );
   return {
+    cluster,
     addresses: [...new Set([leader.id, ...cluster.running])].map(addressOf),
     stop: () => cluster.stop(),
   };

@@ -1,0 +1,66 @@
+import type { CodeMutant } from '../mutant.ts';
+
+export const raftkvsEtcdMutants: readonly CodeMutant[] = [
+  {
+    name: 'etcd-late-write-runs',
+    promise: 'A write that waits for a leader is dropped after its deadline.',
+    file: 'systems/raftkvs/etcd/serve.ts',
+    edit: ['server.glance().leader === null', 'false'],
+    caughtBy: [
+      ['systems/raftkvs/etcd.test.ts', 'drops a write whose deadline passes while it waits for a leader'],
+    ],
+  },
+  {
+    name: 'etcd-progress-below-start',
+    promise: 'A watch gets no progress below its start.',
+    file: 'systems/raftkvs/etcd/watch-stream.ts',
+    edit: ['heard: start - 1', 'heard: 0'],
+    caughtBy: [['systems/raftkvs/etcd-watch.test.ts', 'gives a watch no progress below its start']],
+  },
+  {
+    name: 'etcd-stops-without-progress',
+    promise: 'A stopping server sends a last notification of progress.',
+    file: 'systems/raftkvs/etcd/watch-stream.ts',
+    edit: ["progress === 'unwanted' ? horizon", "progress !== 'unwanted' ? horizon"],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch.test.ts',
+        'gives a last notification when the server stops, to the watches that take them',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-large-reads-refused',
+    promise: 'Calls beyond the share of a connection wait.',
+    file: 'systems/raftkvs/etcd/unary-call.ts',
+    edit: ['line.isOverrun', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-calls.test.ts',
+        'waits with a large response while its connection has many unread ones',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-json-serves-pages',
+    promise: 'Web pages cannot call the JSON gateway.',
+    file: 'systems/raftkvs/etcd/json/gateway.ts',
+    edit: ["headers.has('origin')", 'false'],
+    caughtBy: [['systems/raftkvs/etcd-json.test.ts', 'refuses web pages']],
+  },
+  {
+    name: 'etcd-json-ignores-roles',
+    promise: 'The JSON gateway has the roles of gRPC.',
+    file: 'systems/raftkvs/etcd/dispatcher.ts',
+    edit: [
+      'this.authorize(call, route.handler.role);',
+      'if (isGrpc(exchange)) this.authorize(call, route.handler.role);',
+    ],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-connections.test.ts',
+        'gives a caller of the JSON gateway its role, in both versions of HTTP',
+      ],
+    ],
+  },
+];
