@@ -1,4 +1,5 @@
 // cspell:ignore configmaps readyz
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -25,10 +26,12 @@ async function startApiServer(folder: string, addresses: readonly string[]): Pro
   const authority = new Authority(folder);
   const { cert, key } = authority.issue('server');
   writeFileSync(join(folder, 'tokens'), 'test,admin,1,system:masters\n');
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  writeFileSync(join(folder, 'accounts'), privateKey.export({ type: 'sec1', format: 'pem' }));
   const flags = `--etcd-servers=${addresses.map((address) => `http://${address}`).join()} --etcd-compaction-interval=20s
     --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port=${port} --endpoint-reconciler-type=none
     --tls-cert-file=${cert} --tls-private-key-file=${key} --cert-dir=. --token-auth-file=tokens
-    --service-account-key-file=${key} --service-account-signing-key-file=${key}
+    --service-account-key-file=accounts --service-account-signing-key-file=accounts
     --service-account-issuer=https://127.0.0.1:${port} --service-cluster-ip-range=192.0.2.0/24 --event-ttl=5s`;
   launch('kube-apiserver', flags.split(/\s+/u), { cwd: folder, killSignal: 'SIGKILL' });
   const headers = { authorization: 'Bearer test', 'content-type': 'application/json' };

@@ -12,6 +12,9 @@ import { startOurProcesses } from '../etcd-oracle/stores.ts';
 /** No proxy, and no setting of the machine, may lead a program anywhere else. */
 const env = { PATH: process.env['PATH'] };
 
+/** Rejects when a program of this file's test ends. */
+let accident = new Promise<never>(() => undefined);
+
 export async function prepare(
   program: string,
   remedy: string,
@@ -31,9 +34,11 @@ export function launch(
   program: string,
   args: readonly string[],
   options: SpawnOptions,
-): { readonly child: ChildProcess; output(): string } {
+): { readonly child: ChildProcess } {
   const child = spawn(program, args, { ...options, env, stdio: 'pipe' });
   const ended = once(child, 'exit');
+  accident = Promise.race([accident, ended.then(() => Promise.reject(new Error(`${program} has ended`)))]);
+  accident.catch(() => undefined);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => (output += String(chunk)));
   onTestFailed(() => console.log(output.slice(-4_000)));
@@ -42,12 +47,12 @@ export function launch(
     child.kill(options.killSignal);
     await ended;
   });
-  return { child, output: () => output };
+  return { child };
 }
 
 /** Repeats an attempt until it throws no more. */
 export function patiently<T>(attempt: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(attempt, { timeout: 240_000, interval: 500 });
+  return Promise.race([accident, vi.waitFor(attempt, { timeout: 180_000, interval: 500 })]);
 }
 
 /** Kills the leader, and then restarts each of the others in order. `check` runs while each is down. */
