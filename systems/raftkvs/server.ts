@@ -30,7 +30,7 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
                        the same for its monitorAddr
   --http HOST:PORT     serves the store as JSON; see /v1/openapi.json there
   --http-timeout TIME  fails an HTTP request after this time; 5s by default
-  --etcd HOST:PORT     serves etcd's v3 gRPC API, for etcdctl and its clients
+  --etcd HOST:PORT     serves etcd's v3 API, in gRPC and in JSON
   --etcd-advertise HOST:PORT
                        the address of that API in the list of members
   --etcd-timeout TIME  fails a call of that API after this time; 7s by default

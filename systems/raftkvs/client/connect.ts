@@ -139,6 +139,8 @@ export interface Connection {
 export interface InnerOptions extends ConnectOptions {
   /** The spec of the server that the client is in. */
   readonly loadedSpec?: CompiledSpec | undefined;
+  /** Multiplies the size of a pack. */
+  readonly packScale?: number;
   /** Replaces the transport, for a client inside a server. */
   readonly reroute?: (transport: TlsTransport | undefined) => Transport | undefined;
 }
@@ -195,6 +197,7 @@ export async function openConnection(
     own === undefined ? newLane : undefined,
   );
   const packer = new Packer({
+    scale: options.packScale,
     environment,
     send: (request, sinceMilliseconds) => pool.submit(request, undefined, sinceMilliseconds),
     // In an edited spec, a command and the operation of the same name may differ.

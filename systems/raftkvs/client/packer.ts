@@ -14,6 +14,8 @@ const mostCharacters = 64 * 1024;
 
 export interface PackerOptions {
   readonly environment: Environment;
+  /** Multiplies the size of a pack. */
+  readonly scale?: number | undefined;
   /** @param sinceMilliseconds When the request was first sent, if this is a repeat. */
   readonly send: (request: Request, sinceMilliseconds?: number) => Promise<Answer | Failure>;
   /** A batch would start the cluster's revisions, which ends its option to roll back. */
@@ -76,7 +78,9 @@ export class Packer {
       return this.options.send(request);
     const isRead = request.type === 'get' || request.type === 'query';
     const pack = isRead ? this.reads : isUrgent ? this.renewals : this.writes;
-    if (pack.callers.length >= mostOperations || pack.characters >= mostCharacters) this.seal(pack);
+    const { scale = 1 } = this.options;
+    if (pack.callers.length >= scale * mostOperations || pack.characters >= scale * mostCharacters)
+      this.seal(pack);
     if (!this.isScheduled) this.options.environment.defer(this.sealAll);
     this.isScheduled = true;
     pack.characters += characters;

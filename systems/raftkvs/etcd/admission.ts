@@ -5,8 +5,8 @@ import type { Connection } from './exchange.ts';
 /** The memory that the calls of one line may use at once. */
 const lineBytes = 8 * 1024 * 1024;
 
-/** A line runs at most 1,024 calls, and at least four. */
-const [leastCharge, mostCharge] = [lineBytes / 1024, lineBytes / 4];
+/** A line runs at least four calls. */
+const mostCharge = lineBytes / 4;
 
 export interface Applicant {
   /** Its turn has come. It must leave `waiting`, and `charge` the line. */
@@ -17,8 +17,14 @@ export interface Applicant {
 export class Line {
   readonly waiting = new Set<Applicant>();
   /** A guess at the memory of the next call, from the last ones. */
-  usualBytes = 0;
+  usualBytes: number;
+  private readonly leastCharge: number;
   private chargedBytes = 0;
+
+  constructor(mostCalls: number, firstCalls = mostCalls) {
+    this.leastCharge = lineBytes / mostCalls;
+    this.usualBytes = lineBytes / firstCalls;
+  }
 
   get hasRoom(): boolean {
     return this.chargedBytes < lineBytes;
@@ -31,7 +37,7 @@ export class Line {
 
   /** Replaces a call's charge with that for its memory, and returns the new one. */
   charge(former: number, bytes: number): number {
-    const charge = Math.max(former, leastCharge, Math.min(bytes, mostCharge));
+    const charge = Math.max(former, this.leastCharge, Math.min(bytes, mostCharge));
     this.chargedBytes += charge - former;
     return charge;
   }
@@ -44,9 +50,10 @@ export class Line {
 
 /** The lines of a connection: for sending a large request, and for running with each role. */
 export class Share {
-  readonly upload = new Line();
-  readonly read = new Line();
-  readonly write = new Line();
+  readonly upload = new Line(1_024);
+  /** Any small read may have a large response. */
+  readonly read = new Line(256, 32);
+  readonly write = new Line(1_024);
   private readonly connection: Connection;
   private waitingBytes = 0;
 

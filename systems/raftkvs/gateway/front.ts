@@ -1,5 +1,6 @@
 /** The parts that the HTTP API and the etcd API share. */
 import { once } from 'node:events';
+import type { Server } from 'node:http';
 import type { Address } from 'mpcal-ts/runtime';
 import { parseAddress } from '../../shared/address.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -7,7 +8,6 @@ import { messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { memoryBudget } from '../server/memory.ts';
 import type { RunningServer } from '../server/running-server.ts';
-import type { Port } from '../server/security.ts';
 import { startFailure } from '../start-failure.ts';
 import { Capacity, bodyLimitBytes } from './capacity.ts';
 import { Gateway } from './gateway.ts';
@@ -41,6 +41,8 @@ export function capacityOf(server: RunningServer): Capacity {
 export function openGateway(config: RaftkvsConfig, server: RunningServer, options: ApiOptions): Gateway {
   return new Gateway(config, server.id, {
     ...server.security.clientOptions,
+    // On the leader, a gateway shares the server's thread, so smaller packs could not overlap.
+    packScale: 4,
     loadedSpec: server.spec,
     requestTimeoutMilliseconds: options.timeoutMilliseconds,
   });
@@ -51,7 +53,7 @@ export function openGateway(config: RaftkvsConfig, server: RunningServer, option
  * gateway and rejects with RAFTKVS_CANNOT_START.
  */
 export async function listen(
-  port: Port,
+  port: Server,
   { flag, title }: { readonly flag: string; readonly title: string },
   server: RunningServer,
   gateway: Gateway,

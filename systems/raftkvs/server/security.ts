@@ -1,6 +1,5 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server } from 'node:http';
-import type { Http2SecureServer, Http2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { NetworkError, nodeEnvironment } from 'mpcal-ts/runtime';
 import type { Environment, HubOptions, PeerName, Plain, TlsTransport, Transport } from 'mpcal-ts/runtime';
@@ -30,9 +29,6 @@ interface SecurityParts {
 }
 
 export type Socket = IncomingMessage['socket'];
-
-/** A server of any version of HTTP, with or without TLS. */
-export type Port = Server | Http2Server | Http2SecureServer;
 
 const fileWarnings: ReadonlySet<unknown> = new Set(['CREDENTIALS_INVALID', 'CERTIFICATE_EXPIRING']);
 
@@ -132,8 +128,8 @@ export class ServerSecurity {
     );
   }
 
-  /** The same for another version of HTTP. */
-  createServer<Open extends Port, Secure extends Parameters<TlsTransport['secure']>[0]>(
+  /** The same, for a caller that makes the server itself. */
+  createServer<Open extends Server, Secure extends Parameters<TlsTransport['secure']>[0]>(
     plain: () => Open,
     secure: (options: ReturnType<TlsTransport['serverOptions']>) => Secure,
   ): Open | Secure {
