@@ -26,6 +26,9 @@ const farewellMilliseconds = 2_000;
 /** A stream that requires a leader outlasts an election of this length, as in etcd. */
 const leaderlessMilliseconds = 3_000;
 
+/** Clients come back to a restarted server before its leader does, and give up their watches if it has none. */
+const startingMilliseconds = 15_000;
+
 /** A call that meets the end of its connection gets UNAVAILABLE, which hides the cause. So that end is rare. */
 const dismissalMilliseconds = 10_000;
 
@@ -44,7 +47,8 @@ export class Dispatcher implements CallHost {
   private readonly routes = new Map<string, Route>();
   private readonly calls = new Set<ServerCall>();
   private readonly dismissed = new WeakSet<Connection>();
-  private leaderSeenMilliseconds = performance.now();
+  /** Until this time, a missing leader is expected soon. */
+  private graceMilliseconds = performance.now() + startingMilliseconds;
 
   constructor(service: Service, backend: Backend, capacity: Capacity, options: Options) {
     this.backend = backend;
@@ -64,7 +68,9 @@ export class Dispatcher implements CallHost {
       const route = dialect.route(this.routes);
       call = new ('unary' in route.handler ? UnaryCall : StreamCall)(this, exchange, dialect, route);
       this.authorize(call, route.handler.role);
-      if (requiresLeader(call) && this.backend.server.glance().leader === null) throw etcdError('noLeader');
+      const lacksLeader = requiresLeader(call) && this.backend.server.glance().leader === null;
+      if (lacksLeader && (call instanceof UnaryCall || call.startMilliseconds > this.graceMilliseconds))
+        throw etcdError('noLeader');
       if (this.calls.size >= this.mostCalls) throw etcdError('tooManyRequests');
       call.start();
     } catch (error) {
@@ -108,8 +114,8 @@ export class Dispatcher implements CallHost {
   /** Call every second. A call that lasts ends when its caller has lost the role, or when it lacks the leader it needs. */
   review(): void {
     const now = performance.now();
-    if (this.backend.server.glance().leader !== null) this.leaderSeenMilliseconds = now;
-    const isLeaderless = now - this.leaderSeenMilliseconds > leaderlessMilliseconds;
+    if (this.backend.server.glance().leader !== null) this.graceMilliseconds = now + leaderlessMilliseconds;
+    const isLeaderless = now > this.graceMilliseconds;
     // The HTTP API does not say when it frees a place.
     this.admission.review();
     for (const call of this.calls) {

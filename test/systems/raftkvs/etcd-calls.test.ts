@@ -26,6 +26,7 @@ function portOf(
   const backend = {
     server: {
       glance: () => view,
+      historyExtent: () => undefined,
       security: { authorize: () => undefined },
       recordEtcdCall: (_: string, code: string) => codes.push(code),
     },
@@ -190,6 +191,21 @@ describe('a call of the etcd API', () => {
     };
     expect(resetAfter(59_999)).not.toContain(true);
     expect(resetAfter(2)).toEqual([true, true, false, false]);
+  });
+
+  it('may open a stream that requires a leader while its server starts', async () => {
+    const advance = stopTheClock();
+    const { call, dispatcher, view, codes } = portOf();
+    view.leader = null;
+    for (const [milliseconds, ended] of [
+      [14_999, 0],
+      [2, 2],
+    ] as const) {
+      advance(milliseconds);
+      dispatcher.review();
+      await call('Watch', [], { hasleader: 'true' });
+      expect(codes).toHaveLength(ended);
+    }
   });
 
   it('outlasts an election of three seconds, and a longer one unless it requires a leader', async () => {
