@@ -17,6 +17,7 @@ import {
   treeAt,
   treeFromSorted,
 } from '../sorted-tree.ts';
+import { cutRange } from '../tree-cuts.ts';
 import { TlaTuple, emptyTuple } from './tuple.ts';
 import type { Lane, Value } from '../value.ts';
 import { Kind } from '../value.ts';
@@ -170,6 +171,11 @@ export class TlaFunction extends TlaFunctionLike {
       return canonicalFunction(this.keys().toSpliced(position, 1), this.values().toSpliced(position, 1));
     }
     return TlaFunction.ofTree(removeKey(this.tree, key) as TreeNode);
+  }
+
+  /** The function without its least keys, in its canonical class. At least one must remain. */
+  withoutFirst(count: number): TlaFunctionLike {
+    return TlaFunction.ofTree(cutRange(this.tree, 0, count) as TreeNode);
   }
 
   /** The function with all pairs of another, whose keys follow its own and are comparable with them. */

@@ -148,6 +148,7 @@ describe('a persistent tree', () => {
       expect(rest.values().join()).toBe(kept.join());
       expect(nodesOf(rest.tree).filter((node) => !known.has(node)).length).toBeLessThan(12);
     }
+    expect(f.withoutFirst(7).keyAt(0)).toBe(keys[7]);
     expect(() => difference(f.domain(), makeSet(keys.map(String)))).toThrow();
   });
 
