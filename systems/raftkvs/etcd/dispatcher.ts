@@ -2,6 +2,7 @@ import { messageOf } from '../../shared/text.ts';
 import type { Capacity } from '../gateway/capacity.ts';
 import type { ApiOptions } from '../gateway/front.ts';
 import { Admission } from './admission.ts';
+import { smallBytes } from './call.ts';
 import type { CallHost, ServerCall } from './call.ts';
 import { pagesOf } from './cluster.ts';
 import type { Route } from './dialect.ts';
@@ -19,6 +20,9 @@ import { UnaryCall } from './unary-call.ts';
 /** The memory of a call that waits. It bounds the number of all calls, with streams and those that were refused. */
 const callBytes = 2 * 1024;
 const leastCalls = 32_768;
+
+/** The large headers of all refused calls. They must not take the capacity of callers that have a role. */
+const mostRefusedBytes = 8 * 1024 * 1024;
 
 /** The time that streams get for their last responses when the server stops. */
 const farewellMilliseconds = 2_000;
@@ -47,6 +51,8 @@ export class Dispatcher implements CallHost {
   private readonly routes = new Map<string, Route>();
   private readonly calls = new Set<ServerCall>();
   private readonly dismissed = new WeakSet<Connection>();
+  private readonly refused = new Set<ServerCall>();
+  private refusedBytes = 0;
   /** Until this time, a missing leader is expected soon. */
   private graceMilliseconds = performance.now() + startingMilliseconds;
 
@@ -75,8 +81,7 @@ export class Dispatcher implements CallHost {
       call.start();
     } catch (error) {
       (call ??= new UnaryCall(this, exchange, dialect, undefined)).fail(error);
-      // These refusals are not being read.
-      if (this.calls.size >= 1.25 * this.mostCalls) exchange.reset();
+      this.limitRefusals(call);
     }
     this.calls.add(call);
     return call;
@@ -109,6 +114,7 @@ export class Dispatcher implements CallHost {
 
   onGone(call: ServerCall): void {
     this.calls.delete(call);
+    if (this.refused.delete(call)) this.refusedBytes -= call.exchange.headerBytes;
   }
 
   /** Call every second. A call that lasts ends when its caller has lost the role, or when it lacks the leader it needs. */
@@ -143,6 +149,15 @@ export class Dispatcher implements CallHost {
       [...this.calls].filter((call) => call instanceof StreamCall).map((call) => call.stop(patience)),
     );
     clearTimeout(timer);
+  }
+
+  /** Breaks off a refusal if too many are not being read. */
+  private limitRefusals(call: ServerCall): void {
+    const { exchange } = call;
+    if (this.calls.size >= 1.25 * this.mostCalls) return exchange.reset();
+    if (exchange.headerBytes <= smallBytes) return;
+    this.refused.add(call);
+    if ((this.refusedBytes += exchange.headerBytes) > mostRefusedBytes) exchange.reset();
   }
 
   /** A caller whose credentials have lapsed does not keep its connection. The next one may present a new certificate. */

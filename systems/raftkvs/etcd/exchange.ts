@@ -21,6 +21,7 @@ export interface Connection {
 /** No method calls the receiver or `onSent` before it returns. */
 export interface Exchange {
   readonly connection: Connection;
+  /** May be empty after `end`. */
   readonly headers: RequestHeaders;
   readonly headerBytes: number;
   readonly isClosed: boolean;

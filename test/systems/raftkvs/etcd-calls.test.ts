@@ -65,7 +65,7 @@ function portOf(
       ...{
         connection,
         headers: new Map(Object.entries({ ...grpc, ...headers })),
-        headerBytes: 0,
+        headerBytes: Object.values<string>(headers).join('').length,
         isClosed: false,
       },
       ...{ respond: () => undefined, end: () => undefined },
@@ -118,6 +118,15 @@ describe('a call of the etcd API', () => {
     receiver.onClose();
     await call('Range', [{ key: 'a' }]);
     expect(codes).toEqual(['OK', 'RESOURCE_EXHAUSTED', 'OK']);
+  });
+
+  it('is broken off if it is refused while unread refusals hold many large headers', () => {
+    const { open } = portOf();
+    const refuse = (): ReturnType<typeof open> => open('Range', [], { long: 'x'.repeat(16_384) });
+    const calls = Array.from({ length: 513 }, refuse);
+    expect(calls.findIndex(({ stream }) => stream.destroyed)).toBe(512);
+    for (const { receiver } of calls) receiver.onClose();
+    expect(refuse().stream.destroyed).toBe(false);
   });
 
   it('waits for a place, in turn with other connections, and only until its deadline', async () => {

@@ -91,6 +91,13 @@ it('resets a stream whose response has ended before its request', async () => {
   expect(stream.rstCode).toBe(errors.none);
 });
 
+it('keeps no headers of a request whose answer stays unread', async () => {
+  const session = dial({ initialWindowSize: 0 });
+  await once(session.request({ ':path': '/headers' }), 'response');
+  expect([...open].map(({ headers }) => headers.size)).toEqual([0]);
+  session.destroy();
+});
+
 it('keeps a connection through any number of cancellations', async () => {
   const cancelled = Array.from({ length: 17_000 }, (_, n) =>
     Buffer.concat([request(2 * n + 1), frame(types.reset, 0, 2 * n + 1, words(8))]),

@@ -8,6 +8,8 @@ import type { FrameWriter } from './wire.ts';
 /** A window opens this much wider than needed, so that small messages do not each cost a frame. */
 const slackBytes = 32 * 1024;
 
+const noHeaders: RequestHeaders = new Map();
+
 export interface StreamHost extends Connection {
   readonly sender: Sender;
   /** The peer's setting for the window of each stream. */
@@ -18,7 +20,7 @@ export interface StreamHost extends Connection {
 export class Http2Stream implements Exchange, Source {
   readonly id: number;
   readonly connection: StreamHost;
-  readonly headers: RequestHeaders;
+  headers: RequestHeaders;
   readonly headerBytes: number;
   receiver: Receiver | undefined = undefined;
   private state: 'open' | 'ending' | 'closed' = 'open';
@@ -65,6 +67,8 @@ export class Http2Stream implements Exchange, Source {
     if (this.state !== 'open') return;
     this.state = 'ending';
     this.trailers = trailers;
+    // A refusal may stay unread, and nothing counts the memory of its request.
+    this.headers = noHeaders;
     this.wake();
   }
 
