@@ -40,7 +40,10 @@ it("has the names of etcd's definitions", () => {
   const seen = new Set<unknown>();
   const check = (ours: Kind<unknown>, theirs: protobuf.Type | protobuf.Enum | null | undefined): void => {
     // The package spells the enumerations in its own way.
-    if (theirs instanceof protobuf.Enum) return expect(ours.names?.join().replaceAll('_', '')).toBe(Object.keys(theirs.values).join().toUpperCase());
+    if (theirs instanceof protobuf.Enum)
+      return expect(ours.names?.join().replaceAll('_', '')).toBe(
+        Object.keys(theirs.values).join().toUpperCase(),
+      );
     if (!(ours instanceof Message) || seen.has(theirs)) return;
     seen.add(theirs);
     for (const { tag, protoName, kind } of ours.fields) {
