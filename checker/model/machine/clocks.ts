@@ -1,6 +1,7 @@
 /** The states of the built-in macro Clock. A variable holds one of them, or a function of them. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaRecord, TlaSet, elements, except, isFunctionLike } from '../../../runtime/tla/index.ts';
+import { withResults } from './parts-of-values.ts';
 import { MappedReference } from './reference.ts';
 import type { RunnerProcess } from './section-runner.ts';
 
@@ -52,11 +53,7 @@ export function pastEnd(value: Value, delay: number): Value {
 
 function withClocks(value: Value, change: (clock: Value, times: Times) => Value): Value {
   const times = asClock(value);
-  if (times !== undefined) return change(value, times);
-  return entriesOf(value).reduce((whole: Value, [key, part]) => {
-    const changed = withClocks(part, change);
-    return changed === part ? whole : except(whole, key, changed);
-  }, value);
+  return times === undefined ? withResults(value, (part) => withClocks(part, change)) : change(value, times);
 }
 
 /**

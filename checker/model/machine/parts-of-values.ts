@@ -5,6 +5,8 @@ import {
   TlaSet,
   TlaTuple,
   elements,
+  except,
+  isFunctionLike,
   makeFunctionFromEntries,
   makeRecord,
   makeSet,
@@ -30,6 +32,18 @@ export function withParts(value: Value, image: (part: Value) => Value): Value {
     return members === undefined ? value : makeSet(members);
   }
   return value;
+}
+
+/** Maps `image` over the results of a function, record or tuple. Returns the same value if none changes. */
+export function withResults(value: Value, image: (result: Value) => Value): Value {
+  if (!isFunctionLike(value)) return value;
+  let whole: Value = value;
+  for (let at = 0; at < value.size; at += 1) {
+    const result = value.valueAt(at);
+    const made = image(result);
+    if (made !== result) whole = except(whole, value.keyAt(at), made);
+  }
+  return whole;
 }
 
 function functionWithParts(value: TlaFunctionLike, image: (part: Value) => Value): Value {

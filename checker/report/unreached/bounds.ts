@@ -3,9 +3,6 @@ import type { ModelVariable } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
-  applyFunction,
-  domain,
-  elements,
   except,
   fieldOf,
   isFunctionLike,
@@ -14,6 +11,7 @@ import { assemble } from '../../model/assemble.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { Random, State } from '../../model/index.ts';
 import { historyIn } from '../../model/machine/crash-history.ts';
+import { withResults } from '../../model/machine/parts-of-values.ts';
 import type { MappingBodies } from '../../model/machine/program.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { Problems } from '../../model/problems.ts';
@@ -162,11 +160,7 @@ function ofResources({ parts, engine: { machine } }: ExecutableModel, leap: Leap
 
 function withEach(whole: Value, depth: number, change: (element: Value) => Value): Value {
   if (depth === 0 || !isFunctionLike(whole)) return change(whole);
-  return elements(domain(whole)).reduce<Value>((result, key) => {
-    const old = applyFunction(whole, key);
-    const changed = withEach(old, depth - 1, change);
-    return changed === old ? result : except(result, key, changed);
-  }, whole);
+  return withResults(whole, (part) => withEach(part, depth - 1, change));
 }
 
 function numberIn(state: Value, field: string): number | undefined {

@@ -75,14 +75,18 @@ export function reachedBy(
       : []),
     ...(hasClock && model.parts.waiting.checksProgress ? notesBy(ClosingWaits) : []),
   ];
-  const assumed = new Favours(model).isSatisfied ? [] : notesBy(Favours);
+  const mayAssume = !new Favours(model).isSatisfied;
+  const assumed = mayAssume ? notesBy(Favours) : [];
+  const effect = hasClock || mayAssume ? effectOf(model) : undefined;
+  const skipped = `Skipped: the search for what the models of resources hide, because it would run ${effect} again`;
   const missed = [...notesOf(unreached), ...(branches === undefined ? [doubt] : [])];
   const problem = missed.length > 0 ? 'some code never ran' : 'a clock ends too early';
   const remedy = unreached.some(({ bounds }) => bounds.length === 0)
     ? 'Widen the model or shorten its waits. Begin code that must not run with assert FALSE.'
     : 'Widen the model or shorten its waits.';
   const shortfall = missed.length + late.length === 0 ? undefined : `${problem}\n  ${remedy}`;
-  return { unreached, notes: [...missed, ...late, ...assumed], shortfall };
+  const notes = [...missed, ...late, ...assumed, ...(effect === undefined ? [] : [skipped])];
+  return { unreached, notes, shortfall };
 }
 
 function copyOf({ parts }: ExecutableModel): ExecutableModel {
@@ -112,10 +116,16 @@ function causesOf(
   return beyond(searched, search) ?? new Map();
 }
 
-/** Takes steps outside the model, in silence. Undefined if they could write files or registers. */
-function beyond<Result>({ impurities, context }: ExecutableModel, search: () => Result): Result | undefined {
+/** An operator of the spec that uses files or sets registers. */
+function effectOf({ impurities }: ExecutableModel): string | undefined {
   const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
-  if (uses.some(({ operator }) => !harmless.has(operator))) return undefined;
+  return uses.find(({ operator }) => !harmless.has(operator))?.operator;
+}
+
+/** Takes steps outside the model, in silence. Undefined if they could have an effect. */
+function beyond<Result>(model: ExecutableModel, search: () => Result): Result | undefined {
+  if (effectOf(model) !== undefined) return undefined;
+  const { context } = model;
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 

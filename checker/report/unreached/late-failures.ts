@@ -6,14 +6,12 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaAssertionError,
   TlaEvaluationError,
-  except,
-  isFunctionLike,
-  makeSet,
 } from '../../../runtime/tla/index.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
 import { asClock } from '../../model/machine/clocks.ts';
+import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
 import { constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import type { Bound } from './bounds.ts';
@@ -52,7 +50,7 @@ export class LateFailures implements Lookout {
     const labels = [...new Set(model.steps.map(({ label }) => label))];
     const measure = (value: Value): Value => {
       const clock = asClock(value);
-      if (clock === undefined && typeof value !== 'number') return withParts(value, measure);
+      if (clock === undefined && typeof value !== 'number') return withListedParts(value, measure);
       if (clock !== undefined) this.end = Math.min(this.end, clock.end);
       else this.largest = Math.max(this.largest, value as number);
       return value;
@@ -76,7 +74,7 @@ export class LateFailures implements Lookout {
     // With short delays, an invariant may well count on the number of ticks.
     if (this.largest <= this.end) return undefined;
     const early = (value: Value): Value =>
-      typeof value !== 'number' ? withParts(value, early) : Math.abs(value) > largest + end ? end : value;
+      typeof value !== 'number' ? withListedParts(value, early) : Math.abs(value) > largest + end ? end : value;
     const check = this.checks.find(
       (each) => !each.holds(state) && !each.holds(model.stateOf(model.valuesOf(state).map(early))),
     );
@@ -94,11 +92,7 @@ export class LateFailures implements Lookout {
   }
 }
 
-function withParts(value: Value, change: (part: Value) => Value): Value {
-  if (value instanceof EnumeratedSet) return makeSet(value.toArray().map(change));
-  if (!isFunctionLike(value)) return value;
-  let whole: Value = value;
-  for (let at = 0; at < value.size; at += 1)
-    whole = except(whole, value.keyAt(at), change(value.valueAt(at)));
-  return whole;
+/** A set such as `1..1000000` is left as it is. */
+function withListedParts(value: Value, change: (part: Value) => Value): Value {
+  return value instanceof EnumeratedSet ? withParts(value, change) : withResults(value, change);
 }

@@ -302,3 +302,8 @@ describe('while an output is unsent', () => {
     ).toBe(result);
   });
 });
+
+it('says that it did not look past a clock if the spec sets a register', async () => {
+  const { notes } = await reportOf(using('Clock', 'NewClock(2)', 'a: await TLCSet(1, r);'));
+  expect(notes).toContainEqual(expect.stringMatching(/^Skipped: the search .* would run TLCSet again/));
+});
