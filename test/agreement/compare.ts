@@ -8,6 +8,7 @@ import { mostRequests } from './kinds.ts';
 import { factsText, SystemModel } from './model.ts';
 import { programOf } from './program.ts';
 import { specText, twinsText } from './spec-text.ts';
+import { mentions } from './system.ts';
 import type { System } from './system.ts';
 import { Trial } from './trial.ts';
 
@@ -43,6 +44,8 @@ class Comparison {
   /** By their invariant. The validator compiles each only once. */
   private readonly specs = new Map<string, TraceSpec>();
   private ends = 0;
+  /** A run may pass a deadline beyond the model's clock, and the verdict does not hide that. */
+  private admitsGap = false;
 
   constructor(system: System) {
     this.system = system;
@@ -60,7 +63,11 @@ class Comparison {
         );
     });
     if (model.extent === 'whole') model.lookUp(trials.map(({ facts }) => facts));
-    const verdict = model.extent === 'too large' ? model.extent : (await model.verdict()).result;
+    const report = model.extent === 'too large' ? undefined : await model.verdict();
+    const verdict = report?.result ?? 'too large';
+    this.admitsGap =
+      system.processes.some((process) => mentions(process, 'Far')) &&
+      (report?.unreached?.some(({ bounds }) => bounds.some(({ kind }) => kind === 'clock')) ?? true);
     let difference = verdict === 'too large' ? undefined : await this.ofReduction(verdict);
     for (const trial of trials) difference ??= withRun(await this.ofRun(trial, verdict), trial);
     return { verdict, ends: this.ends, difference };
@@ -89,7 +96,7 @@ class Comparison {
     const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
     const failure = logs.flatMap(({ stops }) => stops).find(({ reason }) => reason === 'failure');
     const isCovered =
-      model.extent === 'whole' && !exceedsBounds(trial, logs, (problem ?? failure) !== undefined);
+      model.extent === 'whole' && !this.admitsGap && !exceedsBounds(trial, logs, (problem ?? failure) !== undefined);
     if (problem !== undefined)
       return isCovered || problem.code !== 'NODE_FAILED'
         ? { kind: 'fails', text: problem.message }
@@ -109,6 +116,9 @@ class Comparison {
       return { kind: trial.end, text: 'No fair behaviour of the model ends so.' };
     if (trial.end === 'stuck' && verdict === 'ok' && model.checksDeadlock)
       return { kind: 'deadlock', text: 'The program is stuck, but the model has no deadlock.' };
+    const clock = this.system.variables.find(({ kind, form }) => kind === 'Clock' && form === 'global');
+    if (trial.end === 'stuck' && clock !== undefined && (await model.promisesEnd(clock.name)))
+      return { kind: 'excused', text: 'The program is stuck for ever, but TimeIsUp excuses that.' };
     return undefined;
   }
 

@@ -68,7 +68,7 @@ export const ownMacros: Readonly<Record<string, string>> = {
 };
 
 export const kinds: Readonly<Record<KindName, Kind>> = {
-  // No test tells apart two times of one unit, or two after the model's end. So the model covers every run.
+  // No test tells apart two times of one unit, and only `Far` two after the model's end.
   Clock: {
     ...{ reach: 'node', weight: 10, initial: () => 'NewClock(2)' },
     read({ at, pick }, name) {
@@ -83,7 +83,12 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
       ];
       return [source, bitOf(`${time} ${pick(tests)}`)];
     },
-    write: ({ at, id, pick }) => pick([`due${id} := Later(${at});`, `await ${at} >= due${id};`]),
+    write({ at, id, pick, variant }, bit) {
+      const [isDue, change] = [`${at} >= Far`, `b${id} := ${bit};`];
+      return variant < 3
+        ? pick([`if (${isDue}) { ${change} };`, `either { await ${isDue}; ${change} } or { skip; };`])
+        : pick([`due${id} := Later(${at});`, `await ${at} >= due${id};`]);
+    },
   },
   Timer: timer,
   ElectionTimer: timer,

@@ -86,6 +86,14 @@ export class SystemModel {
     return this.answers.get(text) as boolean;
   }
 
+  /** True if the checker promises, without a doubt, that all processes end unless a clock does first. */
+  async promisesEnd(clock: string): Promise<boolean> {
+    const allDone = String.raw`\A p \in ${idsText(this.system.processes)} : pc[p] = "Done"`;
+    const property = String.raw`Ends == <>[]((${allDone}) \/ TimeIsUp(${clock}))`;
+    const { report } = await checkModel(this.prepare('PROPERTY Ends CHECK_DEADLOCK FALSE', property));
+    return report.result === 'ok' && !report.notes.some((note) => note.includes('TimeIsUp'));
+  }
+
   private get claims(): string {
     return `INVARIANT Inv CHECK_DEADLOCK ${this.checksDeadlock ? 'TRUE' : 'FALSE'}`;
   }

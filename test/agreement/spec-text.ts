@@ -54,6 +54,7 @@ export function specText(system: System, definitions = ''): string {
     'EXTENDS FiniteSets, Resources',
     'CONSTANTS Twins, Origin, Unit, Latest, Pause',
     'Later(time) == IF time + Unit < Latest THEN time + Unit ELSE Latest',
+    'Far == Latest + Unit',
     '(* --mpcal Spec {',
     Object.entries(ownMacros).flatMap(([name, body]) =>
       macros.includes(name) ? `  mapping macro ${name} { ${body} }` : [],
