@@ -12,6 +12,8 @@ import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './com
 import type { ConfiguredSpec } from './configured-spec.ts';
 import { programText } from './program-text.ts';
 
+export { loadMigration } from './migration-module.ts';
+
 /** `constants` are those of the settings, in the form of `--const`. */
 export async function runSpec(
   spec: string,

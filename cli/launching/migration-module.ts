@@ -1,0 +1,39 @@
+/** Loads the module in which a host keeps its `version` and `migrate`, for `check` and `state`. */
+import { existsSync } from 'node:fs';
+import { register } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { reasonOf } from '../../runtime/kernel/errors.ts';
+import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
+import { entryPath } from './compiled-module.ts';
+
+export interface MigrationModule extends DurableStateOptions {
+  /** The named exports, and the fields of the default export. */
+  readonly exports: Readonly<Record<string, unknown>>;
+}
+
+/** `name` is the path as the user wrote it. The module may be TypeScript. */
+export async function loadMigration(
+  path: string,
+  name: string,
+): Promise<MigrationModule | { readonly problem: string }> {
+  if (!existsSync(path))
+    return {
+      problem: `cannot read ${name}: no such file. Name the module that exports version and migrate.`,
+    };
+  register(pathToFileURL(entryPath('hooks')));
+  let loaded: Record<string, unknown>;
+  try {
+    loaded = (await import(pathToFileURL(path).href)) as typeof loaded;
+  } catch (error) {
+    return { problem: `${name}: the module does not load: ${reasonOf(error)}` };
+  }
+  const exports: typeof loaded = { ...(loaded['default'] as object), ...loaded };
+  const { version, migrate } = exports as DurableStateOptions;
+  if (version !== undefined && !Number.isSafeInteger(version))
+    return { problem: `${name}: version is not a whole number. Write: export const version = 2` };
+  if (migrate === undefined ? typeof exports['default'] === 'function' : typeof migrate !== 'function')
+    return {
+      problem: `${name}: it exports no function migrate. Write: export function migrate(stored) { ... }`,
+    };
+  return { exports, ...(version !== undefined && { version }), ...(migrate && { migrate }) };
+}
