@@ -71,7 +71,9 @@ export class Member {
         void this.look();
       },
     });
-    this.requests = new Requests(this.post, home.host.serve.bind(home.host));
+    this.requests = new Requests(this.post, (id, request, signal) =>
+      home.host.serve(id, request, signal, home.host.version),
+    );
     session.lost.onFailure((error) => this.onLost(error));
   }
 

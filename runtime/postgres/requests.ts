@@ -98,7 +98,7 @@ export class Requests {
     const controller = new AbortController();
     const served = this.serving.get(from) ?? new Map<string, AbortController>();
     this.serving.set(from, served.set(number, controller));
-    const answered = this.serve(id, request, controller.signal).then((reply) => {
+    const answered = this.serve(id, request, controller.signal, undefined).then((reply) => {
       served.delete(number);
       this.underWay.delete(answered);
       if (!controller.signal.aborted)

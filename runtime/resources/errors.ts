@@ -46,6 +46,8 @@ export type ResourceErrorCode =
   | 'INSTANCE_ENDED'
   /** The instance has left its process during a request, which may have taken effect. */
   | 'INSTANCE_IN_DOUBT'
+  /** The instance or its owner has another version of the program. The request has had no effect. */
+  | 'INSTANCE_VERSION'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */

@@ -20,6 +20,7 @@ import {
   encodeReply,
   encodeRequest,
   Moved,
+  runsSpec,
   titleOf,
 } from './requests.ts';
 import type { Request } from './requests.ts';
@@ -28,6 +29,8 @@ import type { Instance, InstanceId } from './rows.ts';
 import { Share } from './share.ts';
 import { instanceStatuses } from './table.ts';
 import type { InstanceHost, InstanceRow, InstanceStatus, InstanceTable, SharedStorage } from './table.ts';
+import { conversionsFault, Versions } from './versions.ts';
+import type { Conversions } from './versions.ts';
 
 type RefNames<Params> = {
   [Name in keyof Params]: Params[Name] extends Resource ? Name : never;
@@ -60,6 +63,10 @@ export interface InstancesOptions<Id, Params> extends DurableStateOptions {
   readonly params: (self: Id) => Params;
   /** The `ref` parameters and the ASSUMEs that are not compared with the spec. */
   readonly waive?: readonly string[];
+  /** For each older version whose processes may start and call instances through this one. Default: they are refused. */
+  readonly convert?: Conversions;
+  /** With false, this process runs no instance, and forwards each request. It needs a shared storage. Default: true. */
+  readonly share?: boolean;
   /** A finished instance is deleted after this time. Default: never. */
   readonly retentionMilliseconds?: number;
   /** Called when an instance has been parked. Default: a warning. */
@@ -89,6 +96,7 @@ type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
 // prettier-ignore
 const optionRules: Rules<Options> = {
   constants: true, params: true, version: true, migrate: true, retentionMilliseconds: true, onFailure: true,
+  convert: true, share: { expected: 'true or false', accepts: (given) => typeof given === 'boolean' },
   waive: true,
 };
 
@@ -109,11 +117,20 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   private readonly program: Program;
   private readonly table: InstanceTable;
   private readonly share: Share;
+  private readonly versions: Versions;
   private readonly closing = new AbortController();
   private ending: Promise<void> | undefined = undefined;
   private settle: (failure: Error | undefined) => void = () => {};
 
-  private constructor(name: string, program: Program, table: InstanceTable, share: Share, clock: Clock) {
+  private constructor(
+    name: string,
+    program: Program,
+    table: InstanceTable,
+    share: Share,
+    clock: Clock,
+    convert: Conversions | undefined,
+  ) {
+    this.versions = new Versions(name, program, convert);
     this.census = new Census(() => this.counts(), clock);
     [this.name, this.program, this.table, this.share] = [name, program, table, share];
     this.closed = new Promise((resolve, reject) => {
@@ -132,11 +149,15 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   ): Promise<Instances> {
     const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
     const { store, scheduler } = home;
-    const fault = closedFault(options, optionRules);
+    const fault = closedFault(options, optionRules) ?? conversionsFault(options.convert, version);
     if (fault !== undefined) throw new ContextConfigError(`instances: ${fault}`);
     requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
     requireNumber('the version of instances', version, 0, true);
     const isShared = 'openInstances' in store.storage;
+    if (options.share === false && !isShared)
+      throw new ContextConfigError(
+        'instances: share is false, but no other process can run the instances of this storage. Use PostgreSQL, or leave the option out.',
+      );
     const program = new Program(factory, options, isShared, home);
     const warn = (error: unknown): void => scheduler.environment.warn?.(errorOf(error));
     const warnOf = (id: InstanceId, cause: Error): void => {
@@ -151,6 +172,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     let instances: Instances | undefined = undefined;
     const host: InstanceHost = {
       scheduler,
+      version,
+      takesShare: options.share !== false,
       serve: async (...request) => instances?.serve(...request),
       gained: () => instances?.share.gained(),
       release: async (isLost) => instances?.share.release(isLost),
@@ -160,7 +183,14 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       : await EntryTable.open(store, name);
     const owner = isShared ? undefined : nodeId;
     const share = new Share({ ...home, name, owner, program, table, retentionMilliseconds, failed });
-    const opened = (instances = new Instances(name, program, table, share, scheduler.environment.clock));
+    const opened = (instances = new Instances(
+      name,
+      program,
+      table,
+      share,
+      scheduler.environment.clock,
+      options.convert,
+    ));
     share.gained();
     if (!isShared)
       store.onFailure((failure) => {
@@ -201,7 +231,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
 
   /** Resolves once the instance has finished, has failed or was stopped. */
   async wait(id: Id, options?: CallOptions): Promise<Instance<Id>> {
-    return this.instanceOf((await this.ask(id, 'wait', signalOf('wait', options))) as InstanceRow);
+    const row = (await this.ask(id, 'wait', signalOf('wait', options))) as InstanceRow;
+    return this.versions.resultOf(row) as Instance<Id>;
   }
 
   /** Parks an instance between two sections, and aborts its tasks. Resolves to false if it had ended. */
@@ -286,7 +317,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       signal?.throwIfAborted();
       try {
         if (this.table.owns(id)) return await this.share.perform(id, request, signal);
-        const reply = await this.table.forward(id, encodeRequest(request), signal);
+        const reply = await this.table.forward(id, encodeRequest(request), signal, runsSpec(request));
         if (reply !== undefined) return decodeReply(request, reply, this.program);
       } catch (error) {
         const isInDoubt = hasCode(error, 'INSTANCE_IN_DOUBT');
@@ -295,10 +326,25 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     }
   }
 
-  private async serve(id: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  private async serve(
+    id: string,
+    bytes: Uint8Array,
+    signal: AbortSignal,
+    version: number | undefined,
+  ): Promise<Uint8Array | undefined> {
+    const { versions } = this;
+    // The next owner may have the sender's version.
+    if (!this.table.owns(id)) return undefined;
     try {
-      const request = decodeRequest(bytes);
-      return encodeReply(request, await this.share.perform(id, request, signal), this.program);
+      const request = versions.admit(decodeRequest(bytes), version);
+      const result = await this.share.perform(id, request, signal);
+      // An earlier release would not test this itself.
+      if (request.op === 'wait' && version !== versions.own)
+        versions.requireReadable(result as InstanceRow, version);
+      return encodeReply(
+        request,
+        request.op === 'call' ? versions.replyTo(request, result, version) : result,
+      );
     } catch (error) {
       return error instanceof Moved ? undefined : encodeFailure(error);
     }

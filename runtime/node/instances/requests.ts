@@ -1,9 +1,9 @@
 /** What a host asks of an instance, and the form in which that travels to the process that owns it. */
-import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../../resources/errors.ts';
-import type { ResourceErrorCode } from '../../resources/errors.ts';
 import { decodeValue, encodeValue, fieldOf, makeRecordFromObject } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { errorFrom, failureOf } from './failures.ts';
+import type { Failure } from './failures.ts';
 import type { Program } from './program.ts';
 import { decodeRow, encodeRow, splitHeader, withHeader } from './rows.ts';
 import type { InstanceId } from './rows.ts';
@@ -14,6 +14,11 @@ export type Request = { readonly self: InstanceId } & (
   | { readonly op: 'call'; readonly endpoint: string; readonly value: Value }
   | { readonly op: 'wait' | 'stop' | 'retry' | 'delete' }
 );
+
+/** True if the request runs the spec, so that no process of an older version may serve it. */
+export function runsSpec({ op }: Request): boolean {
+  return op === 'start' || op === 'call' || op === 'retry';
+}
 
 /** The request has had no effect, and the owner of the instance must get it again. It never reaches the host. */
 export class Moved extends Error {}
@@ -46,26 +51,25 @@ export function decodeRequest(bytes: Uint8Array): Request {
 
 interface ReplyHeader {
   readonly result?: boolean;
-  readonly error?: { readonly code: ResourceErrorCode; readonly message: string };
+  readonly error?: Failure;
 }
 
-export function encodeReply(request: Request, reply: unknown, program: Program): Uint8Array {
+/** @param reply A row for a wait, a value for a call, and otherwise a boolean. */
+export function encodeReply(request: Request, reply: unknown): Uint8Array {
   if (request.op === 'wait') return withHeader({}, encodeRow(reply as InstanceRow));
   if (request.op !== 'call') return withHeader({ result: reply });
-  const { replies } = program.typesOf(request.endpoint, request.self);
-  return withHeader({}, encodeValue(replies.toValue(reply as never)));
+  return withHeader({}, encodeValue(reply as Value));
 }
 
 export function encodeFailure(error: unknown): Uint8Array {
-  const { code = 'INSTANCE_IN_DOUBT' } = Object(error) as { code?: unknown };
-  return withHeader({ error: { code, message: reasonOf(error) } });
+  return withHeader({ error: failureOf(error) });
 }
 
-/** Throws the owner's error, with its code and message. */
+/** Throws the owner's error. */
 export function decodeReply(request: Request, bytes: Uint8Array, program: Program): unknown {
   const [header, body] = splitHeader(bytes);
   const { result, error } = header as ReplyHeader;
-  if (error !== undefined) throw new ResourceError(error.code, error.message);
+  if (error !== undefined) throw errorFrom(error);
   if (request.op === 'wait') return decodeRow(body);
   if (request.op !== 'call') return result;
   return program.typesOf(request.endpoint, request.self).replies.fromValue(decodeValue(body), 'the reply');

@@ -18,6 +18,7 @@ import { Stay } from './stay.ts';
 import type { StayHome } from './stay.ts';
 import { InstanceFault } from './table.ts';
 import type { InstanceRow, InstanceTable } from './table.ts';
+import { versionOf } from './versions.ts';
 
 export interface ResidentsOptions {
   readonly name: string;
@@ -58,6 +59,7 @@ export class Residents implements RecordHome, StayHome {
   /** The time since which each has rested, the longest first. */
   private readonly resting = new Map<Stay, number>();
   private readonly alarm: Alarm;
+  private hasMetNewer = false;
 
   constructor(options: ResidentsOptions) {
     this.options = options;
@@ -112,8 +114,21 @@ export class Residents implements RecordHome, StayHome {
     if (record.standing === undefined) await run.finally(() => stay.leaving);
   }
 
-  /** Resumes a stored instance. If that is impossible, parks it and returns the reason. */
+  /** Set for an instance that a newer program has stored. This one leaves it as it is. */
+  refusalOf(record: InstanceRecord): ResourceError | undefined {
+    const [stored, own] = [versionOf(record.value), this.program.options.version ?? 1];
+    if (stored <= own) return undefined;
+    const message = `${this.titleOf(record.id)} has version ${stored}, but the program has version ${own}. Such instances wait unchanged. Run the newer program, or give this one a higher version and migrate.`;
+    const refusal = new ResourceError('INSTANCE_VERSION', message);
+    if (!this.hasMetNewer) this.scheduler.environment.warn?.(refusal);
+    this.hasMetNewer = true;
+    return refusal;
+  }
+
+  /** Resumes a stored instance, or returns the reason why it cannot. Unless it is newer, it is then parked. */
   async resume(record: InstanceRecord): Promise<Error | undefined> {
+    const refusal = this.refusalOf(record);
+    if (refusal !== undefined) return refusal;
     const self = fieldOf(record.value, 'self') as InstanceId;
     try {
       const stay = new Stay(self, {}, record, this);

@@ -20,6 +20,8 @@ export interface Instance<Id = InstanceId> {
   readonly place: string | undefined;
   /** The parameters from `start`, and the archetype's variables that have a value. */
   readonly variables: Readonly<Record<string, Plain>>;
+  /** The `version` of the program whose variables these are. */
+  readonly version: number;
   /** The Unix time in milliseconds at which a waiting instance goes on without a call. */
   readonly deadline: number | undefined;
   /** The reason why it has failed. */
@@ -33,11 +35,20 @@ export function instanceOf(
 ): Instance {
   const { status, label, place, time, error } = row;
   const state = stateOf(row);
-  const { self, variables: all } = plainStateOf(state, schemas);
+  const { self, version, variables: all } = plainStateOf(state, schemas);
   const isSet = ([name]: [string, Plain]) => fieldOf(fieldOf(state, 'variables'), name) !== defaultInitValue;
   const variables = Object.fromEntries(Object.entries(all).filter(isSet));
   const deadline = status === 'waiting' ? time : undefined;
-  return { id: self as InstanceId, status, label, place: place || undefined, variables, deadline, error };
+  return {
+    id: self as InstanceId,
+    status,
+    label,
+    place: place || undefined,
+    variables,
+    version,
+    deadline,
+    error,
+  };
 }
 
 /** Throws STORAGE_CORRUPT. A database checks nothing that SQL has written there. */

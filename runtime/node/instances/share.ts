@@ -4,7 +4,6 @@ import { DeadlockError, DurabilityError } from '../../kernel/index.ts';
 import type { MPCalContext } from '../../kernel/index.ts';
 import { recordDeletion } from '../../kernel/new-context.ts';
 import { hasCode, ResourceError } from '../../resources/errors.ts';
-import { asInteger, fieldOf } from '../../tla/index.ts';
 import { drain } from '../grace.ts';
 import { hasEnded } from './record.ts';
 import type { InstanceRecord, Standing } from './record.ts';
@@ -160,7 +159,8 @@ export class Share {
     if (request.op === 'stop') return { outcome: await this.stop(record) };
     if (request.op === 'retry') return { outcome: await this.retry(record) };
     const mustResume = standing.program === unfit || (request.op === 'call' && !hasEnded(standing));
-    if (stay === undefined && mustResume) await residents.resume(record);
+    const refusal = stay === undefined && mustResume ? await residents.resume(record) : undefined;
+    if (request.op === 'call' && hasCode(refusal, 'INSTANCE_VERSION')) throw refusal as Error;
     if (hasEnded(record.standing as Standing)) {
       await record.synced();
       if (request.op === 'wait') return { outcome: record.row };
@@ -265,16 +265,15 @@ export class Share {
 
   /** Another spec, version, constant or setting may give a waiting instance another deadline. */
   private async renew(record: InstanceRecord): Promise<void> {
-    const { digest, options } = this.options.program;
+    const { digest } = this.options.program;
     if ((record.standing?.program ?? digest) === digest) return;
-    // During a rolling upgrade, a newer process will come for it.
-    const isNewer = asInteger(fieldOf(record.value, 'version')) > (options.version ?? 1);
-    if (!isNewer) await this.residents.resume(record);
+    await this.residents.resume(record);
   }
 
   private async expire(record: InstanceRecord): Promise<void> {
     const { clock, retentionMilliseconds } = this.options;
     const { status, time = Infinity } = record.standing ?? {};
+    if (status === 'finished' && this.residents.refusalOf(record) !== undefined) return;
     if (status === 'finished' && time + retentionMilliseconds <= clock.now()) await this.delete(record);
   }
 }

@@ -72,8 +72,14 @@ export interface InstanceTable extends InstanceReader {
    * Has the owner `serve` a request, and resolves with its reply. Waits while there is no owner. Resolves with undefined
    * if nobody has served the request and this process has become the owner. Rejects with INSTANCE_IN_DOUBT if an owner
    * may have served it, but no reply will come.
+   * @param runsSpec An owner that could read the request under another version counts as none.
    */
-  forward(id: string, request: Uint8Array, signal: AbortSignal | undefined): Promise<Uint8Array | undefined>;
+  forward(
+    id: string,
+    request: Uint8Array,
+    signal: AbortSignal | undefined,
+    runsSpec: boolean,
+  ): Promise<Uint8Array | undefined>;
   /** Gives up the share. All stays have ended. */
   close(): Promise<void>;
 }
@@ -81,8 +87,20 @@ export interface InstanceTable extends InstanceReader {
 /** The process that runs the instances of a table. */
 export interface InstanceHost {
   readonly scheduler: Scheduler;
-  /** Never rejects. Resolves with undefined if the request had no effect, because the instance has left the share. */
-  serve(id: string, request: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>;
+  /** That of its program. */
+  readonly version: number;
+  /** False for a process that only sends requests. */
+  readonly takesShare: boolean;
+  /**
+   * Never rejects. Resolves with undefined if the request had no effect, because the instance has left the share.
+   * @param version That of the sender, if it is known.
+   */
+  serve(
+    id: string,
+    request: Uint8Array,
+    signal: AbortSignal,
+    version: number | undefined,
+  ): Promise<Uint8Array | undefined>;
   /** The share has grown. */
   gained(): void;
   /**

@@ -51,7 +51,7 @@ class Database {
       storeFor: () => new rt.DurableStore(Object.assign(lasting(), { write }), host.scheduler),
       forward: async (id, request, signal = new AbortController().signal) => {
         await this.moving;
-        const reply = ownerOf(id)?.serve(id, request, signal);
+        const reply = ownerOf(id)?.serve(id, request, signal, host.version);
         if (!this.losesReply) return reply;
         this.losesReply = false;
         throw inDoubt(name, id, 'its owner has gone');

@@ -1,0 +1,123 @@
+/** The border between versions of a program. Data crosses it only through a function of the host. */
+import { plainStateOf } from '../../kernel/durable-state/migration.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { closedFault } from '../../option-faults.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import { asInteger, encodeValue, fieldOf, fromValue, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import type { Program } from './program.ts';
+import { inDoubt, titleOf } from './requests.ts';
+import type { Request } from './requests.ts';
+import { instanceOf, stateOf } from './rows.ts';
+import type { Instance } from './rows.ts';
+import type { InstanceRow } from './table.ts';
+
+/** Converts plain data for the processes of one older version. Without a function, the data passes unchanged. */
+export interface Conversion {
+  /** From their input of `start` to ours. */
+  input?(input: Record<string, unknown>): object;
+  /** From their request to ours. */
+  request?(request: unknown, endpoint: string): unknown;
+  /** From our reply to theirs. */
+  reply?(reply: unknown, endpoint: string): unknown;
+}
+
+export type Conversions = Readonly<Record<number, Conversion>>;
+
+export function versionOf(state: Value): number {
+  return asInteger(fieldOf(state, 'version'));
+}
+
+export function conversionsFault(conversions: Conversions | undefined, own: number): string | undefined {
+  if (conversions === undefined) return undefined;
+  const form = `convert must map versions below ${own} to functions, as in { 1: { input, request, reply } }`;
+  if (typeof conversions !== 'object' || conversions === null) return form;
+  const part = { expected: 'a function', accepts: (given: unknown) => typeof given === 'function' };
+  for (const [version, conversion] of Object.entries(conversions)) {
+    if (!/^\d+$/u.test(version) || Number(version) >= own) return `${form}, but has ${version}`;
+    const fault = closedFault(conversion, { input: part, request: part, reply: part }, `convert.${version}.`);
+    if (fault !== undefined) return fault;
+  }
+  return undefined;
+}
+
+export class Versions {
+  readonly own: number;
+  private readonly name: string;
+  private readonly program: Program;
+  private readonly conversions: Conversions;
+
+  constructor(name: string, program: Program, conversions: Conversions = {}) {
+    this.own = program.options.version ?? 1;
+    this.name = name;
+    this.program = program;
+    this.conversions = conversions;
+  }
+
+  /** A request of the version `from`, in the terms of ours. Throws INSTANCE_VERSION. */
+  admit(request: Request, from: number | undefined): Request {
+    if (from === this.own || (request.op !== 'start' && request.op !== 'call')) return request;
+    const { program, own } = this;
+    const { self } = request;
+    const refusal = (remedy: string, options?: ErrorOptions): Error => {
+      const sender = from === undefined ? 'a release that announces none' : `version ${from}`;
+      const message = `${titleOf(this.name, self)} belongs to a process of version ${own}, but the request is from ${sender}. It has had no effect. ${remedy}`;
+      return new ResourceError('INSTANCE_VERSION', message, options);
+    };
+    const conversion = this.conversions[from ?? NaN];
+    if (conversion === undefined) {
+      const option = (from ?? own) < own ? ', or give that program the option convert' : '';
+      throw refusal(`Repeat it in a process of version ${own}${option}.`);
+    }
+    try {
+      if (request.op === 'start') {
+        const plain = Object.entries(request.input).map(([name, value]) => [name, fromValue(value)] as const);
+        const input = conversion.input ? conversion.input(Object.fromEntries(plain)) : request.input;
+        return { ...request, input: program.inputOf(self, input) };
+      }
+      const { endpoint, value } = request;
+      const given = conversion.request ? conversion.request(fromValue(value), endpoint) : value;
+      const { requests } = program.typesOf(endpoint, self);
+      return { ...request, value: requests.toValue(given as never, 'the request') };
+    } catch (cause) {
+      throw refusal(`convert failed: ${reasonOf(cause)}`, { cause });
+    }
+  }
+
+  /** The spec's answer to a call that `admit` has passed, in the terms of the version `to`. */
+  replyTo({ endpoint, self }: Request & { op: 'call' }, reply: unknown, to: number | undefined): Value {
+    const conversion = this.conversions[to ?? NaN];
+    if (conversion?.reply === undefined)
+      return this.program.typesOf(endpoint, self).replies.toValue(reply as never);
+    try {
+      return toValue(conversion.reply(reply, endpoint) as Plain, 'the reply');
+    } catch (cause) {
+      throw inDoubt(this.name, String(self), `convert failed: ${reasonOf(cause)}`, { cause });
+    }
+  }
+
+  /** Throws INSTANCE_VERSION if an instance has ended with a state that is too new for the version `reader`. */
+  requireReadable(row: InstanceRow, reader: number | undefined): void {
+    const version = versionOf(stateOf(row));
+    if (reader !== undefined && version <= reader) return;
+    const message = `${titleOf(this.name, row.id)} has the status ${row.status}, but a state of version ${version}. Ask a process of that version for the result.`;
+    throw new ResourceError('INSTANCE_VERSION', message);
+  }
+
+  /** The result of `wait`. Nothing resumes an instance that has ended, so its variables are migrated for each reader. */
+  resultOf(row: InstanceRow): Instance {
+    const { schemas, options } = this.program;
+    const stored = instanceOf(row, schemas);
+    if (stored.version > this.own) this.requireReadable(row, this.own);
+    if (stored.version === this.own || options.migrate === undefined) return stored;
+    try {
+      const difference = `it has version ${stored.version}, but the program has version ${this.own}`;
+      const migrated = options.migrate(plainStateOf(stateOf(row), schemas), [difference]);
+      const state = encodeValue(toValue(migrated as unknown as Plain));
+      return { ...stored, version: this.own, variables: instanceOf({ ...row, state }, schemas).variables };
+    } catch {
+      // That may be why it has failed. Its `version` says that it is as it was stored.
+      return stored;
+    }
+  }
+}
