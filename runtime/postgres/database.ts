@@ -6,6 +6,7 @@ import { ResourceError } from '../resources/errors.ts';
 import type { ResourceErrorCode } from '../resources/errors.ts';
 import { checkResourceOptions } from '../resources/options.ts';
 import type { PostgresConfig, PostgresOptions } from './api.ts';
+import type { Parameter } from './flight.ts';
 
 /** pg has further settings. It would replace a misspelt one by its default, and so reach another database. */
 // prettier-ignore
@@ -25,6 +26,12 @@ const longestMilliseconds = 1e9;
 
 type Warn = (problem: Error) => void;
 
+interface Driver {
+  /** One for each host. */
+  readonly clients: readonly (() => Client)[];
+  readonly prepareValue: (value: unknown) => Parameter;
+}
+
 /** The way to one schema of one database. This is the only file that loads `pg`. */
 export class Database {
   /** Names the database in messages. It never has the password. */
@@ -33,33 +40,49 @@ export class Database {
   readonly schema: string;
   readonly timeoutMilliseconds: number;
   readonly silenceMilliseconds: number | undefined;
-  readonly newClient: () => Client;
-  private readonly warn: Warn | undefined;
+  /** Each host's part of `timeoutMilliseconds`. */
+  readonly connectMilliseconds: number;
+  /** The authors whose last transactions were cut off. A `CommitQueue` keeps them here, as they must outlive its session. */
+  readonly suspects = new Map<string, { readonly cuts: number; readonly reason: string }>();
+  readonly warn: Warn | undefined;
+  private readonly driver: Driver;
+  private lastHost = 0;
   private hasFsync = true;
 
-  private constructor(newClient: () => Client, options: PostgresOptions, warn: Warn | undefined) {
-    const { database, host, port } = newClient();
-    this.description = `the PostgreSQL database ${database} at ${host}:${port}`;
+  private constructor(driver: Driver, options: PostgresOptions, warn: Warn | undefined) {
+    const clients = driver.clients.map((newClient) => newClient());
+    const hosts = clients.map(({ host, port }) => `${host}:${port}`);
+    this.description = `the PostgreSQL database ${clients[0]?.database} at ${hosts.join()}`;
     this.schema = `"${(options.schema ?? 'mpcal_ts').replaceAll('"', '""')}"`;
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
     this.silenceMilliseconds = options.silenceMilliseconds;
-    this.newClient = newClient;
+    this.connectMilliseconds = Math.ceil(this.timeoutMilliseconds / hosts.length);
+    this.driver = driver;
     this.warn = warn;
   }
 
   /** Loads `pg`, but does not connect yet. */
   static async at(target: string | PostgresConfig, options: PostgresOptions, warn?: Warn): Promise<Database> {
     requireOptions(target, options);
-    const pg = await import('pg').catch((cause: unknown) => {
+    const [pg, utilities] = await Promise.all([
+      import('pg'),
+      import('pg/lib/utils.js' as string) as Promise<{ default: Pick<Driver, 'prepareValue'> }>,
+    ]).catch((cause: unknown) => {
       throw new ResourceError('STORAGE_UNUSABLE', loadFailure('pg', cause), { cause });
     });
     const config = {
       fallback_application_name: 'mpcal-ts',
       ...(typeof target === 'string' ? { connectionString: target } : target),
+      // A pool hides the password of its options from a spread.
+      ...(typeof target === 'object' && { password: target.password }),
       binary: false,
+      pipeline: false,
     } as ClientConfig;
     try {
-      return new Database(() => new pg.default.Client(config), options, warn);
+      const clients = urlsOf(config.connectionString).map(
+        (connectionString) => () => new pg.default.Client({ ...config, connectionString }),
+      );
+      return new Database({ clients, prepareValue: utilities.default.prepareValue }, options, warn);
     } catch (error) {
       // The error may hold the whole URL, so it is no cause.
       throw new ResourceError(
@@ -67,6 +90,33 @@ export class Database {
         `pg refuses the database's settings: ${reasonOf(error)}`,
       );
     }
+  }
+
+  newClient(host: number): Client {
+    return (this.driver.clients[host] as () => Client)();
+  }
+
+  /** Tries the hosts in turn, from the one that worked last. */
+  async atAnyHost<T>(open: (host: number) => Promise<T>): Promise<T> {
+    const [first, { length }] = [this.lastHost, this.driver.clients];
+    const problems: string[] = [];
+    for (let step = 0; step < length; step += 1) {
+      const host = (first + step) % length;
+      try {
+        const opened = await open(host);
+        this.lastHost = host;
+        return opened;
+      } catch (error) {
+        if (length === 1) throw error;
+        problems[host] = reasonOf(error).replace(this.description, `host ${host + 1}`);
+      }
+    }
+    throw this.error('STORAGE_UNUSABLE', `has no host that suits: ${problems.join('; ')}`);
+  }
+
+  /** Converts values as `pg` does. If that threw within `pg`, some of its releases would leave the session unusable. */
+  parametersOf(values: readonly unknown[]): Parameter[] {
+    return Array.from(values, (value) => this.driver.prepareValue(value));
   }
 
   /** No session can set `fsync`, so this warns each time that it has been turned off. */
@@ -85,6 +135,15 @@ export class Database {
     const reason = reasonOf(cause instanceof AggregateError ? cause.errors[0] : cause);
     return new ResourceError(code, `${this.description} ${problem}: ${reason}`, { cause });
   }
+}
+
+/** A URL for each host of one such as `postgres://user@one:5432,two:5432/shop`, which `pg` cannot read. */
+function urlsOf(url: string | undefined): (string | undefined)[] {
+  const [, start, hosts, rest] = /^(\w+:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/su.exec(url ?? '') ?? [];
+  if (hosts?.includes(',') !== true) return [url];
+  // `pg` would put a default in its place.
+  if (/(^|,)(:|,|$)/u.test(hosts)) throw new Error('the list of hosts has an empty one');
+  return hosts.split(',').map((host) => `${start}${host}${rest}`);
 }
 
 export function requireOptions(target: unknown, options: PostgresOptions): void {

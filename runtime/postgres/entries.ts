@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Storage, StorageOperation } from '../kernel/index.ts';
 import { fromHex, packed } from './bytes.ts';
-import type { Session } from './session.ts';
+import type { Changes, Session } from './session.ts';
 
 /** An index cannot hold a long key. The column `key` has this many bytes of it, and `rest` has the others. */
 const indexedBytes = 1024;
@@ -70,6 +70,11 @@ export class Entries implements Required<Pick<Storage, 'entries' | 'keys' | 'pag
 
   /** Copies the batch, and returns a function that writes it in one statement. */
   prepare(batch: readonly StorageOperation[]): () => Promise<unknown> {
+    const changes = this.changesOf(batch);
+    return () => this.session.write(...changes);
+  }
+
+  changesOf(batch: readonly StorageOperation[]): Changes {
     const latest = [...new Map(batch.map((operation) => [operation.key, operation])).values()];
     const keys = latest.map(({ key }) => columnsOf(key));
     const values = [
@@ -90,7 +95,7 @@ export class Entries implements Required<Pick<Storage, 'entries' | 'keys' | 'pag
         insert into ${this.table} select $1, key, digest, rest, substr($6::bytea, start, length) from changes where is_put
         on conflict (number, key, digest) do update set value = excluded.value
       )`;
-    return () => this.session.write(text, values);
+    return [text, values];
   }
 
   private async scan(

@@ -3,15 +3,20 @@ import { setTimeout } from 'node:timers/promises';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { StorageOperation } from '../kernel/index.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
+import { CommitQueue } from './commit-queue.ts';
+import type { Change } from './commit-queue.ts';
 import { Entries } from './entries.ts';
 import { Locks } from './locks.ts';
 import { ignore } from './session.ts';
-import type { Session } from './session.ts';
-import { commit } from './statements.ts';
+import type { Changes, Session } from './session.ts';
 import type { HostWork } from './statements.ts';
 import { lockClassOf, numberOf } from './tables.ts';
 
 const pollMilliseconds = 200;
+
+interface Batch extends Change {
+  readonly changes: Changes;
+}
 
 /** A node's own entries. Waits for the name's lock, and holds it on the session that writes. */
 export async function openNamedStorage(
@@ -33,22 +38,32 @@ export async function openNamedStorage(
   const failed = new FailureSignal();
   const stopListening = session.lost.onFailure((error) => failed.fail(error));
   let closing: Promise<void> | undefined;
+  // Each batch builds on the last. So there is one at a time, and it needs no other session.
+  let lastWrite: Promise<unknown> = Promise.resolve();
+  const lanes = { take: () => ({ session, number: 0 }), giveBack: ignore };
+  const queue = new CommitQueue<Batch>(session, lanes, ([batch]) => Promise.resolve(batch as Batch));
 
+  const commit = (changes: Changes, works: readonly HostWork[]): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const batch = { key: String(number), bytes: 0, changes, works, resolve, reject };
+      if (failed.failure !== undefined) reject(failed.failure);
+      else if (works.length > 0) queue.add(batch);
+      else session.turn(() => queue.commitAtOnce([batch], changes)).catch(reject);
+    });
   const write = (batch: readonly StorageOperation[], attached: readonly object[] = []): Promise<void> => {
     if (closing !== undefined)
       return Promise.reject(database.error('STORAGE_WRITE_FAILED', 'was closed by this process'));
-    const ours = entries.prepare(batch);
-    return session.turn(async () => {
-      try {
-        if (failed.failure !== undefined) throw failed.failure;
-        await commit(session, attached as HostWork[], ours);
-        await session.whileLeased(ignore);
-      } catch (error) {
+    const changes = entries.changesOf(batch);
+    const written = lastWrite
+      .then(() => commit(changes, attached as HostWork[]))
+      .catch((error: unknown) => {
         throw failed.fail(database.error('STORAGE_WRITE_FAILED', 'has refused a write', error));
-      }
-    });
+      });
+    lastWrite = written.catch(ignore);
+    return written;
   };
   const close = async (): Promise<void> => {
+    await lastWrite;
     // If this fails, the lock ends with the session.
     await locks.giveUp([number]).catch(ignore);
     stopListening();

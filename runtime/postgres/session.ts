@@ -1,7 +1,11 @@
 import type { Client, QueryConfig, QueryResult } from 'pg';
+import { errorOf } from '../kernel/errors.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { Database } from './database.ts';
-import { currentLevel, fixedSettings, plannerForHost, setCommitLevel } from './settings.ts';
+import { Flight } from './flight.ts';
+import type { Answer, Prepared, Row, Statement } from './flight.ts';
+import { setCommitLevel, settingsFor } from './settings.ts';
+import type { Settings } from './settings.ts';
 
 /**
  * A reply proves that the session had its locks at some time after the request was sent. A process may act on that proof
@@ -10,8 +14,12 @@ import { currentLevel, fixedSettings, plannerForHost, setCommitLevel } from './s
 export const leaseMilliseconds = 500;
 export const heartbeatMilliseconds = 400;
 
-/** Columns arrive as text, whatever parsers the host has given to `pg`. */
-export type Row = readonly (string | null)[];
+export type { Row };
+/** The queries of a `with` clause, such as `gone as (delete from t returning id)`, and their values. */
+export type Changes = readonly [text: string, values: readonly unknown[]];
+export type HostResult = Readonly<Omit<QueryResult<Record<string, unknown>>, 'oid'>>;
+
+const emptyQuery = { text: ';' };
 const asText = { getTypeParser: () => (text: string) => text };
 
 /** The code of an error that PostgreSQL itself has sent. */
@@ -23,9 +31,15 @@ export function sqlStateOf(error: unknown): string | undefined {
 export class Session {
   readonly database: Database;
   readonly lost = new FailureSignal();
+  /** Only a session that may write has them. */
+  settings!: Settings;
+  private readonly host: number;
   private readonly client: Client;
   private readonly silenceMilliseconds: number;
-  private readonly prepared = new Map<string, string>();
+  /** A session for reading prepares nothing, because a pooler may share it. */
+  private prepared: Prepared | undefined = undefined;
+  /** The server's error for the current request. If the session ends now, that is the reason. */
+  private refusal: unknown = undefined;
   /** `pg` takes one query at a time. */
   private lastQuery: Promise<unknown> = Promise.resolve();
   private lastTurn: Promise<unknown> = Promise.resolve();
@@ -35,47 +49,36 @@ export class Session {
   /** The time by which the current request must be answered. Undefined while there is none. */
   private dueAt: number | undefined = undefined;
   private heartbeat: NodeJS.Timeout | undefined = undefined;
-  /** Expressions that restore the fixed settings. */
-  private settings = '';
-  /** The commit level that a pooler or a login trigger has set for this session, if any, as SQL. */
-  private floors: readonly string[] = [];
 
-  private constructor(database: Database, silenceMilliseconds: number) {
+  private constructor(database: Database, host: number, silenceMilliseconds: number) {
     this.database = database;
-    this.silenceMilliseconds = silenceMilliseconds;
-    this.client = database.newClient();
-    this.client.on('error', (error) => this.lose(error));
+    this.host = host;
+    this.silenceMilliseconds = database.silenceMilliseconds ?? silenceMilliseconds;
+    this.client = database.newClient(host);
+    this.client.on('error', (error) => this.lose(this.refusal ?? error));
+    // A commit whose wait for the standby is cancelled reports success. The routine's name is not translated.
+    this.client.on('notice', ({ routine, message }) => {
+      if (routine === 'SyncRepWaitForLSN') this.lose(new Error(message), 'has not replicated a commit');
+    });
   }
 
   /** A session for reading. It suits a standby and a pooler too. */
-  static async open(database: Database, silenceMilliseconds = 10_000): Promise<Session> {
-    const session = new Session(database, database.silenceMilliseconds ?? silenceMilliseconds);
-    const { client } = session;
-    const late = new Error(`no answer in ${database.timeoutMilliseconds} ms`);
-    const timer = setTimeout(() => client.connection.stream.destroy(late), database.timeoutMilliseconds);
-    try {
-      await client.connect();
-    } catch (error) {
-      client.connection.stream.destroy();
-      throw database.error('STORAGE_UNUSABLE', 'cannot be reached', error);
-    } finally {
-      clearTimeout(timer);
-    }
-    session.answeredAt = performance.now();
-    session.heartbeat = setInterval(() => session.beat(), heartbeatMilliseconds).unref();
-    return session;
+  static open(database: Database, silenceMilliseconds = 10_000): Promise<Session> {
+    return database.atAnyHost((host) => new Session(database, host, silenceMilliseconds).connect());
   }
 
   /** A session for locking and writing. PostgreSQL ends it if this process falls silent. */
-  static async openToWrite(database: Database, silenceMilliseconds?: number): Promise<Session> {
-    const session = await Session.open(database, silenceMilliseconds);
-    try {
-      await session.configure();
-      return session;
-    } catch (error) {
-      await session.close();
-      throw database.error('STORAGE_UNUSABLE', 'cannot be used', error);
-    }
+  static openToWrite(database: Database, silenceMilliseconds = 10_000): Promise<Session> {
+    return database.atAnyHost((host) => {
+      const session = new Session(database, host, silenceMilliseconds);
+      return session.connect(() => session.requireSuitable().then(() => session.configure()));
+    });
+  }
+
+  /** A further session for writing, at the same host. */
+  openBeside(): Promise<Session> {
+    const session = new Session(this.database, this.host, this.silenceMilliseconds);
+    return session.connect(() => session.configure());
   }
 
   /** True once the session has ended. After a long pause, that is known before the socket says so. */
@@ -104,46 +107,73 @@ export class Session {
    * had no effect. Otherwise a commit is in doubt. A change needs `write` or `transaction` to be durable.
    */
   async rows(text: string, values?: readonly unknown[], limitMilliseconds?: number): Promise<Row[]> {
-    if (values !== undefined && !this.prepared.has(text))
-      this.prepared.set(text, `mpcal_${this.prepared.size}`);
-    const query = { text, values, name: this.prepared.get(text), rowMode: 'array', types: asText };
-    try {
-      const results = await this.query(query as unknown as QueryConfig, limitMilliseconds);
-      // A text with several statements has a result for each.
-      return [results].flat().at(-1)?.rows as Row[];
-    } catch (error) {
-      // Only the server's own refusal shows that a statement had no effect. pg's `query_timeout` does not.
-      throw sqlStateOf(error) === undefined ? this.lose(error) : error;
+    if (values !== undefined) {
+      const statement = { text, values: this.database.parametersOf(values) };
+      return (await this.run(statement, limitMilliseconds)).rows;
     }
+    const results = await this.query(
+      { text, rowMode: 'array', types: asText } as QueryConfig,
+      limitMilliseconds,
+    );
+    // A text with several statements has a result for each.
+    return [results].flat().at(-1)?.rows as Row[];
+  }
+
+  /** Runs statements in one round trip, up to the first that fails. Never rejects. */
+  async fly(
+    statements: readonly Statement[],
+    limitMilliseconds?: number,
+  ): Promise<{ readonly answers: readonly Answer[]; readonly error: Error | undefined }> {
+    const flight = new Flight(statements, this.prepared);
+    const error = await this.query(flight, limitMilliseconds).then(() => undefined, errorOf);
+    return { answers: flight.answers, error };
   }
 
   /**
-   * Makes changes in one statement, whose commit is durable. Rejects as `rows` does.
-   * @param changes The queries of a `with` clause, such as `gone as (delete from t returning id)`.
-   * @param result An expression over those queries, whose value is returned.
+   * Makes `Changes` in one statement, whose commit is durable. Rejects as `rows` does.
+   * @param result An expression over the queries, whose value is returned.
    */
-  async write(changes: string, values: readonly unknown[], result = 'null'): Promise<string | null> {
-    const level = setCommitLevel('transaction', this.floors);
+  async write(changes: string, values: readonly unknown[], result?: string): Promise<string | null> {
+    return this.written(await this.run(this.writing([changes, values], result)));
+  }
+
+  /** The statement of `write`, for a flight. Give its answer to `written`. */
+  writing([changes, values]: Changes, result = 'null'): Statement {
+    const level = setCommitLevel('transaction', this.settings.floors);
     const text = `with ${changes} select ${result}, current_setting('fsync'), ${level}`;
-    const [[value = null, fsync] = []] = await this.rows(text, values);
+    return { text, values: this.database.parametersOf(values) };
+  }
+
+  written(answer: Answer | undefined): string | null {
+    const [value = null, fsync] = answer?.rows[0] ?? [];
     this.database.noteFsync(fsync === 'on');
     return value;
   }
 
-  /** Commits `hosts` and then `ours` durably, or rolls both back. Only `hosts` may change settings. */
-  async transaction<T>(ours: () => Promise<T>, hosts?: () => Promise<void>): Promise<T> {
-    const { settings, floors } = this;
-    try {
-      // This drops the level and cursors of the last commit. It stands apart, as `set transaction` must precede any query.
-      await this.rows(
-        `begin; close all; select ${setCommitLevel('session', floors)}; end; begin; ${plannerForHost}`,
+  /** An answer as `pg` would give it, with the host's type parsers. */
+  resultOf({ rows, fields, tag }: Answer): HostResult {
+    const parsers = fields.map(
+      ({ dataTypeID }) => this.client.getTypeParser(dataTypeID, 'text') as (text: string) => unknown,
+    );
+    const objectOf = (row: Row): Record<string, unknown> =>
+      Object.fromEntries(
+        row.map((text, at) => [fields[at]?.name ?? '', text === null ? null : parsers[at]?.(text)]),
       );
-      await hosts?.();
-      const [[asked] = []] = await this.rows(`select ${currentLevel}, ${settings}`);
+    const count = /\d+$/u.exec(tag);
+    return {
+      rows: rows.map(objectOf),
+      fields,
+      command: tag.split(' ')[0] ?? '',
+      rowCount: count && Number(count[0]),
+    };
+  }
+
+  /** Commits statements of ours durably, or rolls them back. */
+  async transaction<T>(ours: () => Promise<T>): Promise<T> {
+    try {
+      await this.rows('begin');
       const result = await ours();
-      const level = setCommitLevel('transaction', [...floors, `'${asked}'`, currentLevel]);
-      // Deferred triggers can change settings too, and the commit fills a held cursor after they have run.
-      await this.rows(`declare mpcal_last cursor with hold for select ${level}, ${settings}; commit`);
+      await this.rows(`select ${setCommitLevel('transaction', this.settings.floors)}; commit`);
       return result;
     } catch (error) {
       await this.rows('rollback').catch((failure: unknown) => this.lose(failure));
@@ -158,12 +188,9 @@ export class Session {
     });
   }
 
-  /** @param limitMilliseconds The session is lost if the answer takes this long and its silence too. */
-  query(query: QueryConfig, limitMilliseconds?: number): Promise<QueryResult> {
-    const limit = limitMilliseconds ?? this.database.timeoutMilliseconds;
-    const answered = this.lastQuery.then(() => this.send(query, limit));
-    this.lastQuery = answered.catch(ignore);
-    return answered;
+  /** An empty statement works in a failed transaction too. */
+  ping(): Promise<unknown> {
+    return this.query(emptyQuery, 0);
   }
 
   /** Calls `act` while the lease holds, and renews that first if need be. */
@@ -198,30 +225,69 @@ export class Session {
     clearTimeout(timer);
   }
 
-  private async send(query: QueryConfig, limitMilliseconds: number): Promise<QueryResult> {
+  private async connect(prepare?: () => Promise<void>): Promise<this> {
+    const { client, database } = this;
+    const late = new Error(`no answer in ${database.connectMilliseconds} ms`);
+    const timer = setTimeout(() => client.connection.stream.destroy(late), database.connectMilliseconds);
+    try {
+      await client.connect();
+    } catch (error) {
+      client.connection.stream.destroy();
+      throw database.error('STORAGE_UNUSABLE', 'cannot be reached', error);
+    } finally {
+      clearTimeout(timer);
+    }
+    this.answeredAt = performance.now();
+    this.heartbeat = setInterval(() => this.beat(), heartbeatMilliseconds).unref();
+    try {
+      await prepare?.();
+      return this;
+    } catch (error) {
+      await this.close();
+      throw database.error('STORAGE_UNUSABLE', 'cannot be used', error);
+    }
+  }
+
+  private async run(statement: Statement, limitMilliseconds?: number): Promise<Answer> {
+    const { answers, error } = await this.fly([statement], limitMilliseconds);
+    if (error !== undefined) throw error;
+    return answers[0] as Answer;
+  }
+
+  /** @param limitMilliseconds The session is lost if the answer takes this long and its silence too. */
+  private query(query: QueryConfig | Flight, limitMilliseconds?: number): Promise<QueryResult> {
+    const limit = limitMilliseconds ?? this.database.timeoutMilliseconds;
+    const answered = this.lastQuery.then(() => this.send(query, limit));
+    this.lastQuery = answered.catch(ignore);
+    return answered;
+  }
+
+  private async send(query: QueryConfig | Flight, limitMilliseconds: number): Promise<QueryResult> {
     if (this.lost.failure !== undefined) throw this.lost.failure;
     const sentAt = performance.now();
     this.dueAt = sentAt + limitMilliseconds + this.silenceMilliseconds;
     try {
       const result = await new Promise<QueryResult>((resolve, reject) =>
-        this.client.query(query, (error, found) => (error ? reject(error) : resolve(found))),
+        // Older releases of `pg` store the callback in the object.
+        this.client.query((query instanceof Flight ? query : { ...query }) as QueryConfig, (error, found) => {
+          const failure = this.lost.failure ?? error;
+          if (failure) reject(failure);
+          else resolve(found);
+        }),
       );
       this.provenAt = sentAt;
       return result;
     } catch (error) {
+      // Only the server's own refusal shows that a statement had no effect. pg's `query_timeout` does not.
+      if (query === emptyQuery || sqlStateOf(error) === undefined) throw this.lose(this.refusal ?? error);
       // The severity is translated, and a fatal error may follow a commit. Only a further answer tells the two apart.
-      if (query.text === ';') throw this.lose(error);
-      await this.send({ text: ';' }, 0);
+      this.refusal = error;
+      await this.send(emptyQuery, 0);
       throw error;
     } finally {
-      this.dueAt = undefined;
+      this.dueAt = this.refusal = undefined;
       this.answeredAt = performance.now();
     }
-  }
-
-  /** An empty statement works in a failed transaction too. */
-  private ping(): Promise<unknown> {
-    return this.query({ text: ';' }, 0);
   }
 
   private beat(): void {
@@ -231,12 +297,11 @@ export class Session {
     } else if (now > this.dueAt) this.lose(new Error('the server does not answer'));
   }
 
-  private async configure(): Promise<void> {
-    const { database, silenceMilliseconds } = this;
-    const [[version, encoding, isReadOnly, fsync, pid, level] = []] = await this.rows(
+  private async requireSuitable(): Promise<void> {
+    const { database } = this;
+    const [[version, encoding, isReadOnly, fsync, pid] = []] = await this.rows(
       `select current_setting('server_version_num'), current_setting('server_encoding'),
-        current_setting('transaction_read_only'), current_setting('fsync'), pg_backend_pid(),
-        (select setting from pg_settings where name = 'synchronous_commit' and source = 'session')`,
+        current_setting('transaction_read_only'), current_setting('fsync'), pg_backend_pid()`,
     );
     const refuse = (problem: string): Error => database.error('STORAGE_UNUSABLE', problem);
     if (Number(version) < 140_000) throw refuse('is too old. Use PostgreSQL 14 or later.');
@@ -245,23 +310,36 @@ export class Session {
     if (await this.isPooled(pid))
       throw refuse('is behind a pooler that shares sessions. Connect directly, or pool by session.');
     database.noteFsync(fsync === 'on');
-    if (level !== null) this.floors = [`'${level}'`];
-    this.settings = fixedSettings(database.timeoutMilliseconds, silenceMilliseconds);
-    await this.rows(`select ${this.settings}`);
+  }
+
+  private async configure(): Promise<void> {
     // This frees the locks of a killed process during a long statement. A server on Windows refuses it.
-    const check = `set_config('client_connection_check_interval', '${heartbeatMilliseconds}', false)`;
-    await this.rows(`select ${check}`).then(
-      () => (this.settings += `,${check}`),
+    await this.rows(`set client_connection_check_interval = ${heartbeatMilliseconds}`).catch(
       (error: unknown) => {
         if (sqlStateOf(error) !== '22023') throw error;
       },
     );
+    const [[user, role, inherited, transactionTimeout] = []] = await this.rows(
+      `select session_user, current_setting('role'),
+        json_object_agg(name, setting) filter (where source = 'session' and context = 'user'
+          and name not in ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')),
+        max(setting) filter (where name = 'transaction_timeout') from pg_settings`,
+    );
+    this.settings = settingsFor({
+      timeoutMilliseconds: this.database.timeoutMilliseconds,
+      silenceMilliseconds: this.silenceMilliseconds,
+      transactionMilliseconds: Number(transactionTimeout) || Infinity,
+      identity: { session_authorization: String(user), role: String(role) },
+      inherited: JSON.parse(inherited ?? '{}') as Record<string, string>,
+    });
+    this.prepared = new Map();
+    await this.rows(`select ${this.settings.forUs}`);
   }
 
   /** A pooler announces a process id of its own. If it pools by transaction, it lends our idle session to the next client. */
   private async isPooled(pid: unknown): Promise<boolean> {
     if (Number(pid) === (this.client as { processID?: number }).processID) return false;
-    const other = await Session.open(this.database);
+    const other = await new Session(this.database, this.host, this.silenceMilliseconds).connect();
     try {
       const pids = [];
       for (const session of [other, this, other])

@@ -8,21 +8,37 @@ const planner = {
   jit: 'off',
 };
 
-/** The host's statements get the planner that they would have on their own connection. */
-export const plannerForHost = Object.keys(planner)
-  .map((name) => `set local ${name} to default`)
-  .join(';');
+type Values = Readonly<Record<string, string | number>>;
 
-/** Expressions that set our fixed values. A reload does not override a value that the session has set. */
-export function fixedSettings(timeoutMilliseconds: number, silenceMilliseconds: number): string {
-  const settings = {
-    ...planner,
-    default_transaction_isolation: 'read committed',
-    // These three decide how values are read and written as text.
-    client_encoding: 'UTF8',
-    array_nulls: 'on',
-    extra_float_digits: 1,
-    statement_timeout: timeoutMilliseconds,
+/** The texts are lists of expressions that set values. A reload does not override a value that the session has set. */
+export interface Settings {
+  /** All that our own statements rely on. */
+  readonly forUs: string;
+  /** After `reset all`, these give the host's statements what a connection of their own would have. */
+  readonly forHost: string;
+  /** These end the session of a silent process. */
+  readonly limits: string;
+  /** The commit level that a pooler or a login trigger has set for this session, if any, as SQL. */
+  readonly floors: readonly string[];
+  /** The server's `transaction_timeout` at connection, or Infinity. */
+  readonly transactionMilliseconds: number;
+}
+
+export interface Circumstances {
+  readonly timeoutMilliseconds: number;
+  readonly silenceMilliseconds: number;
+  readonly transactionMilliseconds: number;
+  /** The session's user and role, which `reset all` leaves alone. */
+  readonly identity: Values;
+  /** The values that were set within the session before we began to use it. */
+  readonly inherited: Values;
+}
+
+export function settingsFor(circumstances: Circumstances): Settings {
+  const { timeoutMilliseconds, silenceMilliseconds, transactionMilliseconds, identity, inherited } =
+    circumstances;
+  const { synchronous_commit: floor, ...others } = inherited;
+  const limits = {
     idle_session_timeout: silenceMilliseconds,
     idle_in_transaction_session_timeout: silenceMilliseconds,
     // The server is not idle while it sends to a silent process, or has half of a request.
@@ -30,9 +46,34 @@ export function fixedSettings(timeoutMilliseconds: number, silenceMilliseconds: 
     tcp_keepalives_idle: 1,
     tcp_keepalives_interval: 1,
   };
-  return Object.entries(settings)
-    .map(([name, value]) => `set_config('${name}', '${value}', false)`)
+  const ours = {
+    default_transaction_isolation: 'read committed',
+    // These three decide how values are read and written as text.
+    client_encoding: 'UTF8',
+    array_nulls: 'on',
+    extra_float_digits: 1,
+    // Only a warning tells that a commit has not reached the standby.
+    client_min_messages: 'warning',
+    statement_timeout: timeoutMilliseconds,
+    lock_timeout: 0,
+  };
+  return {
+    forUs: setting({ ...identity, ...others, ...planner, ...ours, ...limits }),
+    forHost: setting({ ...identity, ...others }),
+    limits: setting(limits),
+    floors: floor === undefined ? [] : [literal(floor)],
+    transactionMilliseconds,
+  };
+}
+
+function setting(values: Values): string {
+  return Object.entries(values)
+    .map(([name, value]) => `set_config(${literal(name)}, ${literal(value)}, false)`)
     .join();
+}
+
+function literal(value: string | number): string {
+  return `E'${String(value).replace(/['\\]/gu, '$&$&')}'`;
 }
 
 /** The durable values of `synchronous_commit`, from the weakest to the strongest. */

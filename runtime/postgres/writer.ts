@@ -1,10 +1,12 @@
-import { InstanceFault } from '../node/instances/table.ts';
 import type { InstanceRow } from '../node/instances/table.ts';
 import { packed } from './bytes.ts';
-import { sqlStateOf } from './session.ts';
-import type { Session } from './session.ts';
+import { CommitQueue, mostBytes } from './commit-queue.ts';
+import type { Change } from './commit-queue.ts';
+import { Fence } from './fence.ts';
+import { LanePool } from './lanes.ts';
+import type { Changes, Session } from './session.ts';
+import { shardCount } from './shards.ts';
 import type { Tenure } from './shards.ts';
-import { commit, Refusal } from './statements.ts';
 import type { HostWork } from './statements.ts';
 import { instanceTableOf } from './tables.ts';
 
@@ -23,18 +25,25 @@ export interface Write extends RowChange {
   readonly reject: (error: unknown) => void;
 }
 
-/** These keep a transaction short, since heartbeats and reads wait for it. */
-const [mostWrites, mostWorks, mostBytes] = [1000, 200, 4_000_000];
+type Pending = Write & Change;
 
-const diskFull = '53100';
+/** This keeps a statement short, since the lease waits for it. */
+const mostWrites = 1000;
 
-/** Commits the writes of all stays together, in one round trip unless they have statements of the host. */
+/**
+ * Commits the writes of all stays. Those without statements of the host share one round trip on the session that holds
+ * the locks. The others run on lanes, where they can neither hold up that session nor end it.
+ */
 export class Writer {
   private readonly session: Session;
   private readonly name: string;
   /** Each part of a statement costs time to set up, even if it has no rows. */
   private readonly texts: Readonly<Record<'upsert' | 'counting' | 'deleting', string>>;
-  private readonly queue: Write[] = [];
+  private readonly number: number;
+  private readonly commits: CommitQueue<Pending>;
+  private readonly queue: Pending[] = [];
+  /** For each id with a write under way, the writes that wait for it. */
+  private readonly followers = new Map<string, Write[]>();
   private isDue = false;
 
   constructor(session: Session, name: string, number: number) {
@@ -42,6 +51,12 @@ export class Writer {
     const table = instanceTableOf(schema, number);
     this.session = session;
     this.name = name;
+    this.number = number;
+    const fence = new Fence(session, number);
+    this.commits = new CommitQueue(session, new LanePool(session), async (writes, lane) => ({
+      changes: this.statementOf(writes, lane.number),
+      fence: await fence.around(writes.map(({ tenure }) => tenure)),
+    }));
     const upsert = `stored as (
       insert into ${table} (name, id, status, label, place, time, error, program, shard, state)
       select $1, id, status, label, place, time, error, program, shard, substr($10::bytea, start, length)
@@ -51,7 +66,7 @@ export class Writer {
       ) as given (id, status, label, place, time, error, program, shard, start, length)
       on conflict (id) do update set (status, label, place, time, error, program, state) = (
         excluded.status, excluded.label, excluded.place, excluded.time, excluded.error, excluded.program, excluded.state))`;
-    // Counts are kept as sums over the shards, so that each process updates only rows that it has locked.
+    // Counts are kept as sums over the shards and lanes, so that no two sessions update the same row.
     const counted = `counted as (
       insert into ${schema}.counts select ${number}, $13, * from unnest($14::text[], $15::integer[])
       on conflict (number, shard, status) do update set count = counts.count + excluded.count)`;
@@ -64,56 +79,58 @@ export class Writer {
   }
 
   add(write: Write): void {
-    this.queue.push(write);
+    const followers = this.followers.get(write.id);
+    if (followers !== undefined) return void followers.push(write);
+    this.followers.set(write.id, []);
+    this.begin(write);
+  }
+
+  private begin(write: Write): void {
+    const { id, tenure, before, after, works } = write;
+    const next = (): void => {
+      const follower = this.followers.get(id)?.shift();
+      if (follower === undefined) this.followers.delete(id);
+      else queueMicrotask(() => this.begin(follower));
+    };
+    const resolve = (): void => {
+      write.resolve();
+      next();
+    };
+    const reject = (error: unknown): void => {
+      write.reject(error);
+      next();
+    };
+    const [key, bytes] = [`${this.number} ${id}`, after?.state.length ?? 0];
+    const pending = { id, tenure, before, after, works, key, bytes, resolve, reject };
+    if (works.length > 0) return this.commits.add(pending);
+    this.queue.push(pending);
     this.requestTurn();
   }
 
   private requestTurn(): void {
     if (this.isDue || this.queue.length === 0) return;
     this.isDue = true;
-    void this.session.turn(() => {
+    void this.session.turn(async () => {
       const writes = this.nextGroup();
       this.isDue = false;
       this.requestTurn();
-      return this.store(writes);
+      if (writes.length > 0) await this.commits.commitAtOnce(writes, this.statementOf(writes, 0));
     });
   }
 
-  private nextGroup(): Write[] {
-    const ids = new Set<string>();
-    let [works, bytes] = [0, 0];
+  private nextGroup(): Pending[] {
+    let [size, bytes] = [0, 0];
     for (const write of this.queue) {
-      if (ids.has(write.id) || ids.size === mostWrites || works >= mostWorks || bytes >= mostBytes) break;
-      ids.add(write.id);
-      works += write.works.length;
-      bytes += write.after?.state.length ?? 0;
+      if (size === mostWrites || bytes >= mostBytes) break;
+      size += 1;
+      bytes += write.bytes;
     }
-    const group = this.queue.splice(0, ids.size);
+    const group = this.queue.splice(0, size);
     for (const { tenure, reject } of group) if (tenure.end !== undefined) reject(tenure.end);
     return group.filter(({ tenure }) => tenure.end === undefined);
   }
 
-  /** Settles each write, and never rejects. A refused group is split until the write at fault is alone. */
-  private async store(writes: readonly Write[]): Promise<void> {
-    if (writes.length === 0) return;
-    const { session } = this;
-    try {
-      const works = writes.flatMap((write) => write.works);
-      await commit(session, works, () => session.write(...this.statementOf(writes)));
-      await session.whileLeased(() => writes.forEach(({ resolve }) => resolve()));
-    } catch (error) {
-      if (!(error instanceof Refusal) || !isFaultOf(writes, error)) {
-        const failure = session.lose(error, 'has refused a write');
-        for (const { reject } of writes) reject(failure);
-      } else if (writes.length > 1) for (const part of split(writes, error)) await this.store(part);
-      else
-        writes[0]?.reject(
-          new InstanceFault(`its transaction failed: ${error.message}`, { cause: error.cause }),
-        );
-    }
-  }
-
-  private statementOf(writes: readonly Write[]): [text: string, values: unknown[]] {
+  private statementOf(writes: readonly Write[], lane: number): Changes {
     const kept = writes.filter(({ after }) => after !== undefined);
     const rows = kept.map(({ after }) => after as InstanceRow);
     const counts = new Map<string, number>();
@@ -130,26 +147,12 @@ export class Writer {
       ...packed(rows.map(({ state }) => state)),
     ];
     if (counts.size === 0) return [this.texts.upsert, values];
-    const changes = [writes[0]?.tenure.shard, [...counts.keys()], [...counts.values()]];
+    const counter = (writes[0] as Write).tenure.shard + lane * shardCount;
+    const changes = [counter, [...counts.keys()], [...counts.values()]];
     if (kept.length === writes.length) return [this.texts.counting, [...values, ...changes]];
     const deleted = writes.flatMap(({ id, before, after }) =>
       before !== undefined && after === undefined ? [id] : [],
     );
     return [this.texts.deleting, [...values, ...changes, deleted]];
   }
-}
-
-/** False if the database would refuse any write now. That must not park an instance. */
-function isFaultOf(writes: readonly Write[], { position, cause }: Refusal): boolean {
-  const state = sqlStateOf(cause) ?? '';
-  if (position !== undefined) return state !== diskFull;
-  // Classes 22 and 54 are bad data and exceeded limits. Classes 53, 57 and 58 are the server's own troubles.
-  return /^(22|54)/u.test(state) || (writes.some(({ works }) => works.length > 0) && !/^5[378]/u.test(state));
-}
-
-function split(writes: readonly Write[], { position }: Refusal): (readonly Write[])[] {
-  let left = position ?? NaN;
-  const at =
-    position === undefined ? writes.length >> 1 : writes.findIndex(({ works }) => (left -= works.length) < 0);
-  return [writes.slice(0, at), writes.slice(at + 1), writes.slice(at, at + 1)];
 }

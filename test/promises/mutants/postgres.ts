@@ -22,7 +22,7 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'postgres-trigger-keeps-settings',
     promise: 'A change to a setting of ours is undone before the commit.',
-    file: `${folder}/session.ts`,
+    file: `${folder}/shared-transaction.ts`,
     edit: ['declare mpcal_last cursor with hold for ', ''],
     caughtBy: [[tests, 'our settings outlast the statements and their deferred triggers']],
   },

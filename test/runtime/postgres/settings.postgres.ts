@@ -1,9 +1,10 @@
 /** These tests reconfigure and crash their server, so they have their own. */
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Database } from '../../../runtime/postgres/database.ts';
+import { Habits } from '../../../runtime/postgres/host-call.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { Session } from '../../../runtime/postgres/session.ts';
-import { commit } from '../../../runtime/postgres/statements.ts';
+import { SharedTransaction } from '../../../runtime/postgres/shared-transaction.ts';
 import { createTables } from '../../../runtime/postgres/tables.ts';
 import { startPostgres } from '../../postgres-server.ts';
 import { eventually, openAccounts } from './accounts.ts';
@@ -65,6 +66,13 @@ async function openSession(warn?: (problem: Error) => void): Promise<Session> {
 
 const writeOn = (session: Session): Promise<unknown> =>
   session.write(`same as (update ${database.at}.format set version = $1)`, [1]);
+
+async function commit(session: Session, statement: string, ours = 'nothing as (select)'): Promise<void> {
+  const terms = { isGated: false, lockMilliseconds: 0, workMilliseconds: 10_000 };
+  const transaction = new SharedTransaction(session, new Habits(), terms);
+  await transaction.add(running(statement), false);
+  await transaction.commit(() => Promise.resolve({ changes: [ours, []] }));
+}
 
 it('a crash loses no answered write after a reload turns synchronous_commit off', async () => {
   const storage = await database.open({ name: 'shop' });
@@ -134,7 +142,7 @@ it.each([
   const session = await openSession();
   const deferred = await deferring();
   const levelAfter = async (statement: string): Promise<unknown> => {
-    await commit(session, running(statement), () => writeOn(session));
+    await commit(session, statement);
     return (await session.rows('fetch mpcal_last'))[0]?.[0];
   };
   for (const statement of [text, deferred(text)]) {
@@ -146,8 +154,11 @@ it.each([
 it('our settings outlast the statements and their deferred triggers', async () => {
   const session = await openSession();
   const deferred = await deferring();
-  const settings = (): Promise<unknown> => session.rows('select name, setting from pg_settings');
-  await commit(session, running(deferred('select')), () => writeOn(session));
+  const settings = (): Promise<unknown> =>
+    session.rows('select name, setting from pg_settings order by name');
+  const seen = `${database.at}.seen`;
+  await database.sql(`create table ${seen} (name text, setting text)`);
+  await commit(session, deferred('select'));
   const before = await settings();
   for (const text of [
     'reset all',
@@ -158,8 +169,14 @@ it('our settings outlast the statements and their deferred triggers', async () =
     'set local array_nulls = off',
   ])
     for (const statement of [text, deferred(text)]) {
-      let during: unknown;
-      await commit(session, running(statement), async () => (during = await settings()));
+      await commit(
+        session,
+        statement,
+        `noted as (insert into ${seen} select name, setting from pg_settings)`,
+      );
+      const during = await session.rows(
+        `with gone as (delete from ${seen} returning *) table gone order by name`,
+      );
       expect([during, await settings()], statement).toEqual([before, before]);
     }
 });

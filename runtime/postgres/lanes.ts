@@ -1,0 +1,92 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Session } from './session.ts';
+
+export interface Lane {
+  readonly session: Session;
+  /** No two lanes of one owner have the same at a time. The owner's own session has 0. */
+  readonly number: number;
+}
+
+/** The sessions on which a `CommitQueue` runs its transactions. */
+export interface Lanes {
+  /** The reason why the last lane could not be opened. */
+  readonly failure?: unknown;
+  /** A free lane, if there is one now. */
+  take(): Lane | undefined;
+  giveBack(lane: Lane): void;
+}
+
+const mostLanes = 6;
+const [spareMilliseconds, reopenMilliseconds, pollMilliseconds] = [10_000, 250, 20];
+
+/** Opens sessions beside the one that holds the locks, as they are needed. They end with it, but it outlives them. */
+export class LanePool implements Lanes {
+  failure: unknown = undefined;
+  private readonly owner: Session;
+  private readonly lanes = new Map<number, Lane>();
+  /** Each has the timer that closes it. The first lane stays open. */
+  private readonly free = new Map<Lane, NodeJS.Timeout | undefined>();
+  private opensFrom = 0;
+
+  constructor(owner: Session) {
+    this.owner = owner;
+    owner.lost.onFailure((error) => {
+      for (const lane of this.lanes.values())
+        if (this.free.has(lane)) this.drop(lane);
+        else lane.session.lose(error);
+    });
+  }
+
+  take(): Lane | undefined {
+    let unused: number | undefined;
+    for (let number = 1; number <= mostLanes; number += 1) {
+      const lane = this.lanes.get(number);
+      if (lane === undefined) unused ??= number;
+      else if (this.free.has(lane) && lane.session.isLost) this.drop(lane);
+      else if (this.reserve(lane)) return lane;
+    }
+    if (unused !== undefined && performance.now() >= this.opensFrom) void this.open(unused);
+    return undefined;
+  }
+
+  giveBack(lane: Lane): void {
+    if (lane.session.isLost || this.owner.lost.failure !== undefined) return this.drop(lane);
+    const timer = lane.number === 1 ? undefined : setTimeout(() => this.drop(lane), spareMilliseconds);
+    this.free.set(lane, timer?.unref());
+  }
+
+  private reserve(lane: Lane): boolean {
+    clearTimeout(this.free.get(lane));
+    return this.free.delete(lane);
+  }
+
+  private drop(lane: Lane): void {
+    this.reserve(lane);
+    this.lanes.delete(lane.number);
+    void lane.session.close();
+  }
+
+  private async open(number: number): Promise<void> {
+    this.opensFrom = Infinity;
+    try {
+      const lane = { number, session: await this.owner.openBeside() };
+      this.lanes.set(number, lane);
+      this.giveBack(lane);
+      [this.failure, this.opensFrom] = [undefined, 0];
+    } catch (error) {
+      [this.failure, this.opensFrom] = [error, performance.now() + reopenMilliseconds];
+    }
+  }
+}
+
+/** Ends the transaction of a lost lane, if that is still running. True only if it is known to have stored nothing. */
+export async function isAborted(owner: Session, transaction: string): Promise<boolean> {
+  const text = `select pg_xact_status($1::xid8),
+    (select count(pg_terminate_backend(pid)) from pg_stat_activity where backend_xid = $1::xid8::xid)`;
+  for (let polls = 0; polls < 50; polls += 1) {
+    const [[status] = []] = await owner.read(text, [transaction]).catch(() => []);
+    if (status !== 'in progress') return status === 'aborted';
+    await sleep(pollMilliseconds);
+  }
+  return false;
+}
