@@ -69,7 +69,7 @@ export class LanePool implements Lanes {
   private async open(number: number): Promise<void> {
     this.opensFrom = Infinity;
     try {
-      const lane = { number, session: await this.owner.openBeside() };
+      const lane = { number, session: await this.owner.openApart() };
       this.lanes.set(number, lane);
       this.giveBack(lane);
       [this.failure, this.opensFrom] = [undefined, 0];

@@ -1,6 +1,7 @@
 import type { Client, QueryConfig, QueryResult } from 'pg';
 import { errorOf } from '../kernel/errors.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
+import { hasCode } from '../resources/errors.ts';
 import type { Database } from './database.ts';
 import { Flight } from './flight.ts';
 import type { Answer, Prepared, Row, Statement } from './flight.ts';
@@ -75,8 +76,16 @@ export class Session {
     });
   }
 
+  /** As `openApart`, but the two sessions are lost and closed together. */
+  async openBeside(): Promise<Session> {
+    const other = await this.openApart();
+    this.endWith(other);
+    other.endWith(this);
+    return other;
+  }
+
   /** A further session for writing, at the same host. */
-  openBeside(): Promise<Session> {
+  openApart(): Promise<Session> {
     const session = new Session(this.database, this.host, this.silenceMilliseconds);
     return session.connect(() => session.configure());
   }
@@ -223,6 +232,13 @@ export class Session {
     const timer = setTimeout(() => this.client.connection.stream.destroy(), this.silenceMilliseconds);
     await this.client.end();
     clearTimeout(timer);
+  }
+
+  private endWith(other: Session): void {
+    other.lost.onFailure((error) => {
+      if (hasCode(error, 'RESOURCE_CLOSED')) void this.close();
+      else this.lose(error);
+    });
   }
 
   private async connect(prepare?: () => Promise<void>): Promise<this> {

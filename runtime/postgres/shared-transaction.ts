@@ -185,7 +185,9 @@ export class SharedTransaction implements CallHome {
       const { workMilliseconds } = this.terms;
       const late = (): Trouble =>
         new Trouble('fault', call.position, new Error(`no result in ${workMilliseconds} ms`));
-      const left = began + workMilliseconds - performance.now();
+      // The wait for the gate is not the function's.
+      const since = this.terms.isGated ? Math.max(began, this.answeredAt ?? 0) : began;
+      const left = since + workMilliseconds - performance.now();
       if (left <= 0) throw late();
       const hasAsked = this.steps.some(({ statement }) => statement.isHosts);
       let timer: NodeJS.Timeout | undefined;
