@@ -7,13 +7,14 @@ import type {
   TimedId,
 } from '../node/instances/table.ts';
 import { fromHex } from './bytes.ts';
+import { inUnitOrder } from './id-order.ts';
 import type { Row } from './session.ts';
 import { instanceTableOf } from './tables.ts';
 
 type Read = (text: string, values: readonly unknown[]) => Promise<Row[]>;
 
 const columns = "id, status, label, place, time, error, program, encode(state, 'hex')";
-/** The connection also writes, so a long list is read in parts. */
+/** Other reads wait for the connection, so a long list is read in parts. */
 const mostRows = 1000;
 
 function rowOf([id, status, label, place, time, error, program, state]: Row): InstanceRow {
@@ -59,11 +60,13 @@ export class RowReader implements InstanceReader {
       'label = coalesce($4, label)',
     );
     const text = `select ${columns} from ${this.table} where id = any(array(${ids})) order by id`;
+    const read = async (from: string, size: number): Promise<InstanceRow[]> =>
+      (await this.read(text, [from, size, status, label])).map(rowOf);
     const rows: InstanceRow[] = [];
     for (let isFull = true; isFull && rows.length < limit;) {
       const size = Math.min(limit - rows.length, mostRows);
-      const page = await this.read(text, [rows.at(-1)?.id ?? after, size, status, label]);
-      rows.push(...page.map(rowOf));
+      const page = await inUnitOrder(read, rows.at(-1)?.id ?? after, size);
+      rows.push(...page);
       isFull = page.length === size;
     }
     return rows;
@@ -89,7 +92,8 @@ export class RowReader implements InstanceReader {
         where status = $1 and time is not null and (time, id) > ($2, $3) and shard = any($4) order by time, id limit $5`,
       [status, after?.time ?? -Infinity, after?.id ?? '', shards, limit],
     );
-    return rows.map(([time, id]) => ({ time: Number(time), id: id as string }));
+    // NaN sorts last, and no alarm can be set for it.
+    return rows.map(([time, id]) => ({ time: time === 'NaN' ? Infinity : Number(time), id: id as string }));
   }
 
   /** See `InstanceTable.outdated`. */

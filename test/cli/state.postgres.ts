@@ -7,6 +7,12 @@ import { testDatabase } from '../runtime/postgres/database.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 import { shop } from './state-fixture.ts';
 
+/** The two stores were filled one after the other. */
+const timeless = (result: { out: string }): object => ({
+  ...result,
+  out: result.out.replace(/(?<=edAt":|(?:started|changed) +)\d[^,\n]*/gu, 'TIME'),
+});
+
 describe('mpcal-ts state on PostgreSQL', () => {
   it('prints the same as for a directory, also in a read-only session', async () => {
     const [folder, database] = [temporaryFolder(), testDatabase()];
@@ -24,8 +30,8 @@ describe('mpcal-ts state on PostgreSQL', () => {
       ['--label', 'wait'],
       page,
     ])
-      expect(await runIn(folder, 'state', url.href, '--schema', database.schema, ...args)).toEqual(
-        await runIn(folder, 'state', 'data', ...args),
+      expect(timeless(await runIn(folder, 'state', url.href, '--schema', database.schema, ...args))).toEqual(
+        timeless(await runIn(folder, 'state', 'data', ...args)),
       );
   });
 

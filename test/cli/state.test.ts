@@ -44,13 +44,15 @@ describe('mpcal-ts state', () => {
       order  e   stopped   wait   shop.tla:6  -                         due = 5080665600000, plan = "wait"
       "
     `);
-    expect((await state('a')).out).toMatchInlineSnapshot(`
+    expect((await state('a')).out.replace(/(?<=ed +)\d{4}-.*Z/gu, 'TIME')).toMatchInlineSnapshot(`
       "name       order
       id         a
       archetype  AOrder, version 1
       status     waiting
       label      wait
       line       shop.tla:6
+      started    TIME
+      changed    TIME
       deadline   2131-01-01T00:00:00.000Z
       variables  due = 5080665600000
                  plan = "wait"
@@ -68,6 +70,7 @@ describe('mpcal-ts state', () => {
         {
           ...{ kind: 'instance', name: 'order', id: 'a', archetype: 'AOrder', version: 1, status: 'waiting' },
           ...{ label: 'wait', place: 'shop.tla:6', deadline: due, error: null, tasks: [], calls: [] },
+          ...{ startedAt: expect.any(Number) as number, changedAt: expect.any(Number) as number },
           variables: { due, plan: 'wait' },
         },
       ],

@@ -89,14 +89,16 @@ function variablesText(
 
 export function detailFormat(): ListFormat {
   let separator = '';
-  const textOf = ({ name, id, status, label, state, place, deadline, error }: Item): string => {
+  const textOf = ({ name, id, status, label, state, place, deadline, error, ...times }: Item): string => {
     const fields = Object.entries({
       name: [name],
       id: [id],
-      archetype: [`${state.archetype}, version ${state.version}`],
+      archetype: state.archetype === '' ? [] : [`${state.archetype}, version ${state.version}`],
       status: [status],
       label: [label],
       line: [place],
+      started: [timeOf(times.startedAt)],
+      changed: [timeOf(times.changedAt)],
       deadline: [timeOf(deadline)],
       error: error?.split('\n') ?? [],
       tasks: state.tasks,
@@ -123,14 +125,34 @@ export function detailFormat(): ListFormat {
 export function jsonFormat(): ListFormat {
   const head = '{"schema":1,"instances":[';
   let isFirst = true;
-  const lineOf = ({ kind, name, id, status, label, state, place, deadline, error }: Item): string => {
+  const lineOf = ({
+    kind,
+    name,
+    id,
+    status,
+    label,
+    state,
+    place,
+    deadline,
+    error,
+    ...times
+  }: Item): string => {
+    const { startedAt = null, changedAt = null } = times;
     const { archetype, version, tasks } = state;
     const calls = state.calls.map((call) =>
       withMembers({ procedure: call.procedure, label: call.label }, variablesJson(call.variables)),
     );
     const plain = { kind, name, id, archetype, version, status, label };
     const text = withMembers(
-      { ...plain, place: place ?? null, deadline: deadline ?? null, error: error ?? null, tasks },
+      {
+        ...plain,
+        place: place ?? null,
+        deadline: deadline ?? null,
+        error: error ?? null,
+        startedAt,
+        changedAt,
+        tasks,
+      },
       `${variablesJson(state.variables)},"calls":[${calls.join(',')}]`,
     );
     const before = isFirst ? head : ',';

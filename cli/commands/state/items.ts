@@ -1,6 +1,10 @@
 /** Instances and the durable archetypes of `node.run`, in one form. */
 import { storedStateOf } from '../../../runtime/kernel/durable-state/stored-state.ts';
 import type { StoredState } from '../../../runtime/kernel/durable-state/stored-state.ts';
+import { reasonOf } from '../../../runtime/kernel/errors.ts';
+import { timesOf } from '../../../runtime/node/instances/notes.ts';
+import type { Times } from '../../../runtime/node/instances/notes.ts';
+import { stateOf as valueOf } from '../../../runtime/node/instances/rows.ts';
 import type {
   InstanceFilter,
   InstanceReader,
@@ -9,10 +13,10 @@ import type {
 } from '../../../runtime/node/instances/table.ts';
 import { storedArchetypes } from '../../../runtime/resources/durable/stored-variables.ts';
 import type { StorageReader } from '../../../runtime/resources/durable/level-reader.ts';
-import { decodeValue, defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
-export interface Item {
+export interface Item extends Partial<Times> {
   readonly kind: 'instance' | 'archetype';
   readonly name: string;
   readonly id: string;
@@ -43,25 +47,21 @@ function stateOf(stored: Value): StoredState<Value> {
 }
 
 export function instanceGroup(name: string, reader: InstanceReader): Group {
-  const itemOf = ({ id, status, label, place, time, error, state }: InstanceRow): Item => {
-    const deadline = status === 'waiting' ? time : undefined;
+  const itemOf = (row: InstanceRow): Item => {
+    const { id, status, label, place, time, error } = row;
+    const known = { kind: 'instance', name, id, status, label, place: place || undefined } as const;
     try {
-      const stored = stateOf(decodeValue(state));
+      const stored = valueOf(row);
       return {
-        kind: 'instance',
-        name,
-        id,
-        status,
-        label,
-        place: place || undefined,
-        deadline,
+        ...known,
+        deadline: status === 'waiting' ? time : undefined,
         error,
-        state: stored,
+        state: stateOf(stored),
+        ...timesOf(stored),
       };
-    } catch (cause) {
-      throw new Error(`the state of ${name} ${id} is damaged; list those behind it with --name and --after`, {
-        cause,
-      });
+    } catch (damage) {
+      const state = { version: 0, archetype: '', self: id, label, variables: {}, calls: [], tasks: [] };
+      return { ...known, error: reasonOf(damage), state };
     }
   };
   return {

@@ -9,7 +9,7 @@
 import { crc32 } from 'node:zlib';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
-import { corrupt, escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
+import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
 import { patchBetween, patched } from './patch.ts';
 import { encodeRow, rowOf, splitHeader, withHeader } from './rows.ts';
 import type { InstanceFilter, InstanceReader, InstanceRow, InstanceStatus } from './table.ts';
@@ -43,6 +43,14 @@ function unescapedId(text: string): string {
   return text.replace(/~(.{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
 }
 
+function payloadOf(key: string, record: Uint8Array): Uint8Array | undefined {
+  try {
+    return openBytes(key, record);
+  } catch {
+    return undefined;
+  }
+}
+
 function groupsIn(key: string, record: Uint8Array): { name: string; groups: Group[] } {
   return splitHeader(openBytes(key, record))[0] as ReturnType<typeof groupsIn>;
 }
@@ -72,21 +80,39 @@ export class EntryReader implements InstanceReader {
   }
 
   private async rowIn(key: string, record: Uint8Array): Promise<InstanceRow | undefined> {
-    const [header, literals] = splitHeader(openBytes(key, record));
+    const payload = payloadOf(key, record);
+    if (payload === undefined) return this.damagedRow(key, record, 'has a wrong checksum or format');
+    const [header, literals] = splitHeader(payload);
     const { id, checksum, pieces } = header as { id: string; checksum: number; pieces?: number[] };
     if (pieces === undefined) return rowOf(header, literals);
     const found = await this.storage.get(this.baseKey(id));
-    const state = found && openBytes(this.baseKey(id), found);
+    const state = found && payloadOf(this.baseKey(id), found);
     if (state === undefined || crc32(state) !== checksum) {
       // A write may have come between the two reads.
       const newer = await this.storage.get(key);
       if (newer !== undefined && Buffer.compare(newer, record) === 0)
-        throw corrupt(`the record ${key} has lost its base`);
+        return this.damagedRow(key, record, 'has lost its base');
       return newer && this.rowIn(key, newer);
     }
     const row = rowOf(header, patched(state, { pieces, literals }));
     bases.set(row, { state, checksum });
     return row;
+  }
+
+  /** Finds the row's entries in the indexes, so that they are deleted with it. Sweeps pass over one that is left. */
+  private async damagedRow(key: string, record: Uint8Array, problem: string): Promise<InstanceRow> {
+    const id = unescapedId(key.slice(this.rowKey('').length));
+    const groups = await this.groups();
+    const entries = await Promise.all(groups.map((group) => this.storage.get(this.groupKey(group, id))));
+    const {
+      status = 'failed',
+      label = '',
+      program,
+    } = groups.find((_, at) => entries[at] !== undefined) ?? {};
+    const digits = /"time":(\d+)/.exec(Buffer.from(record).toString('latin1'))?.[1];
+    const time = digits === undefined ? undefined : Number(digits);
+    const damage = `the record ${key} ${problem}`;
+    return { id, status, label, place: '', time, error: undefined, program, state: nothing, damage };
   }
 
   async list({ status, label, after = '', limit }: InstanceFilter): Promise<InstanceRow[]> {
@@ -221,6 +247,7 @@ export class EntryTable extends EntryReader implements InstanceTable {
     before: InstanceRow,
     after: InstanceRow | undefined,
   ): Uint8Array | undefined {
+    if (before.damage !== undefined) batch.delete(this.baseKey(before.id));
     const known = bases.get(before);
     const old = known?.state ?? before.state;
     if (old.length < leastPatchedBytes) return undefined;
@@ -250,7 +277,7 @@ export class EntryTable extends EntryReader implements InstanceTable {
     const key = this.groupKey({ status, label, program });
     const group = this.sizes.get(key) ?? { status, label, program, count: 0 };
     group.count += change;
-    if (group.count === 0) this.sizes.delete(key);
+    if (group.count <= 0) this.sizes.delete(key);
     else this.sizes.set(key, group);
   }
 

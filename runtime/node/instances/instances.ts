@@ -24,7 +24,7 @@ import {
   titleOf,
 } from './requests.ts';
 import type { Request } from './requests.ts';
-import { instanceOf, textOf } from './rows.ts';
+import { instanceOf, listedInstanceOf, textOf } from './rows.ts';
 import type { Instance, InstanceId } from './rows.ts';
 import { Share } from './share.ts';
 import { instanceStatuses } from './table.ts';
@@ -273,7 +273,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       after: after === undefined ? undefined : textOf(after),
       limit: Math.min(limit, 2 ** 31 - 1),
     });
-    return rows.map((row) => this.instanceOf(row));
+    return rows.map((row) => listedInstanceOf(row, this.program.schemas) as Instance<Id>);
   }
 
   /** The number of instances with each status. */

@@ -4,6 +4,8 @@ import { encodeVersion } from '../../tla/codec/encode.ts';
 import type { EncodedLeaves } from '../../tla/codec/encode.ts';
 import { asTuple, fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { noteOf, timesOf, withNotes } from './notes.ts';
+import type { Times } from './notes.ts';
 import type { Program } from './program.ts';
 import { stateOf } from './rows.ts';
 import type { InstanceRow, InstanceTable } from './table.ts';
@@ -12,6 +14,9 @@ import type { InstanceRow, InstanceTable } from './table.ts';
 export type Standing = Pick<InstanceRow, 'status' | 'time' | 'error' | 'program'>;
 
 export const running: Standing = { status: 'running', time: 0, error: undefined, program: undefined };
+
+/** The `program` of an instance that the last one could not resume. It is no digest, so every start tries again. */
+export const unfit = 'unfit';
 
 const leaves: EncodedLeaves = new WeakMap();
 
@@ -36,6 +41,10 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   private state: Value | undefined = undefined;
   /** `state` is newer than `stored`. */
   private isChanged = false;
+  /** The notes, which are read with the state. */
+  private times: Times | undefined = undefined;
+  private suspected: Value | undefined = undefined;
+  private hasNewSuspicion = false;
 
   constructor(id: string, home: RecordHome, store: DurableStore, row: InstanceRow | undefined) {
     super();
@@ -46,9 +55,23 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     this.wasOnDisk = row !== undefined;
   }
 
-  /** The state, or FALSE. */
+  /** The state, or FALSE. Throws STORAGE_CORRUPT. */
   get value(): Value {
-    return this.stored === undefined ? (this.state ?? false) : (this.state ??= stateOf(this.stored));
+    this.decode();
+    return this.state ?? false;
+  }
+
+  /** The note on its part in the ends of processes. */
+  get suspicion(): Value | undefined {
+    this.decode();
+    return this.suspected;
+  }
+
+  set suspicion(note: Value | undefined) {
+    if (note === this.suspicion) return;
+    this.suspected = note;
+    this.hasNewSuspicion = true;
+    this.store.markDirty(this);
   }
 
   /** Complete once `synced` has resolved. */
@@ -60,11 +83,20 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     return this.store.storage;
   }
 
+  /** Throws STORAGE_CORRUPT. A damaged row may only be deleted. */
+  decode(): void {
+    if (this.state !== undefined || this.stored === undefined) return;
+    this.state = stateOf(this.stored);
+    this.times = timesOf(this.state);
+    this.suspected = noteOf(this.state, 'suspicion');
+  }
+
   /** Changes the row, or deletes it. Unless the state has changed too, the same standing costs no write. */
   update(standing: Standing | undefined): void {
     const before = this.standing;
     const fields = ['status', 'time', 'error', 'program'] as const;
     if (!this.isChanged && fields.every((field) => before?.[field] === standing?.[field])) return;
+    if (standing !== undefined) this.decode();
     this.standing = standing;
     this.store.markDirty(this);
     if (standing !== undefined && hasEnded(standing))
@@ -94,7 +126,7 @@ export class InstanceRecord extends Resource implements DurableParticipant {
       const { label } = position;
       // The spec may have been edited since the state was stored.
       const place = this.home.program.places.get(label) ?? position.place;
-      const bytes = state === undefined ? (before as InstanceRow).state : encodeVersion(state, leaves);
+      const bytes = this.encoded(state !== undefined || isParkedOrRetried(before as InstanceRow, standing));
       this.stored = { id, status, label, place, time, error, program, state: bytes };
     }
     return this.home.table.collect(batch, before, this.stored);
@@ -105,6 +137,21 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     this.isChanged = true;
     return true;
   }
+
+  private encoded(hasChanged: boolean): Uint8Array {
+    if (hasChanged) {
+      const now = this.home.now();
+      this.times = { startedAt: this.times === undefined ? now : this.times.startedAt, changedAt: now };
+    } else if (!this.hasNewSuspicion) return (this.stored as InstanceRow).state;
+    this.hasNewSuspicion = false;
+    const { startedAt, changedAt } = this.times as Times;
+    return encodeVersion(withNotes(this.value, [startedAt, changedAt, this.suspected]), leaves);
+  }
+}
+
+/** A state that does not fit keeps its very bytes. */
+function isParkedOrRetried(before: Standing, after: Standing): boolean {
+  return before.status !== after.status && (hasEnded(before) || hasEnded(after)) && after.program !== unfit;
 }
 
 export function hasEnded({ status }: Standing): boolean {

@@ -9,7 +9,7 @@ import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { drain } from '../grace.ts';
 import type { Program } from './program.ts';
-import { hasEnded, InstanceRecord, running } from './record.ts';
+import { hasEnded, InstanceRecord, running, unfit } from './record.ts';
 import type { RecordHome, Standing } from './record.ts';
 import { inDoubt, Moved, titleOf } from './requests.ts';
 import { storableError } from './rows.ts';
@@ -39,9 +39,6 @@ export interface ResidentsOptions {
 
 /** An idle instance stays this long, and only this many stay, in case another call follows. */
 const [idleMilliseconds, mostIdle] = [1000, 256];
-
-/** The `program` of an instance that the last one could not resume. It is no digest, so every start tries again. */
-export const unfit = 'unfit';
 
 export const stopped: Standing = { ...running, status: 'stopped', time: undefined };
 

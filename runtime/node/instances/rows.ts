@@ -4,14 +4,17 @@ import { reasonOf } from '../../kernel/errors.ts';
 import type { Schema } from '../../schema/index.ts';
 import { corrupt } from '../../resources/durable/durable-record.ts';
 import { ResourceError } from '../../resources/errors.ts';
-import { decodeValue, defaultInitValue, fieldOf } from '../../tla/index.ts';
+import { asInteger, asTuple, decodeValue, defaultInitValue, fieldOf } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { timesOf } from './notes.ts';
+import type { Times } from './notes.ts';
+import { instanceStatuses } from './table.ts';
 import type { InstanceRow, InstanceStatus } from './table.ts';
 
 export type InstanceId = string | number;
 
 /** An instance as of its last commit that is on disk. */
-export interface Instance<Id = InstanceId> {
+export interface Instance<Id = InstanceId> extends Times {
   readonly id: Id;
   readonly status: InstanceStatus;
   /** The label of the section that runs next: `wait`, `Retry(pay).retryPause` in a procedure, or `Done`. */
@@ -24,7 +27,7 @@ export interface Instance<Id = InstanceId> {
   readonly version: number;
   /** The Unix time in milliseconds at which a waiting instance goes on without a call. */
   readonly deadline: number | undefined;
-  /** The reason why it has failed. */
+  /** The reason why it has failed, or why its row cannot be read. */
   readonly error: string | undefined;
 }
 
@@ -35,10 +38,11 @@ export function instanceOf(
 ): Instance {
   const { status, label, place, time, error } = row;
   const state = stateOf(row);
-  const { self, version, variables: all } = plainStateOf(state, schemas);
+  const { self, version, variables: all } = reading(row, () => plainStateOf(state, schemas));
   const isSet = ([name]: [string, Plain]) => fieldOf(fieldOf(state, 'variables'), name) !== defaultInitValue;
   const variables = Object.fromEntries(Object.entries(all).filter(isSet));
   const deadline = status === 'waiting' ? time : undefined;
+  const { startedAt, changedAt } = timesOf(state);
   return {
     id: self as InstanceId,
     status,
@@ -48,17 +52,48 @@ export function instanceOf(
     version,
     deadline,
     error,
+    startedAt,
+    changedAt,
   };
 }
 
-/** Throws STORAGE_CORRUPT. A database checks nothing that SQL has written there. */
-export function stateOf({ id, state }: InstanceRow): Value {
+/** Like `instanceOf`, but a damaged row has its damage as its error, no variables, and version 0. */
+export function listedInstanceOf(
+  row: InstanceRow,
+  schemas: Readonly<Record<string, Schema<unknown>>>,
+): Instance {
   try {
-    return decodeValue(state);
+    return instanceOf(row, schemas);
+  } catch (damage) {
+    const { id, status, label, place } = row;
+    const unknown = { variables: {}, version: 0, deadline: undefined, ...timesOf(false) };
+    return { id, status, label, place: place || undefined, error: reasonOf(damage), ...unknown };
+  }
+}
+
+/** Throws STORAGE_CORRUPT. A database checks nothing that SQL has written there. */
+export function stateOf(row: InstanceRow): Value {
+  return reading(row, () => {
+    if (row.damage !== undefined) throw new Error(row.damage);
+    if (!instanceStatuses.includes(row.status)) throw new Error(`${row.status} is no status`);
+    if (Number.isNaN(row.time)) throw new Error('its time is NaN');
+    const state = decodeValue(row.state);
+    // These are read before the kernel tests the rest.
+    asInteger(fieldOf(state, 'version'));
+    asTuple(fieldOf(state, 'tasks'));
+    fieldOf(state, 'self');
+    return state;
+  });
+}
+
+function reading<Result>({ id }: InstanceRow, read: () => Result): Result {
+  try {
+    return read();
   } catch (cause) {
-    throw corrupt(`the state of the instance ${JSON.stringify(id)} is no value: ${reasonOf(cause)}`, {
-      cause,
-    });
+    throw corrupt(
+      `the instance ${JSON.stringify(id)} is damaged (${reasonOf(cause)}). Restore its row, or delete it.`,
+      { cause },
+    );
   }
 }
 

@@ -5,11 +5,11 @@ import type { MPCalContext } from '../../kernel/index.ts';
 import { recordDeletion } from '../../kernel/new-context.ts';
 import { hasCode, ResourceError } from '../../resources/errors.ts';
 import { drain } from '../grace.ts';
-import { hasEnded } from './record.ts';
+import { hasEnded, unfit } from './record.ts';
 import type { InstanceRecord, Standing } from './record.ts';
 import { Moved } from './requests.ts';
 import type { Request } from './requests.ts';
-import { Residents, stopped, unfit } from './residents.ts';
+import { Residents, stopped } from './residents.ts';
 import type { ResidentsOptions } from './residents.ts';
 import { Sweep } from './sweep.ts';
 import type { SweepOptions } from './sweep.ts';
@@ -78,8 +78,13 @@ export class Share {
       if (!(error.cause instanceof InstanceFault))
         throw this.residents.doubt(id, reasonOf(error.cause), error);
       const { message } = error.cause;
-      if (request.op !== 'start')
-        throw this.residents.endError(id, { ...stopped, status: 'failed', error: message });
+      if (request.op !== 'start') {
+        // The storage may have refused to park it, too.
+        const row = await this.table.get(id).catch(() => undefined);
+        throw row?.status === 'failed'
+          ? this.residents.endError(id, row)
+          : this.residents.doubt(id, message, error);
+      }
       // The first sections share a transaction with the start, so there is no commit to park it at.
       if ((await this.table.get(id)) !== undefined) return false;
       throw new InstanceFault(`${this.residents.titleOf(id)} was not started, because ${message}`, {
@@ -156,6 +161,7 @@ export class Share {
     }
     if (request.op === 'delete') return { outcome: await this.delete(record) };
     if (standing === undefined) throw this.unknown(id);
+    record.decode();
     if (request.op === 'stop') return { outcome: await this.stop(record) };
     if (request.op === 'retry') return { outcome: await this.retry(record) };
     const mustResume = standing.program === unfit || (request.op === 'call' && !hasEnded(standing));
@@ -197,7 +203,12 @@ export class Share {
     const stay = this.residents.stays.get(record.id);
     this.waiters.reject(record.id, () => new Moved());
     if (stay !== undefined) await this.residents.leave(stay, stopped);
-    recordDeletion(this.options, this.options.program.archetype.name, record, this.options.scheduler);
+    try {
+      recordDeletion(this.options, this.options.program.archetype.name, record, this.options.scheduler);
+    } catch (error) {
+      // A damaged state does not say which event has stored it.
+      if (!hasCode(error, 'STORAGE_CORRUPT')) throw error;
+    }
     record.update(undefined);
     await record.synced();
     return true;
@@ -235,6 +246,7 @@ export class Share {
     const visitOne = async (id: string): Promise<void> => {
       try {
         await this.inTurn(id, async (record) => {
+          record.decode();
           if (!this.residents.stays.has(id)) await action(record);
         });
       } catch (error) {

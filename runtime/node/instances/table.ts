@@ -23,8 +23,10 @@ export interface InstanceRow {
   readonly error: string | undefined;
   /** Set if another program must look at the instance again. It is a digest of the program that did so last. */
   readonly program: string | undefined;
-  /** The encoded value of a `StoredState`. */
+  /** The encoded value of a `StoredState`, with its notes. */
   readonly state: Uint8Array;
+  /** Set if the stored record cannot be read. The state is then empty, and the rest comes from the indexes. */
+  readonly damage?: string;
 }
 
 export interface InstanceFilter {
@@ -44,7 +46,7 @@ export interface TimedId {
 /** Reads the instances of one name, whichever process has them. Each read sees every write that was acknowledged. */
 export interface InstanceReader {
   get(id: string): Promise<InstanceRow | undefined>;
-  /** In the order of the ids. */
+  /** In the order of the ids, as JavaScript compares strings. */
   list(filter: InstanceFilter): Promise<InstanceRow[]>;
   counts(): Promise<Record<InstanceStatus, number>>;
 }

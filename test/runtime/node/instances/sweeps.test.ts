@@ -150,7 +150,7 @@ describe('instances that wait in a procedure', () => {
   }
 
   it('are waiting, although the archetype has no label left', async () => {
-    expect((await stored(lasting(), newANap, usual))[0]).toEqual({
+    expect((await stored(lasting(), newANap, usual))[0]).toMatchObject({
       id: 1,
       status: 'waiting',
       label: 'Doze(clock).doze',
