@@ -65,7 +65,7 @@ for (const { path, text } of outputFiles) {
 writeFileSync('dist/chunks/LICENSES.txt', licencesOf(Object.keys(metafile.inputs)));
 const inputs = await Promise.all(Object.entries(programs).map(([name, entry]) => bundleProgram(name, entry)));
 inputs.push(await bundleModule('cli/commands/lsp/serve.ts', 'dist/programs/lsp.cjs'));
-inputs.push(await bundleModule('cli/commands/state/show.ts', 'dist/programs/state.cjs'));
+inputs.push(await bundleModule('cli/storage/index.ts', 'dist/programs/state.cjs'));
 inputs.push(await bundleModule('cli/commands/explore/thread.ts', 'dist/programs/explore.cjs'));
 writeFileSync('dist/programs/LICENSES.txt', licencesOf(inputs.flat()));
 await bundleLauncher('dist/checker/parallel/worker.cjs', true);

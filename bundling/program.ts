@@ -51,8 +51,8 @@ export async function bundleModule(entry: string, outfile: string): Promise<read
     platform: 'node',
     target: 'es2023',
     mainFields: ['module', 'main'],
-    // VS Code supplies this module to its extensions. `pg` is the user's own, if there is one.
-    external: ['vscode', 'pg'],
+    // VS Code supplies this module to its extensions. `pg` is the user's own, if there is one. `level` has native code.
+    external: ['vscode', 'pg', 'level'],
     banner: { js: `'use strict';const importMetaUrl = require('node:url').pathToFileURL(__filename).href;` },
     define: { 'import.meta.url': 'importMetaUrl' },
     minifyWhitespace: true,

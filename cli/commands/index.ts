@@ -11,6 +11,7 @@ import { initCommand } from './init/index.ts';
 import { lspCommand } from './lsp/index.ts';
 import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
+import { postgresCommand } from './postgres/index.ts';
 import { replCommand } from './repl/index.ts';
 import { runCommand } from './run.ts';
 import { simulateCommand } from './simulate/index.ts';
@@ -27,6 +28,7 @@ export const verbs: readonly Verb[] = [
   verb(exploreCommand),
   verb(traceCommand),
   verb(stateCommand),
+  verb(postgresCommand),
   verb(pluscalCommand),
   verb(formatCommand),
   verb(parseCommand),

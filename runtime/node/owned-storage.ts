@@ -6,7 +6,7 @@ import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { isAddress } from './peers.ts';
 
-const ownerKey = 'node:owner';
+export const ownerKey = 'node:owner';
 
 /** An address may change from one start to the next, so all such ids count as one owner. */
 function ownerOf(self: Value | undefined): string {

@@ -53,7 +53,7 @@ export class Database {
     const clients = driver.clients.map((newClient) => newClient());
     const hosts = clients.map(({ host, port }) => `${host}:${port}`);
     this.description = `the PostgreSQL database ${clients[0]?.database} at ${hosts.join()}`;
-    this.schema = `"${(options.schema ?? 'mpcal_ts').replaceAll('"', '""')}"`;
+    this.schema = quotedSchema(options.schema);
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
     this.silenceMilliseconds = options.silenceMilliseconds;
     this.connectMilliseconds = Math.ceil(this.timeoutMilliseconds / hosts.length);
@@ -144,6 +144,10 @@ function urlsOf(url: string | undefined): (string | undefined)[] {
   // `pg` would put a default in its place.
   if (/(^|,)(:|,|$)/u.test(hosts)) throw new Error('the list of hosts has an empty one');
   return hosts.split(',').map((host) => `${start}${host}${rest}`);
+}
+
+export function quotedSchema(schema = 'mpcal_ts'): string {
+  return `"${schema.replaceAll('"', '""')}"`;
 }
 
 export function requireOptions(target: unknown, options: PostgresOptions): void {

@@ -63,9 +63,17 @@ export class Entries implements Required<Pick<Storage, 'entries' | 'keys' | 'pag
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
-    const text = `select encode(value, 'hex') from ${this.table} where number = $1 and key = $2 and digest = $3`;
-    const [row] = await this.session.read(text, [this.number, ...columnsOf(key).slice(0, 2)]);
-    return row && fromHex(row[0]);
+    return (await this.getAll([key]))[0];
+  }
+
+  async getAll(keys: readonly string[]): Promise<(Uint8Array | undefined)[]> {
+    const columns = keys.map(columnsOf);
+    const rows = await this.session.read(
+      `select (select encode(value, 'hex') from ${this.table} where number = $1 and key = given.key and digest = given.digest)
+        from unnest($2::bytea[], $3::bytea[]) with ordinality as given (key, digest, place) order by place`,
+      [this.number, columns.map(([key]) => key), columns.map(([, digest]) => digest)],
+    );
+    return rows.map(([value]) => (value === null ? undefined : fromHex(value)));
   }
 
   /** Copies the batch, and returns a function that writes it in one statement. */

@@ -8,6 +8,7 @@
  *   shared-transaction.ts runs one group, as flights (flight.ts) of host-call.ts, on one of lanes.ts, behind fence.ts.
  * - instance-table.ts gives `node.instances` its table. member.ts balances the shards, rows.ts reads, and writer.ts writes.
  * - requests.ts forwards requests to their owners, over the notifications of post.ts.
+ * - definitions.ts has the SQL of the tables and their grants. copying/ fills them from a data directory.
  */
 export type { PostgresConfig, PostgresOptions, PostgresStorage, Statements, Transaction } from './api.ts';
 export { openPostgresStorage } from './storage.ts';

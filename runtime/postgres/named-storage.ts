@@ -83,7 +83,7 @@ export async function openNamedStorage(
 }
 
 /** A restored dump has another cluster, database or table than its original, and gets a new incarnation. */
-async function identify(
+export async function identify(
   session: Session,
   number: number,
 ): Promise<Pick<IdentifiedStorage, 'incarnation' | 'origin'>> {

@@ -1,40 +1,10 @@
-/** The tables of a schema. docs/hosting/postgres.md describes them for users. */
+/** Finds and creates the tables of a schema, and the names in them. docs/hosting/postgres.md describes them for users. */
+import { format, instanceTable, preparationSql } from './definitions.ts';
+import type { Preparation } from './definitions.ts';
 import type { Session } from './session.ts';
-import { ignore } from './session.ts';
-
-/** A release that changes the tables raises this, and migrates the older ones. */
-const format = 1;
+import { ignore, sqlStateOf } from './session.ts';
 
 export type NameKind = 'node' | 'instances';
-
-const commonTables = (schema: string): string => `
-  create table ${schema}.format as select ${format} as version;
-  create table ${schema}.names (
-    number integer generated always as identity primary key, kind text not null, name text collate "C" not null,
-    secret uuid not null default gen_random_uuid(), incarnation text, origin text, location text, unique (kind, name));
-  create table ${schema}.holders (number integer, shard integer, takeovers bigint not null, primary key (number, shard));
-  create table ${schema}.entries (
-    number integer, key bytea, digest bytea, rest bytea not null, value bytea not null,
-    primary key (number, key, digest));
-  create table ${schema}.counts (
-    number integer, shard integer, status text, count bigint not null, primary key (number, shard, status));
-  create table ${schema}.instances (
-    name text not null, id text collate "C" not null, status text not null, label text not null, place text not null,
-    time double precision, error text, program text, shard smallint not null, state bytea not null)`;
-
-/**
- * Each name has a table of its own, and two of its indexes are partial. So a query has just one index to choose, however
- * stale the statistics are. The rows of a cohort agree in all that a list or a migration asks for. The label of a running
- * instance is left out, so its steps change no index.
- */
-const instanceTable = (schema: string, table: string): string => `
-  create table ${table} (
-    cohort text collate "C" generated always as (
-      status || ' ' || coalesce('+' || program, '') || ' ' || case status when 'running' then '' else label end) stored,
-    primary key (id)
-  ) inherits (${schema}.instances) with (fillfactor = 85);
-  create index on ${table} (cohort, id) where cohort is not null;
-  create index on ${table} (status, time, id) where time is not null`;
 
 export function instanceTableOf(schema: string, number: number): string {
   return `${schema}.instances_${number}`;
@@ -51,35 +21,112 @@ export async function hasTables(session: Session): Promise<boolean> {
   throw database.error('STORAGE_UNUSABLE', problem);
 }
 
-export async function findName(session: Session, kind: NameKind, name: string): Promise<number | undefined> {
+export async function findName(
+  session: Session,
+  kind: NameKind | `copying ${NameKind}`,
+  name: string,
+): Promise<number | undefined> {
   const text = `select number from ${session.database.schema}.names where kind = $1 and name = $2`;
   const [found] = await session.rows(text, [kind, name]);
   return found && Number(found[0]);
 }
 
-/** Creates the tables that all names share. A role that only uses them needs no right to create anything. */
-export async function createTables(session: Session): Promise<void> {
-  if (await hasTables(session)) return;
+/** Adds what the schema lacks. The role must own its tables, if there are any. */
+export async function prepareTables(session: Session, preparation: Preparation): Promise<void> {
+  await alone(session, () => session.rows(preparationSql(session.database.schema, preparation)));
+}
+
+/** Creates the tables that all names share, if they are missing. Rejects if the role may not write them. */
+export function createTables(session: Session): Promise<void> {
   const { schema } = session.database;
-  await alone(session, async () => {
-    if (await hasTables(session)) return;
-    const [[found] = []] = await session.rows('select to_regnamespace($1)', [schema]);
-    await session.rows(`${found === null ? `create schema ${schema};` : ''} ${commonTables(schema)}`);
+  return explainingDenial(session, async () => {
+    if (!(await hasTables(session)))
+      await alone(
+        session,
+        async () => (await hasTables(session)) || session.rows(preparationSql(schema, {})),
+      );
+    await requireWritable(session, [`${schema}.holders`]);
   });
 }
 
-/** The number of a name, which is registered if it is new. */
+/** The number of a name that a node is about to use. */
 export async function numberOf(session: Session, kind: NameKind, name: string): Promise<number> {
+  const number = await registered(session, kind, name);
+  const mark = await findName(session, `copying ${kind}`, name);
+  if (mark === undefined) return number;
+  const { database } = session;
+  throw database.error(
+    'STORAGE_UNUSABLE',
+    `has an unfinished copy of ${name}. Wait for mpcal-ts postgres copy, or run it again. ` +
+      `To go on without those data: delete from ${database.schema}.names where number = ${mark}`,
+  );
+}
+
+/** The number of a name, which is registered if it is new. Rejects if the role may not write its tables. */
+export function registered(session: Session, kind: NameKind, name: string): Promise<number> {
   const { schema } = session.database;
   const register = async (): Promise<number> => {
     const text = `insert into ${schema}.names (kind, name) values ($1, $2) returning number`;
     const number = Number((await session.rows(text, [kind, name]))[0]?.[0]);
-    if (kind === 'instances') await session.rows(instanceTable(schema, instanceTableOf(schema, number)));
+    if (kind === 'instances') await createInstanceTable(session, name, number);
     return number;
   };
-  return (
-    (await findName(session, kind, name)) ??
-    alone(session, async () => (await findName(session, kind, name)) ?? register())
+  return explainingDenial(session, async () => {
+    const number =
+      (await findName(session, kind, name)) ??
+      (await alone(session, async () => (await findName(session, kind, name)) ?? register()));
+    await requireWritable(
+      session,
+      kind === 'node' ? [`${schema}.entries`] : [instanceTableOf(schema, number), `${schema}.counts`],
+    );
+    return number;
+  });
+}
+
+/** A schema that 0.2.0 has made lacks the function. */
+async function createInstanceTable(session: Session, name: string, number: number): Promise<void> {
+  const { database } = session;
+  const { schema } = database;
+  const [[mayCall, isOwner] = []] = await session.rows(
+    `select has_function_privilege(to_regproc($1), 'execute') and has_schema_privilege(relowner, relnamespace, 'create')
+      and has_table_privilege(oid, 'insert'), pg_has_role(relowner, 'usage') from pg_class where oid = $2::regclass`,
+    [`${schema}.create_instances`, `${schema}.instances`],
+  );
+  const table = instanceTableOf(schema, number);
+  await session.rows(
+    mayCall === 't'
+      ? `select ${schema}.create_instances(names) from ${schema}.names where number = ${number}`
+      : instanceTable(schema, table, isOwner === 't'),
+  );
+  if (mayCall === 't' || isOwner === 't') return;
+  const problem =
+    `keeps the instances of ${name} in ${table}. They work, but your queries of ${schema}.instances miss them until ` +
+    `an administrator runs: alter table ${table} inherit ${schema}.instances`;
+  database.warn?.(database.error('STORAGE_UNUSABLE', problem));
+}
+
+async function requireWritable(session: Session, tables: readonly string[]): Promise<void> {
+  const [lacking] = await session.rows(
+    `select action, name from unnest($1::text[]) name, unnest('{select,insert,update}'::text[]) action
+      where not has_table_privilege(name, action)`,
+    [tables],
+  );
+  if (lacking !== undefined) throw await denial(session, `it lacks the right ${lacking.join(' on ')}`);
+}
+
+function explainingDenial<T>(session: Session, work: () => Promise<T>): Promise<T> {
+  return work().catch(async (error: unknown) => {
+    throw sqlStateOf(error) === '42501' ? await denial(session, (error as Error).message) : error;
+  });
+}
+
+async function denial(session: Session, reason: string): Promise<Error> {
+  const [[role] = []] = await session.rows('select current_user');
+  const { database } = session;
+  return database.error(
+    'STORAGE_UNUSABLE',
+    `does not let the role ${role} write in ${database.schema}: ${reason}. ` +
+      `Connect as another role, or have the owner run mpcal-ts postgres create with --writer ${role}.`,
   );
 }
 

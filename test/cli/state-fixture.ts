@@ -5,7 +5,7 @@ import type { Factory } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
 import { eventually } from '../waiting.ts';
 
-const text = `---- MODULE shop ----
+export const text = `---- MODULE shop ----
 EXTENDS Naturals, TLC
 (* --mpcal shop {
   archetype AOrder(ref clock, ref work, plan, due) {
@@ -39,5 +39,5 @@ export async function shop(options: NodeOptions<Plain>) {
   };
   const orders = await open('order', { a: 'wait', b: 'fail', c: 'finish', d: 'work', e: 'wait' });
   await orders.stop('e');
-  return { node, open };
+  return { node, open, orders };
 }

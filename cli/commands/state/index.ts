@@ -1,4 +1,3 @@
-import { createRequire } from 'node:module';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
@@ -6,9 +5,9 @@ import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
 import { flag, numberOption, textOption, withExamples } from '../../options.ts';
 import { withoutProtection } from '../../protected-arguments.ts';
+import { loadStorageTools } from '../../storage/load.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
-import type * as Show from './show.ts';
 
 export interface StateArguments {
   readonly source: string;
@@ -64,12 +63,7 @@ async function run(args: ArgumentsCamelCase<StateArguments>, terminal: Terminal)
   if (count && paging !== undefined) throw new UsageError(`--count cannot be combined with ${paging}.`);
   if (id !== undefined && (count || paging !== undefined))
     throw new UsageError(`An id cannot be combined with ${paging ?? '--count'}.`);
-  // The build keeps the readers in a file of their own, so that no other verb loads them.
-  const { show } = (
-    import.meta.url.endsWith('.ts')
-      ? await import(new URL('show.ts', import.meta.url).href)
-      : createRequire(import.meta.url)('./state.cjs')
-  ) as typeof Show;
+  const { show } = await loadStorageTools();
   const problem = await show({ ...args, source: withoutProtection(args.source), id, after }, terminal);
   if (problem !== undefined) throw new InputProblem(problem);
   return exitCode.ok;

@@ -1,4 +1,3 @@
-/** The build writes this file to dist/programs/state.cjs. */
 import { reasonOf } from '../../../runtime/kernel/errors.ts';
 import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';

@@ -1,11 +1,12 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { EntryReader, instanceNames } from '../../../runtime/node/instances/entry-table.ts';
 import { openPostgresReader } from '../../../runtime/postgres/reader.ts';
 import { openLevelReader } from '../../../runtime/resources/durable/level-reader.ts';
 import { storedVariables } from '../../../runtime/resources/durable/stored-variables.ts';
 import type { StoredVariable } from '../../../runtime/resources/durable/stored-variables.ts';
-import { causeOf, withoutPasswords } from '../../failures.ts';
+import { withoutPasswords } from '../../failures.ts';
+import { isDatabaseUrl, requireDataDirectory } from '../../storage/places.ts';
 import type { StateArguments } from './index.ts';
 import { archetypeGroups, instanceGroup } from './items.ts';
 import type { Group } from './items.ts';
@@ -22,7 +23,7 @@ export function openSource(
   { source: given, schema }: StateArguments,
   workingDirectory: string,
 ): Promise<Source> {
-  if (/^(postgres(ql)?:\/\/|socket:)/.test(given)) return openDatabase(given, schema);
+  if (isDatabaseUrl(given)) return openDatabase(given, schema);
   const path = resolve(workingDirectory, given);
   if (schema !== undefined) throw new Error('--schema needs the URL of a database');
   if (existsSync(path)) return openDirectory(path, given);
@@ -50,7 +51,7 @@ async function openDatabase(url: string, schema: string | undefined): Promise<So
 }
 
 async function openDirectory(path: string, shown: string): Promise<Source> {
-  requireDatabase(path, shown);
+  requireDataDirectory(path, shown);
   const storage = await openLevelReader(path);
   return {
     async *groups() {
@@ -61,24 +62,4 @@ async function openDirectory(path: string, shown: string): Promise<Source> {
     variables: () => storedVariables(storage),
     close: () => storage.close(),
   };
-}
-
-function requireDatabase(path: string, shown: string): void {
-  let names: string[];
-  try {
-    names = readdirSync(path);
-  } catch (cause) {
-    const isFile = (cause as NodeJS.ErrnoException).code === 'ENOTDIR';
-    throw new Error(
-      `${shown} cannot be read: ${isFile ? 'it is a file, not a data directory' : causeOf(cause)}`,
-      { cause },
-    );
-  }
-  // With any of these, a missing file is damage.
-  if (names.some((name) => /^(CURRENT|MANIFEST-\d+|\d{6,}\.(log|ldb))$/.test(name))) return;
-  const inside = names.filter((name) => existsSync(join(path, name, 'CURRENT'))).sort();
-  const choice = inside.slice(0, 5).map((name) => join(shown, name));
-  const remedy =
-    inside.length > 0 ? `Try ${choice.join(' or ')}.` : 'Name the directory that was given to openNode.';
-  throw new Error(`${shown} is not a data directory. ${remedy}`);
 }

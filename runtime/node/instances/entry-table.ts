@@ -73,6 +73,11 @@ export class EntryReader implements InstanceReader {
     this.groupsKey = groupsPrefix + escapedName(name);
   }
 
+  /** True if the entry with this key is one of this table's. */
+  hasKey(key: string): boolean {
+    return key.startsWith(this.prefix) || key === this.groupsKey;
+  }
+
   async get(id: string): Promise<InstanceRow | undefined> {
     const key = this.rowKey(id);
     const record = await this.storage.get(key);

@@ -3,7 +3,7 @@ import type { FSWatcher } from 'node:fs';
 import { join } from 'node:path';
 
 /** LevelDB creates this file when it opens a database, and never touches it again. */
-const lockFile = 'LOCK';
+export const lockFile = 'LOCK';
 
 /**
  * Detects that the directory of an open database was removed or replaced. LevelDB does not notice, because its files

@@ -7,11 +7,11 @@ import { Location } from './leveldb/location.ts';
 /** Separates user keys from the storage's metadata. */
 export const dataPrefix = 'data:';
 const ownerKey = 'meta:identity';
-const incarnationKey = 'meta:incarnation';
+export const incarnationKey = 'meta:incarnation';
 
 export type Database = Level<string, Uint8Array>;
 
-type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
+export type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
 
 /**
  * Reads a database's owner and incarnation. Initialises both in a new database, and gives a copy a new incarnation.
@@ -35,20 +35,41 @@ export async function identify(
     await setOwner(database, owner);
   }
   const location = new Location(directory);
-  const [incarnation = '', origin, ...recorded] = found?.split('\n') ?? [];
-  const inherited = found === undefined ? 'upgrade' : 'copy';
-  const isSame = location.matches(recorded);
-  const identity: Identity = isSame
-    ? { incarnation, origin: origin as Identity['origin'] }
-    : { incarnation: randomBytes(8).toString('hex'), origin: hasData ? inherited : 'empty' };
-  const predatesStamps = recorded.length === 1;
-  if (!isSame || predatesStamps)
+  const { identity, isRecorded } = identityBy(found, hasData, (recorded) => location.matches(recorded));
+  if (!isRecorded)
     await put(
       database,
       incarnationKey,
       [identity.incarnation, identity.origin, ...location.record()].join('\n'),
     );
   return { ...identity, location, identity: foundOwner ?? owner };
+}
+
+/** The identity that `identify` would give to a directory with data. Changes nothing. */
+export function identityOf(directory: string, record: Uint8Array | undefined): Identity {
+  return identityBy(textOf(record), true, (recorded) => {
+    try {
+      return new Location(directory, true).matches(recorded);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+      throw error;
+    }
+  }).identity;
+}
+
+function identityBy(
+  found: string | undefined,
+  hasData: boolean,
+  matches: Location['matches'],
+): { readonly identity: Identity; readonly isRecorded: boolean } {
+  const [incarnation = '', origin, ...recorded] = found?.split('\n') ?? [];
+  const inherited = found === undefined ? 'upgrade' : 'copy';
+  const isSame = matches(recorded);
+  const identity: Identity = isSame
+    ? { incarnation, origin: origin as Identity['origin'] }
+    : { incarnation: randomBytes(8).toString('hex'), origin: hasData ? inherited : 'empty' };
+  const predatesStamps = recorded.length === 1;
+  return { identity, isRecorded: isSame && !predatesStamps };
 }
 
 export function setOwner(database: Database, owner: string): Promise<void> {

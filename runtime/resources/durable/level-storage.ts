@@ -284,7 +284,7 @@ export async function openLevelStorage(
 }
 
 /** Loads LevelDB lazily, so that programs and bundles without durable resources do not need its native code. */
-async function loadLevel(): Promise<typeof Level> {
+export async function loadLevel(): Promise<typeof Level> {
   try {
     return (await import('level')).Level;
   } catch (error) {

@@ -9,6 +9,7 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import type { BigIntStats } from 'node:fs';
@@ -32,16 +33,26 @@ const renameIntervalMilliseconds = 100;
  */
 export class Location {
   private readonly directory: string;
+  private readonly isReadOnly: boolean;
   private stamp: string;
   private renamedMilliseconds = -Infinity;
   /** Some systems report 0 or the change time instead. */
   private readonly hasBirthTimes: boolean;
 
-  /** The caller must hold the database's lock. */
-  constructor(directory: string) {
+  /**
+   * The caller must hold the database's lock.
+   * @param isReadOnly Changes no file, and throws ENOENT for one that it would have created. Only `matches` may be used.
+   */
+  constructor(directory: string, isReadOnly = false) {
     this.directory = directory;
+    this.isReadOnly = isReadOnly;
     const stamps = readdirSync(directory).filter((name) => stampPattern.test(name));
     this.stamp = stamps.length === 1 ? (stamps[0] as string) : newStampName();
+    if (isReadOnly) {
+      const status = stamps.length === 1 ? this.statusOf(this.stamp) : undefined;
+      this.hasBirthTimes = status !== undefined && ![0n, status.ctimeNs].includes(status.birthtimeNs);
+      return;
+    }
     const { birthtimeNs } = this.statusOf(this.stamp);
     for (const name of stamps) if (name !== this.stamp) rmSync(join(directory, name));
     this.renameStamp();
@@ -96,6 +107,7 @@ export class Location {
 
   /** Creates the file if it is missing. */
   private statusOf(name: string): BigIntStats {
+    if (this.isReadOnly) return statSync(join(this.directory, name), { bigint: true });
     const file = openSync(join(this.directory, name), constants.O_RDWR | constants.O_CREAT, 0o644);
     try {
       fsyncSync(file);
