@@ -19,6 +19,8 @@ import type { Encoded } from './compiled-module.ts';
 
 export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'config' | 'const' | 'modulePath'> {
   readonly warnings: boolean;
+  /** Takes constants from `const` alone. */
+  readonly ignoresConfig?: boolean;
 }
 
 export interface ConfiguredSpec {
@@ -48,8 +50,9 @@ export function configureSpec(
   const {
     source,
     findModule = () => undefined,
-    config,
+    config: found,
   } = readSpec({ ...args, inv: [], prop: [], deadlock: true }, terminal);
+  const config = args.ignoresConfig === true ? undefined : found;
   const accepted = <Result>({ value, diagnostics }: PhaseResult<Result | undefined>): Result => {
     printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
     if (value === undefined || hasErrors(diagnostics)) throw new InputProblem(`${source.name} cannot run.`);

@@ -1,5 +1,6 @@
-/** The parts of `run` and `compile --program` that execute a compiled spec. */
+/** The parts of `run`, `compile --program` and `state --spec` that execute a compiled spec. */
 import { transform } from 'sucrase';
+import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
@@ -7,10 +8,14 @@ import { readSources } from '../../runtime/launch/planning/sources.ts';
 import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
+import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import { encodeValue, toTlaString } from '../../runtime/tla/index.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
+import type { MigrationModule } from './migration-module.ts';
 import { programText } from './program-text.ts';
+import { judgeOf } from './stored-state-judge.ts';
+import type { Judge } from './stored-state-judge.ts';
 
 export { loadMigration } from './migration-module.ts';
 
@@ -66,6 +71,21 @@ export function programFor(
     };
   } catch (error) {
     return { problem: (error as Refusal).message };
+  }
+}
+
+/** Tries stored states on a spec. The constants of `--const` replace those of the module. */
+export function judgeFor(
+  { typescript, constantsWith }: ConfiguredSpec,
+  { exports: { constants: own = {} }, ...options }: MigrationModule,
+  archetype: string | undefined,
+): Judge | { readonly problem: string } {
+  if (!isPlainObject(own)) return { problem: '--module: constants is no object. Write: export const constants = { N: 3 }' };
+  const constants = { ...own, ...decoded(constantsWith({})) };
+  try {
+    return judgeOf(exportsOf(commonJsOf(typescript)), { ...options, constants, archetype });
+  } catch (error) {
+    return { problem: reasonOf(error) };
   }
 }
 

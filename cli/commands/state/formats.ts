@@ -28,7 +28,7 @@ export function printable(text: string): string {
 }
 
 /** A column widens when a later page needs it to. */
-class Columns {
+export class Columns {
   private readonly widths: number[] = [];
 
   lines(rows: readonly (readonly string[])[]): string {

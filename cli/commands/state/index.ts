@@ -3,13 +3,14 @@ import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
-import { flag, numberOption, textOption, withExamples } from '../../options.ts';
+import { flag, numberOption, severalValues, textOption, withExamples, withModulePath } from '../../options.ts';
+import type { ModulePathArgument } from '../../options.ts';
 import { withoutProtection } from '../../protected-arguments.ts';
 import { loadStorageTools } from '../../storage/load.ts';
-import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import { loadCandidate } from './candidate.ts';
 
-export interface StateArguments {
+export interface StateArguments extends ModulePathArgument {
   readonly source: string;
   readonly id: string | undefined;
   readonly name: string | undefined;
@@ -20,6 +21,10 @@ export interface StateArguments {
   readonly schema: string | undefined;
   readonly count: boolean;
   readonly json: boolean;
+  readonly spec: string | undefined;
+  readonly module: string | undefined;
+  readonly const: string[];
+  readonly archetype: string | undefined;
 }
 
 /** `mpcal-ts state SOURCE [ID]` prints the instances, durable archetypes and persistent variables of a storage. */
@@ -28,7 +33,7 @@ export const stateCommand: Command<StateArguments> = {
   summary: 'List or show stored instances and archetypes',
   options: (yargs: Argv): Argv<StateArguments> =>
     withExamples(
-      yargs
+      withModulePath(yargs
         .positional('source', {
           type: 'string',
           demandOption: true,
@@ -42,18 +47,23 @@ export const stateCommand: Command<StateArguments> = {
         .option('after', textOption('Start after this id; needs --name'))
         .option('count', flag('Print only their number, by name and status'))
         .option('schema', textOption('The PostgreSQL schema; by default mpcal_ts'))
-        .option('json', flag('Print JSON')),
+        .option('json', flag('Print JSON'))
+.option('spec', textOption('Count those that a program with this spec could resume'))
+.option('module', textOption("A module that exports that program's version, migrate and constants"))
+.option('const', { ...severalValues, describe: "Set one of its constants: 'N=3'; can be repeated" })
+.option('archetype', textOption('Its archetype; by default the stored one'))),
       [
         ['$0 state data --status failed', 'List the failed instances with their errors'],
         ['$0 state data order-17', 'Show the variables of one instance'],
         ['$0 state postgres://shop@localhost/shop --count', 'Count the instances in a database'],
+['$0 state data --spec orders.tla --module upgrade.ts', 'Try a new program on the stored instances'],
       ],
     ),
   run,
 };
 
 async function run(args: ArgumentsCamelCase<StateArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { limit, count } = args;
+  const { limit, count, spec } = args;
   const [id, after] = [args.id, args.after].map((text) => text && withoutProtection(text));
   if (limit !== undefined && !(Number.isSafeInteger(limit) && limit > 0))
     throw new UsageError('--limit takes a whole number from 1.');
@@ -63,8 +73,13 @@ async function run(args: ArgumentsCamelCase<StateArguments>, terminal: Terminal)
   if (count && paging !== undefined) throw new UsageError(`--count cannot be combined with ${paging}.`);
   if (id !== undefined && (count || paging !== undefined))
     throw new UsageError(`An id cannot be combined with ${paging ?? '--count'}.`);
+  if (spec !== undefined && (count || paging !== undefined))
+    throw new UsageError(`--spec cannot be combined with ${paging ?? '--count'}.`);
+  for (const option of spec === undefined ? ['module', 'const', 'archetype', 'module-path'] : [])
+    if ([args[option] ?? []].flat().length > 0) throw new UsageError(`--${option} needs --spec.`);
+  const judge = spec === undefined ? undefined : await loadCandidate(spec, args, terminal);
   const { show } = await loadStorageTools();
-  const problem = await show({ ...args, source: withoutProtection(args.source), id, after }, terminal);
-  if (problem !== undefined) throw new InputProblem(problem);
-  return exitCode.ok;
+  const outcome = await show({ ...args, source: withoutProtection(args.source), id, after }, judge, terminal);
+  if (typeof outcome === 'string') throw new InputProblem(outcome);
+  return outcome;
 }

@@ -2,26 +2,30 @@ import { reasonOf } from '../../../runtime/kernel/errors.ts';
 import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import { withoutPasswords } from '../../failures.ts';
-import type { Terminal } from '../../terminal.ts';
+import type { Judge } from '../../launching/stored-state-judge.ts';
+import { exitCode } from '../../terminal.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
 import { countsText, detailFormat, jsonFormat, printable, tableFormat } from './formats.ts';
 import type { Variables } from './formats.ts';
 import type { StateArguments } from './index.ts';
 import type { Group, Item } from './items.ts';
 import { openSource } from './sources.ts';
 import type { Source } from './sources.ts';
+import { Tally } from './tally.ts';
 
 const pageSize = 1000;
 
 /** Resolves with a problem, if there is one. This file's copy of InputProblem would not be the program's. */
-export async function show(query: StateArguments, terminal: Terminal): Promise<string | undefined> {
+export async function show(query: StateArguments, judge: Judge | undefined, terminal: Terminal): Promise<ExitCode | string> {
   try {
     const source = await openSource(query, terminal.workingDirectory);
     try {
+      if (judge !== undefined) return await tryOut(source, query, new Tally(judge), terminal);
       await (query.count ? count : list)(source, query, terminal);
     } finally {
       await source.close();
     }
-    return undefined;
+    return exitCode.ok;
   } catch (error) {
     return printable(reasonOf(error));
   }
@@ -110,4 +114,16 @@ async function count(source: Source, query: StateArguments, terminal: Terminal):
     } else for await (const page of pagesOf(group, query)) for (const { status } of page) counts[status] += 1;
   }
   terminal.out(countsText(all, query.status, query.json));
+}
+
+async function tryOut(source: Source, query: StateArguments, tally: Tally, terminal: Terminal): Promise<ExitCode> {
+  for await (const group of groupsOf(source, query))
+    for await (const page of pagesOf(group, query)) for (const item of page) tally.add(item);
+  if (tally.isEmpty) {
+    const nothing = `${withoutPasswords(query.source)} has no instance or durable archetype to try`;
+    if (query.id !== undefined) throw new Error(`${nothing} with the id ${query.id}`);
+    terminal.error(`${printable(nothing)}.\n`);
+  }
+  terminal.out(tally.text(query.json));
+  return tally.hasFailures ? exitCode.safety : exitCode.ok;
 }

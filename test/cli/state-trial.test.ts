@@ -1,0 +1,124 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { openLevelStorage } from '../../runtime/resources/durable/level-storage.ts';
+import { spec, specText, testNode } from '../runtime/node/fixtures.ts';
+import type { Factory } from '../runtime/node/fixtures.ts';
+import { loadCompiled } from '../specs/compiled-spec.ts';
+import { runIn, temporaryFolder } from './harness.ts';
+import { shop, text } from './state-fixture.ts';
+
+async function site(fill = async (directory: string) => (await shop({ directory })).node) {
+  const folder = temporaryFolder();
+  const directory = join(folder, 'data');
+  await (await fill(directory)).close();
+  const trial = (source: string, ...args: string[]) => {
+    const file = `${/MODULE (\w+)/u.exec(source)?.[1]}.tla`;
+    writeFileSync(join(folder, file), source);
+    return runIn(folder, 'state', 'data', '--spec', file, ...args);
+  };
+  return { folder, directory, trial };
+}
+
+const typed = text
+  .replace('(* --mpcal', 'CONSTANT Plans\n$&')
+  .replace('archetype', '\\* @values AOrder.plan: Plans\n  $&');
+
+describe('mpcal-ts state --spec', () => {
+  it('counts the instances that fit, and names the reason of the others', async () => {
+    const { trial } = await site();
+    expect(await trial(text)).toEqual({
+      code: 0,
+      out: 'NAME   FIT  MIGRATE  FAIL  FINISHED\norder  4    0        0     1\n',
+      error: '',
+    });
+    const { code, out } = await trial(text.replace('wait:', 'rest:'));
+    expect([code, out]).toEqual([12, expect.stringMatching(/order +fail +2 +a +it is at the label wait, which/u)]);
+  });
+
+  it('calls migrate, tests its result, and stores nothing', async () => {
+    const { folder, trial } = await site();
+    const before = await runIn(folder, 'state', 'data', '--json');
+    writeFileSync(
+      join(folder, 'upgrade.mjs'),
+      `export const version = 2, constants = { Plans: new Set(['wait', 'work', 'fail']) };
+      export function migrate(stored) {
+        if (stored.self === 'b') throw new Error('no price');
+        return stored.self === 'd' ? { ...stored, label: 'gone' } : stored;
+      }`,
+    );
+    expect(JSON.parse((await trial(typed, '--module', 'upgrade.mjs', '--json')).out)).toMatchObject({
+      ok: false,
+      counts: [{ name: 'order', fit: 0, migrate: 2, fail: 2, finished: 1 }],
+      reasons: [
+        { outcome: 'fail', ids: ['b'], reason: 'migrate failed: no price' },
+        { outcome: 'fail', ids: ['d'], reason: 'after migrate, it is at the label gone, which AOrder lacks' },
+        { outcome: 'migrate', ids: ['a', 'e'], reason: 'it has version 1, but the program has version 2' },
+      ],
+    });
+    expect(await runIn(folder, 'state', 'data', '--json')).toEqual(before);
+  });
+
+  it("takes the program's constants and not the model's, and groups reasons that differ only in data", async () => {
+    const { folder, trial } = await site();
+    writeFileSync(join(folder, 'shop.cfg'), 'CONSTANT Plans = {"wait", "work", "fail"}');
+    expect(await trial(typed)).toMatchObject({ code: 1, error: expect.stringContaining('constant Plans') });
+    expect((await trial(typed, '--const', 'Plans = {"wait"}')).out).toMatch(/fail +2 +b +the variable plan/u);
+  });
+
+  it('accepts a value outside its type if the same types stored it, as a node does', async () => {
+    const source = typed.replace('first:', 'first: plan := "other";');
+    const { newAOrder } = (await loadCompiled('shop', source)) as { newAOrder: Factory };
+    const { trial } = await site(async (directory) => {
+      const node = await testNode({ directory });
+      const params = { clock: node.clock, work: node.task(() => 1), plan: 'wait', due: 0 };
+      await node.run(newAOrder, { durable: true, constants: { Plans: new Set(['wait']) }, params } as never);
+      return node;
+    });
+    expect((await trial(source, '--const', 'Plans = {"wait"}')).code).toBe(0);
+    expect((await trial(source, '--const', 'Plans = {"wait", "work"}')).code).toBe(12);
+  });
+
+  it('finds a running task whose parameter is gone, has become a map, or is no task', async () => {
+    const { trial } = await site();
+    const mapped = (mapping: string): string =>
+      text
+        .replace('TLC', 'TLC, Resources')
+        .replace('} *)', `variables c, w; process (O = "a") == instance AOrder(ref c, ref w, "", 0) mapping ${mapping}; $&`);
+    expect((await trial(mapped('w via Task'))).code).toBe(0);
+    const asMap = mapped('w[_] via Task').replace(/ref w(ork)?/gu, '$&[_]').replace(/work(?= :=|\.ok)/gu, 'work[1]');
+    for (const source of [text.replaceAll('work', 'job'), asMap, mapped('w via Endpoint')])
+      expect((await trial(source)).out).toMatch(/fail +1 +d +its task work was under way/u);
+  });
+
+  it('tries a durable archetype on the archetype that stored it', async () => {
+    const { trial } = await site(async (directory) => {
+      const { node } = await shop({ directory });
+      const api = node.endpoint();
+      void node.run(spec.newACounter, { durable: true, params: { api, left: 9, step: 1 } });
+      await api.call('add');
+      return node;
+    });
+    expect((await trial(specText)).out).toMatch(/main +1 +0 +0[^]*archetype AOrder, which the spec lacks/u);
+    expect((await trial(specText, '--name', 'main', '--archetype', 'APay')).code).toBe(12);
+    expect((await trial(specText, '--archetype', 'APat')).error).toContain('Did you mean APay?');
+  });
+
+  it('counts a damaged row as a failure', async () => {
+    const { directory, trial } = await site();
+    const storage = await openLevelStorage(directory);
+    await storage.write([{ kind: 'put', key: 'instances:order:row:a', value: Uint8Array.of(1) }]);
+    await storage.close();
+    expect((await trial(text)).out).toMatch(/order +3 +0 +1 +1[^]*"a" is damaged/u);
+  });
+});
+
+it.each([
+  ['state data --module m.ts', '--module needs --spec'],
+  ['postgres', 'needs create, sql or copy'],
+  ['postgres copy postgres://me:secret@127.0.0.1/shop data', 'takes DIRECTORY URL'],
+  ['postgres create', 'takes URL'],
+  ['postgres sql --name shop', '--name is not an option of postgres sql'],
+])('%s is wrong usage', async (line, message) => {
+  expect(await runIn('.', ...line.split(' '))).toMatchObject({ code: 2, error: expect.stringContaining(message) });
+});
