@@ -80,7 +80,8 @@ export function judgeFor(
   { exports: { constants: own = {} }, ...options }: MigrationModule,
   archetype: string | undefined,
 ): Judge | { readonly problem: string } {
-  if (!isPlainObject(own)) return { problem: '--module: constants is no object. Write: export const constants = { N: 3 }' };
+  if (!isPlainObject(own))
+    return { problem: '--module: constants is no object. Write: export const constants = { N: 3 }' };
   const constants = { ...own, ...decoded(constantsWith({})) };
   try {
     return judgeOf(exportsOf(commonJsOf(typescript)), { ...options, constants, archetype });

@@ -69,10 +69,15 @@ class AnyTaskStandIn extends TaskStandIn {
 
 /** The host may bind a task to any parameter that the spec does not map to another of our resources. */
 function standInFor({ name, module }: MPCalArchetype, parameter: string): Resource {
-  const mapping = module.system?.().processes.find(({ archetype }) => archetype === name)?.mappings[parameter];
+  const mapping = module.system?.().processes.find(({ archetype }) => archetype === name)?.mappings[
+    parameter
+  ];
   if (mapping === undefined) return new AnyTaskStandIn();
   if (mapping.macro !== undefined && (bindableModelOf(mapping) ?? 'Task') !== 'Task') return new StandIn();
-  return Array.from({ length: mapping.arity ?? 0 }).reduce<Resource>((inner) => new StandIn(inner), new TaskStandIn());
+  return Array.from({ length: mapping.arity ?? 0 }).reduce<Resource>(
+    (inner) => new StandIn(inner),
+    new TaskStandIn(),
+  );
 }
 
 const instance: NonNullable<StateHome['instance']> = {
@@ -86,12 +91,18 @@ const instance: NonNullable<StateHome['instance']> = {
 export function judgeOf(exported: object, candidate: Candidate): Judge {
   const archetypes = Object.values(exported).flatMap((one) => linkedArchetypes.get(one as object) ?? []);
   const module = archetypes[0]?.module;
-  if (module === undefined) throw new Error('the spec has no archetype. Name the spec that the program is compiled from.');
+  if (module === undefined)
+    throw new Error('the spec has no archetype. Name the spec that the program is compiled from.');
   const names = archetypes.map(({ name }) => name);
   const chosen = candidate.archetype ?? (names.length === 1 ? names[0] : undefined);
   if (chosen !== undefined) requireAmong(chosen, names, `archetype of ${module.name}`, '--archetype');
   for (const name of Object.keys(candidate.constants))
-    requireAmong(name, [...module.constantNames, ...module.constantOperatorNames], `constant of ${module.name}`, '--module');
+    requireAmong(
+      name,
+      [...module.constantNames, ...module.constantOperatorNames],
+      `constant of ${module.name}`,
+      '--module',
+    );
   const resumers = new Map(archetypes.map((one) => [one.name, resumerOf(one, candidate)]));
   return (bytes, isInstance) => {
     try {
@@ -125,7 +136,10 @@ function resumerOf(
     };
     const iface = { ...scope, self: boundValue(archetype, 'self', fieldOf(value, 'self'), selfType) };
     try {
-      const { isMigrated } = new StateKeeper(home, archetype, iface, { refParams, frame: archetype.newFrame() });
+      const { isMigrated } = new StateKeeper(home, archetype, iface, {
+        refParams,
+        frame: archetype.newFrame(),
+      });
       return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [] };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;

@@ -33,7 +33,10 @@ describe('mpcal-ts state --spec', () => {
       error: '',
     });
     const { code, out } = await trial(text.replace('wait:', 'rest:'));
-    expect([code, out]).toEqual([12, expect.stringMatching(/order +fail +2 +a +it is at the label wait, which/u)]);
+    expect([code, out]).toEqual([
+      12,
+      expect.stringMatching(/order +fail +2 +a +it is at the label wait, which/u),
+    ]);
   });
 
   it('calls migrate, tests its result, and stores nothing', async () => {
@@ -84,9 +87,14 @@ describe('mpcal-ts state --spec', () => {
     const mapped = (mapping: string): string =>
       text
         .replace('TLC', 'TLC, Resources')
-        .replace('} *)', `variables c, w; process (O = "a") == instance AOrder(ref c, ref w, "", 0) mapping ${mapping}; $&`);
+        .replace(
+          '} *)',
+          `variables c, w; process (O = "a") == instance AOrder(ref c, ref w, "", 0) mapping ${mapping}; $&`,
+        );
     expect((await trial(mapped('w via Task'))).code).toBe(0);
-    const asMap = mapped('w[_] via Task').replace(/ref w(ork)?/gu, '$&[_]').replace(/work(?= :=|\.ok)/gu, 'work[1]');
+    const asMap = mapped('w[_] via Task')
+      .replace(/ref w(ork)?/gu, '$&[_]')
+      .replace(/work(?= :=|\.ok)/gu, 'work[1]');
     for (const source of [text.replaceAll('work', 'job'), asMap, mapped('w via Endpoint')])
       expect((await trial(source)).out).toMatch(/fail +1 +d +its task work was under way/u);
   });
@@ -120,5 +128,8 @@ it.each([
   ['postgres create', 'takes URL'],
   ['postgres sql --name shop', '--name is not an option of postgres sql'],
 ])('%s is wrong usage', async (line, message) => {
-  expect(await runIn('.', ...line.split(' '))).toMatchObject({ code: 2, error: expect.stringContaining(message) });
+  expect(await runIn('.', ...line.split(' '))).toMatchObject({
+    code: 2,
+    error: expect.stringContaining(message),
+  });
 });

@@ -97,6 +97,6 @@ function reportText(
     entries > 0 && isFromCopy
       ? `${directory} was itself a copy, so its replicas and CRDTs may count as one.\n`
       : '',
-    `Copied ${directory} to ${description}, and verified it. Start no node on the directory again.\n`,
+    `Copied ${directory} to ${description}, and verified it. Go on with only one of the two.\n`,
   ].join('');
 }

@@ -15,9 +15,14 @@ export async function loadCandidate(
 ): Promise<Judge> {
   const { module, archetype } = args;
   // A model's small constants and replacements would give other types than the program has.
-  const configured = configureSpec({ ...args, spec, config: undefined, ignoresConfig: true, warnings: false }, [], terminal);
+  const configured = configureSpec(
+    { ...args, spec, config: undefined, ignoresConfig: true, warnings: false },
+    [],
+    terminal,
+  );
   const host = await loadHost();
-  const loaded = module === undefined ? { exports: {} } : await host.loadMigration(pathOf(module, terminal), module);
+  const loaded =
+    module === undefined ? { exports: {} } : await host.loadMigration(pathOf(module, terminal), module);
   const judge = 'problem' in loaded ? loaded : host.judgeFor(configured, loaded, archetype);
   if ('problem' in judge) throw new InputProblem(judge.problem);
   return judge;

@@ -3,7 +3,14 @@ import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
-import { flag, numberOption, severalValues, textOption, withExamples, withModulePath } from '../../options.ts';
+import {
+  flag,
+  numberOption,
+  severalValues,
+  textOption,
+  withExamples,
+  withModulePath,
+} from '../../options.ts';
 import type { ModulePathArgument } from '../../options.ts';
 import { withoutProtection } from '../../protected-arguments.ts';
 import { loadStorageTools } from '../../storage/load.ts';
@@ -33,30 +40,32 @@ export const stateCommand: Command<StateArguments> = {
   summary: 'List or show stored instances and archetypes',
   options: (yargs: Argv): Argv<StateArguments> =>
     withExamples(
-      withModulePath(yargs
-        .positional('source', {
-          type: 'string',
-          demandOption: true,
-          describe: 'A data directory, or a postgres:// URL',
-        })
-        .positional('id', { type: 'string', describe: 'Show this instance or variable in full' })
-        .option('name', textOption('Only those with this name'))
-        .option('status', { ...textOption('Only those with this status'), choices: instanceStatuses })
-        .option('label', textOption('Only those at this label'))
-        .option('limit', numberOption('List at most this many; by default all'))
-        .option('after', textOption('Start after this id; needs --name'))
-        .option('count', flag('Print only their number, by name and status'))
-        .option('schema', textOption('The PostgreSQL schema; by default mpcal_ts'))
-        .option('json', flag('Print JSON'))
-.option('spec', textOption('Count those that a program with this spec could resume'))
-.option('module', textOption("A module that exports that program's version, migrate and constants"))
-.option('const', { ...severalValues, describe: "Set one of its constants: 'N=3'; can be repeated" })
-.option('archetype', textOption('Its archetype; by default the stored one'))),
+      withModulePath(
+        yargs
+          .positional('source', {
+            type: 'string',
+            demandOption: true,
+            describe: 'A data directory, or a postgres:// URL',
+          })
+          .positional('id', { type: 'string', describe: 'Show this instance or variable in full' })
+          .option('name', textOption('Only those with this name'))
+          .option('status', { ...textOption('Only those with this status'), choices: instanceStatuses })
+          .option('label', textOption('Only those at this label'))
+          .option('limit', numberOption('List at most this many; by default all'))
+          .option('after', textOption('Start after this id; needs --name'))
+          .option('count', flag('Print only their number, by name and status'))
+          .option('schema', textOption('The PostgreSQL schema; by default mpcal_ts'))
+          .option('json', flag('Print JSON'))
+          .option('spec', textOption('Count those that a program with this spec could resume'))
+          .option('module', textOption("A module that exports that program's version, migrate and constants"))
+          .option('const', { ...severalValues, describe: "Set one of its constants: 'N=3'; can be repeated" })
+          .option('archetype', textOption('Its archetype; by default the stored one')),
+      ),
       [
         ['$0 state data --status failed', 'List the failed instances with their errors'],
         ['$0 state data order-17', 'Show the variables of one instance'],
         ['$0 state postgres://shop@localhost/shop --count', 'Count the instances in a database'],
-['$0 state data --spec orders.tla --module upgrade.ts', 'Try a new program on the stored instances'],
+        ['$0 state data --spec orders.tla --module upgrade.ts', 'Try a new program on the stored instances'],
       ],
     ),
   run,

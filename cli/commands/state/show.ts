@@ -16,7 +16,11 @@ import { Tally } from './tally.ts';
 const pageSize = 1000;
 
 /** Resolves with a problem, if there is one. This file's copy of InputProblem would not be the program's. */
-export async function show(query: StateArguments, judge: Judge | undefined, terminal: Terminal): Promise<ExitCode | string> {
+export async function show(
+  query: StateArguments,
+  judge: Judge | undefined,
+  terminal: Terminal,
+): Promise<ExitCode | string> {
   try {
     const source = await openSource(query, terminal.workingDirectory);
     try {
@@ -116,7 +120,12 @@ async function count(source: Source, query: StateArguments, terminal: Terminal):
   terminal.out(countsText(all, query.status, query.json));
 }
 
-async function tryOut(source: Source, query: StateArguments, tally: Tally, terminal: Terminal): Promise<ExitCode> {
+async function tryOut(
+  source: Source,
+  query: StateArguments,
+  tally: Tally,
+  terminal: Terminal,
+): Promise<ExitCode> {
   for await (const group of groupsOf(source, query))
     for await (const page of pagesOf(group, query)) for (const item of page) tally.add(item);
   if (tally.isEmpty) {

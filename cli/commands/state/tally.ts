@@ -50,8 +50,13 @@ export class Tally {
       counts.finished += 1;
       return;
     }
-    const { outcome, reasons, doubts = [] }: Verdict =
-      stored === undefined ? { outcome: 'fail', reasons: [error] } : this.judge(encodeValue(stored), kind === 'instance');
+    const {
+      outcome,
+      reasons,
+      doubts = [],
+    }: Verdict = stored === undefined
+      ? { outcome: 'fail', reasons: [error] }
+      : this.judge(encodeValue(stored), kind === 'instance');
     counts[outcome] += 1;
     if (outcome !== 'fit') this.note(item, outcome, reasons);
     if (doubts.length > 0) this.note(item, 'warn', doubts);
@@ -70,7 +75,13 @@ export class Tally {
     if (reasons.length === 0) return table;
     return `${table}\n${new Columns().lines([
       ['NAME', 'OUTCOME', 'COUNT', 'EXAMPLE', 'REASON'],
-      ...reasons.map(({ name, outcome, count, ids: [id = ''], reason }) => [name, outcome, String(count), id, reason]),
+      ...reasons.map(({ name, outcome, count, ids: [id = ''], reason }) => [
+        name,
+        outcome,
+        String(count),
+        id,
+        reason,
+      ]),
     ])}`;
   }
 

@@ -6,6 +6,7 @@ import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
+import { storageToolMutants } from './storage-tools.ts';
 import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsCallMutants } from './raftkvs-calls.ts';
@@ -28,6 +29,7 @@ const areas = {
   nested: nestedMutants,
   network: networkMutants,
   postgres: postgresMutants,
+  'storage-tools': storageToolMutants,
   profile: profileMutants,
   'raftkvs-calls': raftkvsCallMutants,
   'raftkvs-clients': raftkvsClientMutants,
