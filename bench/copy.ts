@@ -23,7 +23,15 @@ try {
   writeFileSync(join(folder, 'meter.cjs'), meter);
   // The server ends with this process.
   const { url } = await startPostgres();
-  const args = ['--require', join(folder, 'meter.cjs'), 'dist/cli/main.js', 'postgres', 'copy', directory, url];
+  const args = [
+    '--require',
+    join(folder, 'meter.cjs'),
+    'dist/cli/main.js',
+    'postgres',
+    'copy',
+    directory,
+    url,
+  ];
   execFileSync(process.execPath, args, { stdio: 'inherit' });
 } finally {
   rmSync(folder, { recursive: true });

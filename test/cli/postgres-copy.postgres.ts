@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { StorageOperation } from '../../runtime/index.ts';
@@ -11,9 +11,9 @@ import { spec, testNode } from '../runtime/node/fixtures.ts';
 import { testDatabase } from '../runtime/postgres/database.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 import type { Outcome } from './harness.ts';
-import { shop } from './state-fixture.ts';
+import { shop, text } from './state-fixture.ts';
 
-const refused = (text: string): object => ({ code: 1, out: '', error: expect.stringContaining(text) });
+const refused = (part: string): object => ({ code: 1, out: '', error: expect.stringContaining(part) });
 const repeated = { code: 0, out: expect.stringContaining('Nothing was changed') };
 const own = { kind: 'put', key: `own/${'ü'.repeat(700)}`, value: Uint8Array.of(0, 255) } as const;
 
@@ -54,6 +54,9 @@ it('a copy has every instance, deadline and count, and leaves its source untouch
   const shown = async (...args: string[]) => (await runIn('.', 'state', ...args)).out.split(/,?\n/u).sort();
   for (const form of ['--json', '--count'])
     expect(await shown(...target, form)).toEqual(await shown(directory, form));
+  const file = join(directory, '../shop.tla');
+  writeFileSync(file, text.replace('wait:', 'rest:'));
+  expect((await runIn('.', 'state', ...target, '--spec', file)).out).toMatch(/returns: é +fail +1104 /u);
   expect((await rows()).filter(({ id, shard }) => shardOf(id as string) !== shard)).toEqual([]);
 });
 
@@ -124,19 +127,21 @@ it('a copy refuses a directory that another process has open', async () => {
   expect(await copy()).toMatchObject({ code: 0 });
 });
 
-it('a copy that is cut off at any statement stores all or nothing, and can be repeated', async () => {
+it('a copy that is cut off after any insert or commit stores all or nothing, and can be repeated', async () => {
   const { copy, write, rows, sql, at } = await site();
   await write(own);
-  const original = Session.prototype.rows;
   let left = 0;
-  const spy = vi.spyOn(Session.prototype, 'rows').mockImplementation(async function (this: Session, ...args) {
-    const result = await original.apply(this, args);
-    // A cut after a query that changes nothing leaves the same behind as one before it.
-    if (/^(with|insert|update|do) |commit$/u.test(args[0]) && (left -= 1) === 0)
-      throw this.lose(new Error('cut'));
-    return result;
-  });
-  onTestFinished(() => spy.mockRestore());
+  for (const method of ['rows', 'write'] as const) {
+    const original = Session.prototype[method];
+    async function cutting(this: Session, text: string, ...rest: unknown[]): Promise<unknown> {
+      const result: unknown = await Reflect.apply(original, this, [text, ...rest]);
+      // A cut after a query that changes nothing leaves the same behind as one before it.
+      if (/insert into|commit$/u.test(text) && (left -= 1) === 0) throw this.lose(new Error('cut'));
+      return result;
+    }
+    const spy = vi.spyOn(Session.prototype, method).mockImplementation(cutting as never);
+    onTestFinished(() => spy.mockRestore());
+  }
   const found = new Set<number>();
   for (let cut = 1; ; cut += 1) {
     await sql(`drop schema if exists ${at} cascade`);

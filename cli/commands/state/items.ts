@@ -26,6 +26,8 @@ export interface Item extends Partial<Times> {
   readonly deadline?: number | undefined;
   readonly error?: string | undefined;
   readonly state: StoredState<Value>;
+  /** The whole of `state`. Missing if its row is damaged. */
+  readonly stored?: Value;
 }
 
 /** The items of one name. */
@@ -57,6 +59,7 @@ export function instanceGroup(name: string, reader: InstanceReader): Group {
         deadline: status === 'waiting' ? time : undefined,
         error,
         state: stateOf(stored),
+        stored,
         ...timesOf(stored),
       };
     } catch (damage) {
@@ -77,11 +80,20 @@ export async function* archetypeGroups(storage: StorageReader, prefix = ''): Asy
   for await (const { name: own, read } of storedArchetypes(storage)) {
     const name = prefix + own;
     const item = async (): Promise<Item> => {
-      const state = stateOf(await read());
+      const stored = await read();
+      const state = stateOf(stored);
       const top = state.calls.at(-1);
       const id = typeof state.self === 'string' ? state.self : toTlaString(state.self);
       const label = top === undefined ? state.label : `${top.procedure}.${top.label}`;
-      return { kind: 'archetype', name, id, status: label === 'Done' ? 'finished' : 'running', label, state };
+      return {
+        kind: 'archetype',
+        name,
+        id,
+        status: label === 'Done' ? 'finished' : 'running',
+        label,
+        state,
+        stored,
+      };
     };
     yield {
       name,

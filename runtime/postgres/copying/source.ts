@@ -1,9 +1,9 @@
 /** Reads a data directory for a copy, in pages that bound the memory. */
 import { createHash } from 'node:crypto';
 import { EntryReader, instanceNames } from '../../node/instances/entry-table.ts';
-import { stateOf } from '../../node/instances/rows.ts';
 import type { InstanceReader, InstanceRow } from '../../node/instances/table.ts';
 import { ownerKey } from '../../node/owned-storage.ts';
+import { corrupt } from '../../resources/durable/durable-record.ts';
 import type { StoredEntry } from '../../resources/durable/durable-record.ts';
 import type { LevelReader } from '../../resources/durable/level-reader.ts';
 
@@ -51,8 +51,9 @@ export function rowsOf(reader: InstanceReader): AsyncIterable<InstanceRow[]> {
   async function* rows(): AsyncGenerator<InstanceRow> {
     for (let after: string | undefined = ''; after !== undefined;) {
       const some: InstanceRow[] = await reader.list({ after, limit: rowsPerRead });
-      // A row whose record is damaged would be stored without its state.
-      for (const row of some) if (row.state.length === 0) stateOf(row);
+      const damage = some.find((row) => row.damage !== undefined)?.damage;
+      if (damage !== undefined)
+        throw corrupt(`${damage}. Nothing was copied. Restore that instance, or have the node delete it.`);
       yield* some;
       after = some.at(-1)?.id;
     }
