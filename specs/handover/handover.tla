@@ -1,9 +1,13 @@
 ---- MODULE handover ----
 \* One shard of instances in PostgreSQL passes from one process to the next.
 \* A member is one session of a process, so a process that reconnects is a new member.
-EXTENDS Integers
-CONSTANTS Members,     \* positive numbers
+EXTENDS Integers, Sequences
+CONSTANTS Members,     \* numbers whose hundreds are the version of the member's program
+          Late,        \* these members join later
           Reliable,    \* these members never fail or leave
+          Callers,     \* the versions of the processes that forward calls
+          Calls,       \* the number of calls, one after another
+          Rebalances,  \* TRUE if a member may give up the shard for its quota, and stay
           Lease,       \* the ticks for which a member trusts an answer, from its request
           Takeover,    \* the ticks that a member waits after another has vanished
           MostCommits, \* a bound on the commits that no caller has asked for
@@ -11,38 +15,48 @@ CONSTANTS Members,     \* positive numbers
 
 Nobody == 0
 Nothing == [kind |-> "nothing"]
+VersionOf(member) == member \div 100
 Less(n) == IF n = 0 THEN 0 ELSE n - 1
 
 (* --algorithm handover {
   variables
     \* The server.
-    sessions = Members, lock = Nobody, isMarked = FALSE,
-    row = [version |-> 0, served |-> 0],
+    sessions = Members \ Late, lock = Nobody, marker = Nobody,
+    row = [commits |-> 0, version |-> 1, served |-> <<>>],
     \* The connections. An answer can outlive its session, and a request its sender.
     request = [m \in Members |-> Nothing], isAnswered = [m \in Members |-> FALSE],
     \* Notifications.
-    asked = {}, reply = "none", goodbyes = {},
+    asked = [m \in Members |-> Nothing], reply = "none", goodbyes = {},
     \* The ticks that are left of each member's lease, and of its wait.
     lease = [m \in Members |-> 0], wait = [m \in Members |-> 0],
     \* These members are dead, cut off or paused for ever.
     silent = {},
     \* Only the properties read these: the last member to have read the row, and what became of the call.
-    owner = Nobody, hasActedLate = FALSE, outcome = "open";
+    owner = Nobody, hasActedLate = FALSE, outcome = "none";
+
+  define { IsOutranked(m) == \E other \in sessions : VersionOf(other) > VersionOf(m) }
 
   macro send(statement) { request[self] := statement; lease[self] := Lease; }
   macro connected() { await self \in sessions \ silent; }
+  macro refuse(why) { await asked[self] # Nothing; asked[self] := Nothing; reply := why; }
   macro terminate(member) { sessions := sessions \ {member}; if (lock = member) { lock := Nobody; }; }
 
   fair process (Member \in Members)
-    variables state = row, isServing = FALSE;
+    variables state = Nothing, isServing = FALSE, stays = FALSE;
   {
+    join: if (self \in Late) { sessions := sessions \cup {self}; };
+    watch:
+      connected();
+      either { await lock = Nobody /\ ~IsOutranked(self); }
+      or { refuse("refused"); goto watch; }
+      or { await self \notin Reliable; goto goodbye; };
     take:
       connected();
-      either { await lock = Nobody; lock := self; wait[self] := Takeover; }
-      or { await self \in asked; asked := asked \ {self}; reply := "refused"; goto take; };
+      if (lock = Nobody) { lock := self; wait[self] := Takeover; } else { goto watch; };
     mark:
       connected();
-      if (~isMarked) { isMarked := TRUE; wait[self] := 0; };
+      if (marker = Nobody) { wait[self] := 0; };
+      marker := self;
     load:
       connected();
       await wait[self] = 0;
@@ -50,12 +64,24 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
     run:
       await self \notin silent;
       either {
-        await self \in asked \/ state.version < MostCommits;
-        isServing := self \in asked;
-        asked := asked \ {self};
-        state := [version |-> state.version + 1, served |-> state.served + IF isServing THEN 1 ELSE 0];
-        send([kind |-> "commit", row |-> state]);
-      } or { await self \notin Reliable; goto unmark; };
+        \* Each commit stores the member's own version, so the first one migrates.
+        await state.version <= VersionOf(self);
+        either {
+          await asked[self] # Nothing /\ asked[self].version = VersionOf(self);
+          state := [commits |-> state.commits + 1, version |-> VersionOf(self), served |-> Append(state.served, asked[self])];
+          isServing := TRUE; asked[self] := Nothing;
+        } or {
+          await state.commits < MostCommits;
+          state := [state EXCEPT !.commits = @ + 1, !.version = VersionOf(self)];
+        };
+        \* A lane is a further connection, for the host's statements. Its answer says nothing of the lock.
+        either { send([kind |-> "commit", row |-> state]); } or { request[self] := [kind |-> "lane", row |-> state]; };
+      } or {
+        connected();
+        await asked[self] # Nothing /\ (asked[self].version # VersionOf(self) \/ state.version > VersionOf(self));
+        refuse("other version"); goto run;
+      } or { await IsOutranked(self) \/ Rebalances; stays := TRUE; goto unmark; }
+      or { await self \notin Reliable; goto unmark; };
     hear:
       await isAnswered[self] /\ self \notin silent;
       isAnswered[self] := FALSE;
@@ -69,17 +95,18 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
       connected();
       if (isServing) { reply := "answered"; isServing := FALSE; };
       goto run;
-    unmark: connected(); isMarked := FALSE;
-    unlock: connected(); lock := Nobody;
+    unmark: connected(); marker := Nobody; state := Nothing;
+    unlock: connected(); lock := Nobody; if (stays) { stays := FALSE; goto watch; };
     goodbye: connected(); goodbyes := goodbyes \cup {self};
     close: terminate(self);
   }
 
-  \* The server runs a statement only on a session that it has not ended.
+  \* The server runs a statement only on a session that it has not ended. A lane may outlive that session, so it tests the mark.
   fair process (Server = -1) {
     execute: while (TRUE) {
-      with (m \in {one \in sessions : request[one] # Nothing}) {
-        if (request[m].kind = "commit") { row := request[m].row; };
+      with (m \in {one \in Members : request[one] # Nothing}) {
+        await IF request[m].kind = "lane" THEN marker = m ELSE m \in sessions;
+        if (request[m].kind # "ping") { row := request[m].row; };
         request[m] := Nothing;
         isAnswered[m] := TRUE;
       };
@@ -93,7 +120,7 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
   \* A session also ends while its member knows nothing of it, as in a restart of the server.
   process (Faults = -3) {
     strike: while (TRUE) {
-      with (m \in Members \ Reliable) { either { silent := silent \cup {m}; } or { terminate(m); }; };
+      with (m \in sessions \ Reliable) { either { silent := silent \cup {m}; } or { terminate(m); }; };
     }
   }
 
@@ -108,28 +135,42 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
     }
   }
 
-  \* Another process forwards one call.
+  \* Other processes forward calls. One that finds only an older owner gives up in the end.
   fair process (Caller = -5)
-    variables holder = Nobody;
+    variables holder = Nobody, current = [number |-> 0, version |-> 0];
   {
+    issue:
+      await current.number < Calls;
+      with (v \in Callers) { current := [number |-> current.number + 1, version |-> v]; };
+      outcome := "open";
     look: await lock # Nobody; holder := lock;
-    ask: if (holder \in sessions) { asked := asked \cup {holder}; } else { goto look; };
+    ask:
+      if (VersionOf(holder) < current.version) { outcome := "other version"; holder := Nobody; goto issue; }
+      else if (holder \in sessions) { asked[holder] := current; }
+      else { holder := Nobody; goto look; };
     listen:
-      if (reply = "answered") { outcome := "answered"; }
-      else if (reply = "refused" \/ holder \in goodbyes) { reply := "none"; goto look; }
-      else { await holder \notin sessions; outcome := "in doubt"; };
+      if (reply \in {"answered", "other version"}) { outcome := reply; }
+      else if (reply # "refused" /\ holder \notin goodbyes) { await holder \notin sessions \ silent; outcome := "in doubt"; };
+      reply := "none"; holder := Nobody;
+      if (outcome = "open") { goto look; } else { goto issue; };
   }
 } *)
 
-NoLostUpdate == [][row' # row => row'.version = row.version + 1]_row
+IsServed(one) == \E i \in DOMAIN row.served : row.served[i] = one
+
+NoLostUpdate == [][row' # row => row'.commits = row.commits + 1]_row
 OnlyTheOwnerCommits == [][row' # row => request[owner] # Nothing /\ request'[owner] = Nothing]_row
 NoTaskOnceReplaced == ~hasActedLate
-ServedAtMostOnce == row.served <= 1
-AnswersAreStored == outcome = "answered" => row.served = 1
+ServedAtMostOnce == \A i, j \in DOMAIN row.served : row.served[i] = row.served[j] => i = j
+AnswersAreStored == outcome = "answered" => IsServed(current)
+RefusalsHaveNoEffect == outcome = "other version" => ~IsServed(current)
+ReadUnderItsVersion == [][Len(row'.served) > Len(row.served) => row'.served[Len(row'.served)].version = row'.version]_row
+NewerRowsAreLeftAlone == [][row'.version >= row.version]_row
 
 \* A caller is left in doubt only by a fault, and never by a member that leaves in good order.
 LeavingLeavesNoDoubt == [][outcome' = "in doubt" /\ outcome = "open" => pc[holder] # "Done"]_outcome
 
 TakenOver == <>[](owner \in sessions \ silent /\ lock = owner)
-CallEnds == <>(outcome # "open")
+NewestOwns == <>[]~IsOutranked(lock)
+CallEnds == outcome = "open" ~> outcome # "open"
 ====

@@ -32,6 +32,8 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'replication', config: 'LIVE_founding.cfg', result: 'ok', isQuick: false },
   { system: 'replication', config: 'LIVE_closing.cfg', result: 'ok', isQuick: false },
   { system: 'handover', config: 'MC.cfg', result: 'ok', isQuick: false },
+  { system: 'handover', config: 'MC_versions.cfg', result: 'ok', isQuick: false },
+  { system: 'handover', config: 'LIVE_versions.cfg', result: 'ok', isQuick: true },
   { system: 'handover', config: 'LIVE.cfg', result: 'ok', isQuick: true },
   { system: 'gossip', config: 'LIVE.cfg', result: 'ok', isQuick: true },
   { system: 'gossip', config: 'LIVE_relay.cfg', result: 'ok', isQuick: false },
