@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorOf } from '../kernel/errors.ts';
 import { DurableStore } from '../kernel/index.ts';
 import type { Storage, WriteBatch } from '../kernel/index.ts';
+import { titleOf } from '../node/instances/requests.ts';
 import { InstanceFault } from '../node/instances/table.ts';
 import type { InstanceFilter, InstanceHost, InstanceRow, InstanceStatus } from '../node/instances/table.ts';
 import type { InstanceTable, TimedId } from '../node/instances/table.ts';
@@ -12,7 +13,7 @@ import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
 import { RowReader } from './rows.ts';
 import { ignore } from './session.ts';
-import type { Row } from './session.ts';
+import type { Row, Session } from './session.ts';
 import { shardOf } from './shards.ts';
 import type { Tenure } from './shards.ts';
 import type { HostWork } from './statements.ts';
@@ -136,15 +137,17 @@ export class PostgresTable implements InstanceTable, MemberHome {
     id: string,
     request: Uint8Array,
     signal: AbortSignal | undefined,
+    runsSpec: boolean,
   ): Promise<Uint8Array | undefined> {
     // The time with an owner does not count, because a request may wait there for days.
     for (let waited = 0; !this.owns(id); waited += await this.change(waited, signal)) {
       if (this.closing !== undefined) throw closedError('storage');
       signal?.throwIfAborted();
       const started = performance.now();
-      const reply = await this.member?.ask(id, request, signal);
+      const reply = await this.member?.ask(id, request, signal, runsSpec);
       if (reply !== undefined || this.owns(id)) return reply;
       if (performance.now() - started > this.database.timeoutMilliseconds) waited = 0;
+      if (runsSpec && waited >= this.database.timeoutMilliseconds) this.requireVersionAt(id);
     }
     return undefined;
   }
@@ -164,12 +167,19 @@ export class PostgresTable implements InstanceTable, MemberHome {
     for (const waiter of [...this.waiters]) waiter();
   }
 
+  private requireVersionAt(id: string): void {
+    const other = this.member?.otherVersionAt(id);
+    if (other === undefined) return;
+    const message = `${titleOf(this.name, id)} belongs to a process of ${other}, but this program has version ${this.host.version}. The request has had no effect. Repeat it once that process has been replaced.`;
+    throw new ResourceError('INSTANCE_VERSION', message);
+  }
+
   private async join(): Promise<void> {
     const member = await Member.join(this);
     this.member = member;
     this.outage = undefined;
     this.rows = new RowReader((text, values) => this.read(text, values), this.database.schema, member.number);
-    await member.look();
+    await member.begin();
     member.session.lost.onFailure((error) => {
       if (this.closing === undefined) this.rejoining = this.rejoining.then(() => this.rejoin(error));
     });
@@ -207,14 +217,32 @@ export class PostgresTable implements InstanceTable, MemberHome {
   private async read(text: string, values: readonly unknown[]): Promise<Row[]> {
     for (let waited = 0; ; waited += await this.change(waited, undefined)) {
       if (this.closing !== undefined) throw closedError('storage');
-      const session = this.member?.session;
+      const session = this.member?.reader;
       const started = performance.now();
-      const rows = await session?.read(text, values).catch((error: unknown) => {
-        if (!session.isLost) throw error;
-      });
+      const rows = await (session && this.readOn(session, text, values, waited));
       if (rows !== undefined) return rows;
       waited += performance.now() - started;
     }
+  }
+
+  /** Undefined if the session was lost. The time limit includes the wait behind other reads. */
+  private readOn(
+    session: Session,
+    text: string,
+    values: readonly unknown[],
+    waitedMilliseconds: number,
+  ): Promise<Row[] | undefined> {
+    const { database } = this;
+    const limit = database.timeoutMilliseconds;
+    return new Promise((resolve, reject) => {
+      const late = (): void =>
+        reject(database.error('STORAGE_UNUSABLE', `cannot be read: no answer in ${limit} ms`));
+      const timer = setTimeout(late, Math.max(1, limit - waitedMilliseconds));
+      void session
+        .read(text, values)
+        .then(resolve, (error: unknown) => (session.isLost ? resolve(undefined) : reject(errorOf(error))))
+        .finally(() => clearTimeout(timer));
+    });
   }
 
   /** Waits until trying again may help, and returns the time that took. Throws if the request has waited long enough. */

@@ -4,9 +4,15 @@ import { inDoubt } from '../node/instances/requests.ts';
 import type { InstanceHost } from '../node/instances/table.ts';
 import { ResourceError } from '../resources/errors.ts';
 import type { Database } from './database.ts';
+import { abstention, Elders } from './elders.ts';
+import { Evictor } from './evictor.ts';
+import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
+import { announce, isElder, readRoster } from './roster.ts';
+import type { Peer } from './roster.ts';
+import { Rounds } from './rounds.ts';
 import { heartbeatMilliseconds, ignore, Session } from './session.ts';
 import { quotaOf, shardCount, shardOf } from './shards.ts';
 import type { Tenure } from './shards.ts';
@@ -28,15 +34,23 @@ interface Membership {
   readonly lockClass: number;
   readonly self: number;
   readonly secret: string;
+  readonly listener: Session;
+  readonly reader: Session;
 }
 
+const silenceMilliseconds = 3000;
+
 /**
- * One session among those that share the instances of a name. Its locks are its whole standing: one with a random number
- * makes it a member, and one for each shard makes it that shard's owner. At each heartbeat it reads everyone's locks,
- * and takes free shards or gives up its own until it has its quota.
+ * One of the processes that share the instances of a name. The locks of its session are its whole standing: one with a
+ * random number makes it a member, and one for each shard makes it that shard's owner. At each heartbeat it reads
+ * everyone's locks, and takes free shards or gives up its own until it has its quota.
+ *
+ * It reads and listens on two further sessions, which end with the first. So neither waits for a write, and nothing
+ * fills the socket of the session that must time out if this process is paused.
  */
 export class Member {
   readonly session: Session;
+  readonly reader: Session;
   readonly number: number;
   readonly writer: Writer;
   readonly tenures = new Map<number, Tenure>();
@@ -46,17 +60,30 @@ export class Member {
   private readonly locks: Locks;
   private readonly post: Post;
   private readonly requests: Requests;
-  /** The member that held each shard at the last look. */
-  private holders = new Map<number, number>();
+  private readonly listener: Session;
+  private readonly lineage: Lineage;
+  private readonly elders: Elders;
+  private readonly evictor: Evictor;
+  /** As of the last look. */
+  private roster: readonly Peer[] = [];
+  private holders = new Map<number, Peer>();
+  /** The members that should divide the shards, as of the last balance. */
+  private owners: readonly Peer[] = [];
   /** Members that have said goodbye, but whose sessions may last another moment. */
   private readonly departed = new Set<number>();
   private readonly moves = new Set<Promise<unknown>>();
   private heartbeat: NodeJS.Timeout | undefined = undefined;
-  private lastLook: Promise<unknown> = Promise.resolve();
-  private isLookDue = false;
+  private readonly looks = new Rounds(() => this.guarded(() => this.readLocks()));
+  /** These may wait behind a write, and looks must not. */
+  private readonly balances = new Rounds(() => this.guarded(() => this.balance()));
+  private readonly renewals = new Rounds(() => this.session.ping().catch(ignore));
   private isClosing = false;
 
-  private constructor(home: MemberHome, session: Session, { number, lockClass, self, secret }: Membership) {
+  private constructor(home: MemberHome, session: Session, membership: Membership) {
+    const { number, lockClass, self, secret, listener, reader } = membership;
+    const { host, database, name } = home;
+    this.listener = listener;
+    this.reader = reader;
     this.home = home;
     this.session = session;
     this.number = number;
@@ -64,23 +91,29 @@ export class Member {
     this.lockClass = lockClass;
     this.locks = new Locks(session, number, lockClass);
     this.writer = new Writer(session, home.name, number);
-    this.post = new Post(session, self, lockClass, secret, {
+    this.post = new Post(listener, self, lockClass, secret, {
       receive: (from, words) => this.receive(from, words),
       undelivered: (_, lines) => {
         this.requests.undelivered(lines);
         void this.look();
       },
     });
-    this.requests = new Requests(this.post, (id, request, signal) =>
-      home.host.serve(id, request, signal, home.host.version),
+    this.lineage = new Lineage(reader, number, host.version);
+    this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
+      host.serve(id, request, signal, version ?? this.lineage.eldersVersion),
     );
+    this.elders = new Elders(this.post, this.requests, this.doubt('this process has given up its share'));
+    this.evictor = new Evictor(listener, database.silenceMilliseconds ?? silenceMilliseconds, (cause) => {
+      const problem = `has a paused or outdated process that holds instances of ${name}. Stop it, since this role cannot end its session`;
+      host.scheduler.environment.warn?.(database.error('STORAGE_UNUSABLE', problem, cause));
+    });
     session.lost.onFailure((error) => this.onLost(error));
   }
 
-  /** Connects and becomes a member. It takes its first shards with `look`. */
+  /** Connects and becomes a member. It takes its first shards with `begin`. */
   static async join(home: MemberHome): Promise<Member> {
-    const { database, name } = home;
-    const session = await Session.openToWrite(database, 3000);
+    const { database, name, host } = home;
+    const session = await Session.openToWrite(database, silenceMilliseconds);
     try {
       const number = await numberOf(session, 'instances', name);
       const lockClass = await lockClassOf(session, instanceTableOf(database.schema, number));
@@ -89,19 +122,38 @@ export class Member {
         `select replace(secret::text, '-', '') from ${database.schema}.names where number = $1`,
         [number],
       );
-      const member = new Member(home, session, { number, lockClass, self, secret: String(secret) });
-      // Nobody sends to a member before it listens. It may hear a call to look at once, which must wait for its lock.
-      await session.turn(async () => {
-        await member.post.listen();
-        await session.rows('select pg_advisory_lock($1, $2)', [lockClass, self]);
+      const [listener, reader] = [await session.openBeside(), await session.openBeside()];
+      const member = new Member(home, session, {
+        number,
+        lockClass,
+        self,
+        secret: String(secret),
+        listener,
+        reader,
       });
-      member.post.send(everyone, 'look');
-      member.heartbeat = setInterval(() => void member.look(), heartbeatMilliseconds);
+      // Nobody sends to a member before it listens. It may hear a call to look at once, which must wait for its lock.
+      await listener.turn(async () => {
+        await member.post.listen();
+        await announce(host, [session, listener], lockClass, self);
+        const text = 'select pg_advisory_lock($1, $2), case when not $3 then pg_notify($4, $5) end';
+        await session.rows(text, [lockClass, self, host.takesShare, ...member.post.broadcastOf(abstention)]);
+      });
       return member;
     } catch (error) {
       await session.close();
       throw database.error('STORAGE_UNUSABLE', 'cannot be used', error);
     }
+  }
+
+  /** Never rejects. */
+  async begin(): Promise<void> {
+    if (this.session.lost.failure !== undefined) return;
+    this.heartbeat = setInterval(() => {
+      if (this.tenures.size > 0) void this.renewals.next();
+      void this.look();
+    }, heartbeatMilliseconds);
+    await this.look();
+    if (this.isOwner) this.post.send(everyone, 'look');
   }
 
   get ownShards(): number[] {
@@ -113,24 +165,30 @@ export class Member {
   }
 
   /** Resolves with undefined if the request has had no effect, as when no other member holds the shard. */
-  ask(id: string, request: Uint8Array, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
-    const holder = this.holders.get(shardOf(id)) ?? this.self;
-    const canAsk = holder !== this.self && !this.departed.has(holder) && !this.session.isLost;
-    return canAsk ? this.requests.ask(holder, id, request, signal) : Promise.resolve(undefined);
+  ask(
+    id: string,
+    request: Uint8Array,
+    signal: AbortSignal | undefined,
+    runsSpec: boolean,
+  ): Promise<Uint8Array | undefined> {
+    const holder = this.holders.get(shardOf(id));
+    const canAsk = holder !== undefined && this.canReach(holder) && (!runsSpec || this.understands(holder));
+    return canAsk ? this.requests.ask(holder.number, id, request, signal) : Promise.resolve(undefined);
+  }
+
+  /** Describes the holder of an instance, if its version keeps this process from asking it. */
+  otherVersionAt(id: string): string | undefined {
+    const holder = this.holders.get(shardOf(id));
+    if (holder === undefined || this.understands(holder)) return undefined;
+    if (!isElder(holder)) return `version ${holder.version}`;
+    const { eldersVersion } = this.lineage;
+    return `mpcal-ts 0.2.0, whose stored instances show ${eldersVersion === undefined ? 'no version' : `version ${eldersVersion}`}`;
   }
 
   /** Reads the locks soon, and balances the shards. Never rejects. */
-  look(): Promise<unknown> {
-    if (this.isLookDue) return this.lastLook;
-    this.isLookDue = true;
-    return (this.lastLook = this.lastLook.then(async () => {
-      this.isLookDue = false;
-      if (this.isClosing) return;
-      await this.readLocks()
-        .then((members) => this.balance(members))
-        .catch((error: unknown) => this.session.lose(error, 'has refused a lock'));
-      this.home.changed();
-    }));
+  async look(): Promise<void> {
+    await this.looks.next();
+    await this.balances.next();
   }
 
   /** All stays have ended. The others take over at once, and send again what this member has not served. */
@@ -139,51 +197,110 @@ export class Member {
     this.isClosing = true;
     clearInterval(this.heartbeat);
     const hasAnswered = await this.requests.finish(session.database.timeoutMilliseconds);
-    await this.lastLook;
+    await this.look();
     await Promise.all([...this.moves, post.sent()]);
-    await this.giveUp([...this.tenures.values()].filter(({ phase }) => phase !== 'waiting')).catch(ignore);
+    const held = [...this.tenures.values()].filter(({ phase }) => phase !== 'waiting');
+    // The marks that stay behind make an outdated elder wait, until another member has evicted it.
+    if (held.length > 0 && this.outdatedElders.length === 0) await this.giveUp(held).catch(ignore);
     if (hasAnswered) post.send(everyone, 'goodbye');
     await post.sent();
     await session.close();
   }
 
-  private async readLocks(): Promise<number[]> {
-    const { session, requests, departed } = this;
-    // A later partner may have joined after the query.
-    const { partners } = requests;
-    const rows = await session.turn(() =>
-      session.rows(
-        `select string_agg(objid::text, ' ' order by objid desc) from pg_locks
-          where locktype = 'advisory' and classid = $1::integer::oid and objsubid = 2 and mode = 'ExclusiveLock' and granted
-            and database = (select oid from pg_database where datname = current_database())
-          group by pid`,
-        [this.lockClass],
-        0,
-      ),
-    );
-    const locks = rows.map(([keys]) => String(keys).split(' ').map(Number) as [number, ...number[]]);
-    const members = locks.map(([member]) => member).filter((member) => member >= shardCount);
-    const held = locks.filter(([member]) => member >= shardCount && !departed.has(member));
-    this.holders = new Map(held.flatMap(([member, ...shards]) => shards.map((shard) => [shard, member])));
-    if (!members.includes(this.self)) throw new Error('the session no longer has its locks');
-    for (const gone of partners)
-      if (!members.includes(gone)) requests.forget(gone, this.doubt('its process has lost its session'));
-    for (const member of departed) if (!members.includes(member)) departed.delete(member);
-    return members.filter((member) => !departed.has(member));
+  private get peers(): Peer[] {
+    return this.roster.filter(({ number, isListening }) => isListening && !this.departed.has(number));
   }
 
-  private async balance(members: readonly number[]): Promise<void> {
+  private get isOwner(): boolean {
+    return this.owners.some(({ number }) => number === this.self);
+  }
+
+  /** They take any shard that is free, although they must have none. */
+  private get outdatedElders(): Peer[] {
+    const { peers } = this;
+    return this.lineage.ownersAmong(peers).some(isElder) ? [] : peers.filter(isElder);
+  }
+
+  private canReach(peer: Peer): boolean {
+    const { number, isListening } = peer;
+    if (number === this.self || this.session.isLost) return false;
+    // An outdated elder would report a newer instance as failed, and our goodbye would drop the request.
+    if (isElder(peer) && !(this.owners.some(isElder) && (this.isOwner || this.elders.wasTold(peer))))
+      return false;
+    return isListening && !this.departed.has(number) && !this.requests.isMute(number);
+  }
+
+  /** A newer member converts or refuses our request. An elder would read it whatever its version is. */
+  private understands({ version }: Peer): boolean {
+    const own = this.home.host.version;
+    return version === undefined ? this.lineage.eldersVersion === own : version >= own;
+  }
+
+  private async guarded(work: () => Promise<void>): Promise<void> {
+    if (this.isClosing) return;
+    await work().catch((error: unknown) => this.session.lose(error, 'has refused a lock'));
+    this.home.changed();
+  }
+
+  /** The listener asks, so that a member's last lines arrive before the news that it has gone. */
+  private async readLocks(): Promise<void> {
+    const { listener, requests, departed } = this;
+    const { timeoutMilliseconds } = this.home.database;
+    // A later partner may have joined after the query.
+    const { partners } = requests;
+    const roster = (this.roster = await listener.turn(() =>
+      readRoster(listener, this.lockClass, this.roster),
+    ));
+    const members = new Set(roster.flatMap(({ number, isListening }) => (isListening ? [number] : [])));
+    const held = roster.filter(({ number }) => !departed.has(number));
+    this.holders = new Map(held.flatMap((peer) => peer.shards.map((shard) => [shard, peer])));
+    if (!members.has(this.self)) throw new Error('the session no longer has its locks');
+    for (const gone of partners)
+      if (!members.has(gone)) requests.forget(gone, this.doubt('its process has lost its session'));
+    for (const member of departed) if (!members.has(member)) departed.delete(member);
+    requests.watch(timeoutMilliseconds, this.doubt(`its process was silent for ${timeoutMilliseconds} ms`));
+    if (this.home.host.takesShare)
+      await this.evictor.evictBlocked(roster.filter(({ number }) => number !== this.self));
+  }
+
+  /** The number of shards that this member should hold. Elders are told or made to leave it that many. */
+  private async settleQuota(): Promise<number> {
+    if (this.peers.some(isElder)) await this.lineage.refresh();
+    const { peers, elders, outdatedElders } = this;
+    this.owners = this.lineage.ownersAmong(peers);
+    if (!this.isOwner) {
+      if (this.tenures.size === 0) elders.abstain(peers);
+      return 0;
+    }
+    if (peers.some((peer) => elders.wasTold(peer)))
+      throw this.home.database.error('STORAGE_UNUSABLE', 'now shows that this process may take a share');
+    for (const elder of outdatedElders)
+      if (elder.shards.length > 0 && (await this.evictor.evict(elder))) this.lookSoon();
+    if (outdatedElders.length > 0) return shardCount;
+    return quotaOf(
+      this.self,
+      this.owners.map(({ number }) => number),
+    );
+  }
+
+  private lookSoon(): void {
+    setTimeout(() => void this.look(), 10).unref();
+  }
+
+  private async balance(): Promise<void> {
+    const quota = await this.settleQuota();
     const staying = [...this.tenures.values()].filter(({ phase }) => phase !== 'leaving');
-    const excess = staying.length - quotaOf(this.self, members);
+    const excess = staying.length - quota;
     const leaving = excess > 0 ? staying.filter(({ phase }) => phase === 'owned').slice(-excess) : [];
     if (leaving.length > 0) this.move(this.handOver(leaving));
     if (excess >= 0 || !this.home.mayTake()) return;
     const isFree = (shard: number): boolean => !this.holders.has(shard) && !this.tenures.has(shard);
     const free = Array.from({ length: shardCount }, (_, shard) => shard).filter(isFree);
     if (free.length === 0) return;
+    await this.lineage.record(this.session);
     const { taken, readyAt } = await this.locks.take(free.slice(0, -excess));
     // Another member was after the same ones.
-    if (taken.length < Math.min(free.length, -excess)) setTimeout(() => void this.look(), 10).unref();
+    if (taken.length < Math.min(free.length, -excess)) this.lookSoon();
     const tenures = taken.map((shard): Tenure => ({ shard, phase: 'waiting', end: undefined }));
     for (const tenure of tenures) this.tenures.set(tenure.shard, tenure);
     if (tenures.length > 0) this.move(this.takeOver(tenures, readyAt));
@@ -222,6 +339,7 @@ export class Member {
 
   private receive(from: number, words: readonly string[]): void {
     if (words[0] === 'goodbye') {
+      if (words.join(' ') === abstention) return;
       this.departed.add(from);
       this.requests.forget(from);
     }

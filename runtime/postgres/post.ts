@@ -51,6 +51,11 @@ export class Post {
     else lines.push(line);
   }
 
+  /** The channel and the payload with which another session of this member sends a short line to everyone. */
+  broadcastOf(line: string): [channel: string, payload: string] {
+    return [`${this.channel}${everyone}`, `${this.self} 0:${line}\n`];
+  }
+
   /** Resolves once the lines so far are sent, or the session is lost. */
   async sent(): Promise<void> {
     await this.sending;

@@ -11,12 +11,24 @@ interface Asked {
   readonly reject: (error: unknown) => void;
 }
 
+/** The time for which a member has owed us a reply and sent nothing. */
+interface Silence {
+  readonly since: number;
+  probedAt?: number;
+  isTooLong?: true;
+}
+
+/** Every release answers this empty request at once. No other has its number. */
+const probe = 'ask 0';
+
 const base64 = (bytes: Uint8Array | string): string => Buffer.from(bytes).toString('base64');
 
 /** The requests that one member has forwarded, and those that it serves for others. None is ever sent twice. */
 export class Requests {
   private readonly post: Post;
   private readonly serve: InstanceHost['serve'];
+  private readonly version: number;
+  private readonly silences = new Map<number, Silence>();
   private readonly asked = new Map<number, Asked>();
   /** By member, and then by its number of the request. */
   private readonly serving = new Map<number, Map<string, AbortController>>();
@@ -24,16 +36,42 @@ export class Requests {
   private lastNumber = 0;
   private isClosing = false;
 
-  constructor(post: Post, serve: InstanceHost['serve']) {
+  constructor(post: Post, version: number, serve: InstanceHost['serve']) {
+    this.version = version;
     this.post = post;
     this.serve = serve;
   }
 
   /** The members with which requests are open. */
   get partners(): Set<number> {
-    const partners = new Set(this.serving.keys());
+    const partners = new Set([...this.serving.keys(), ...this.silences.keys()]);
     for (const { member } of this.asked.values()) partners.add(member);
     return partners;
+  }
+
+  isServing(member: number): boolean {
+    return (this.serving.get(member)?.size ?? 0) > 0;
+  }
+
+  /** True from the moment that `watch` gives up on a member until it is heard again. */
+  isMute(member: number): boolean {
+    return this.silences.get(member)?.isTooLong === true;
+  }
+
+  /** A request may wait at its owner for days, but only while that owner shows that it is alive. */
+  watch(limitMilliseconds: number, doubt: (id: string) => Error): void {
+    const now = performance.now();
+    for (const [number, { member, id, reject }] of this.asked) {
+      const silence = this.silenceOf(member);
+      if (now < silence.since + limitMilliseconds / 4) continue;
+      if (silence.probedAt === undefined) this.post.send(member, probe);
+      silence.probedAt ??= now;
+      if (now < Math.max(silence.since + limitMilliseconds, silence.probedAt + limitMilliseconds / 2))
+        continue;
+      silence.isTooLong = true;
+      reject(doubt(id));
+      this.post.send(member, `cancel ${number}`);
+    }
   }
 
   /** Resolves with undefined if the request has had no effect. */
@@ -53,7 +91,8 @@ export class Requests {
     try {
       return await new Promise((resolve, reject) => {
         this.asked.set(number, { member, id, resolve, reject });
-        this.post.send(member, `ask ${number} ${base64(id)} ${base64(request)}`);
+        this.silenceOf(member);
+        this.post.send(member, `ask ${number} ${base64(id)} ${base64(request)} ${this.version}`);
       });
     } finally {
       this.asked.delete(number);
@@ -62,9 +101,16 @@ export class Requests {
   }
 
   /** A word that this release does not know is ignored. */
-  receive(from: number, [kind, number = '', first = '', second = '']: readonly string[]): void {
+  receive(from: number, [kind, number = '', first = '', second = '', version]: readonly string[]): void {
+    this.silences.delete(from);
     if (kind === 'ask')
-      this.begin(from, number, Buffer.from(first, 'base64').toString(), Buffer.from(second, 'base64'));
+      this.begin(
+        from,
+        number,
+        Buffer.from(first, 'base64').toString(),
+        Buffer.from(second, 'base64'),
+        version,
+      );
     else if (kind === 'cancel') this.serving.get(from)?.get(number)?.abort();
     else if (kind === 'reply') this.asked.get(Number(number))?.resolve(Buffer.from(first, 'base64'));
     else if (kind === 'refuse') this.asked.get(Number(number))?.resolve(undefined);
@@ -84,6 +130,7 @@ export class Requests {
     }
     for (const controller of this.serving.get(member)?.values() ?? []) controller.abort();
     this.serving.delete(member);
+    this.silences.delete(member);
   }
 
   /** Serves nothing further. Resolves to true if all that it has served is answered in time. */
@@ -93,12 +140,24 @@ export class Requests {
     return Promise.race([Promise.all(this.underWay).then(() => true), late]);
   }
 
-  private begin(from: number, number: string, id: string, request: Uint8Array): void {
+  private silenceOf(member: number): Silence {
+    if (!this.silences.has(member)) this.silences.set(member, { since: performance.now() });
+    return this.silences.get(member) as Silence;
+  }
+
+  private begin(
+    from: number,
+    number: string,
+    id: string,
+    request: Uint8Array,
+    version: string | undefined,
+  ): void {
     if (this.isClosing) return this.post.send(from, `refuse ${number}`);
     const controller = new AbortController();
     const served = this.serving.get(from) ?? new Map<string, AbortController>();
     this.serving.set(from, served.set(number, controller));
-    const answered = this.serve(id, request, controller.signal, undefined).then((reply) => {
+    const announced = version === undefined ? undefined : Number(version);
+    const answered = this.serve(id, request, controller.signal, announced).then((reply) => {
       served.delete(number);
       this.underWay.delete(answered);
       if (!controller.signal.aborted)

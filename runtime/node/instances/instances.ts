@@ -96,7 +96,7 @@ type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
 // prettier-ignore
 const optionRules: Rules<Options> = {
   constants: true, params: true, version: true, migrate: true, retentionMilliseconds: true, onFailure: true,
-  convert: true, share: { expected: 'true or false', accepts: (given) => typeof given === 'boolean' },
+  convert: true, share: rule.flag,
   waive: true,
 };
 

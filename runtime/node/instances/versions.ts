@@ -1,7 +1,7 @@
 /** The border between versions of a program. Data crosses it only through a function of the host. */
 import { plainStateOf } from '../../kernel/durable-state/migration.ts';
 import { reasonOf } from '../../kernel/errors.ts';
-import { closedFault } from '../../option-faults.ts';
+import { closedFault, rule } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { asInteger, encodeValue, fieldOf, fromValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
@@ -32,10 +32,10 @@ export function conversionsFault(conversions: Conversions | undefined, own: numb
   if (conversions === undefined) return undefined;
   const form = `convert must map versions below ${own} to functions, as in { 1: { input, request, reply } }`;
   if (typeof conversions !== 'object' || conversions === null) return form;
-  const part = { expected: 'a function', accepts: (given: unknown) => typeof given === 'function' };
+  const rules = { input: rule.callback, request: rule.callback, reply: rule.callback };
   for (const [version, conversion] of Object.entries(conversions)) {
     if (!/^\d+$/u.test(version) || Number(version) >= own) return `${form}, but has ${version}`;
-    const fault = closedFault(conversion, { input: part, request: part, reply: part }, `convert.${version}.`);
+    const fault = closedFault(conversion, rules, `convert.${version}.`);
     if (fault !== undefined) return fault;
   }
   return undefined;
@@ -113,7 +113,7 @@ export class Versions {
     try {
       const difference = `it has version ${stored.version}, but the program has version ${this.own}`;
       const migrated = options.migrate(plainStateOf(stateOf(row), schemas), [difference]);
-      const state = encodeValue(toValue(migrated as unknown as Plain));
+      const state = encodeValue(toValue({ ...migrated, version: this.own } as unknown as Plain));
       return { ...stored, version: this.own, variables: instanceOf({ ...row, state }, schemas).variables };
     } catch {
       // That may be why it has failed. Its `version` says that it is as it was stored.

@@ -248,4 +248,23 @@ export const instancesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'version-input-unconverted',
+    promise: 'An input is never read under another version.',
+    file: 'runtime/node/instances/versions.ts',
+    edit: ['conversions[from ?? NaN]', 'conversions[from ?? NaN] ?? {}'],
+    caughtBy: [['runtime/node/instances/moving.test.ts', 'no input or result passes unconverted']],
+  },
+  {
+    name: 'version-newer-parked',
+    promise: 'An instance with a higher version waits unchanged.',
+    file: 'runtime/node/instances/residents.ts',
+    edit: ['stored <= own', 'true'],
+    caughtBy: [
+      [
+        'runtime/node/instances/moving.test.ts',
+        'an older program neither wakes, parks nor deletes a newer instance',
+      ],
+    ],
+  },
 ];

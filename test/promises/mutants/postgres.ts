@@ -26,4 +26,28 @@ export const postgresMutants: readonly CodeMutant[] = [
     edit: ['declare mpcal_last cursor with hold for ', ''],
     caughtBy: [[tests, 'our settings outlast the statements and their deferred triggers']],
   },
+  {
+    name: 'version-elder-trusted',
+    promise: 'A process of 0.2.0 gets no input of another version.',
+    file: 'runtime/postgres/member.ts',
+    edit: ['this.lineage.eldersVersion === own', 'true'],
+    caughtBy: [
+      [
+        'runtime/postgres/versions/deployments.postgres.ts',
+        'a newer version waits until it has gone, and lets it have nothing when it returns',
+      ],
+    ],
+  },
+  {
+    name: 'version-script-shares',
+    promise: 'A script takes no share.',
+    file: 'runtime/postgres/roster.ts',
+    edit: ['!keys.includes(tags.guest)', 'true'],
+    caughtBy: [
+      [
+        'runtime/postgres/versions/deployments.postgres.ts',
+        'a script takes no share whatever its version, and says so if nobody can serve it',
+      ],
+    ],
+  },
 ];

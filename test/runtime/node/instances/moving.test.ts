@@ -187,3 +187,95 @@ describe('a commit that the database', () => {
     expect([await first.statusOf('a'), first.failures, first.payments]).toEqual(['finished', [], []]);
   });
 });
+
+describe('a forwarded error', () => {
+  it('keeps its class, its fields and its cause', async () => {
+    const { first, second } = await twoShops();
+    const [local, forwarded] = await Promise.all(
+      [first, second].map(({ start }) => start('b', 0).catch((error) => error)),
+    );
+    expect(forwarded).toBeInstanceOf(rt.ArchetypeError);
+    expect(forwarded.cause).toBeInstanceOf(rt.TlaEvaluationError);
+    expect(forwarded).toEqual(local);
+  });
+
+  it('arrives although a field or its cause is circular', async () => {
+    const database = new Database();
+    const error = new RangeError('no such tenant');
+    Object.assign(error, { cause: error, tenants: rt.toValue([1, 2]) });
+    await openShop(database.storage(), {
+      params: () => {
+        throw error;
+      },
+    });
+    const forwarded = await (await openShop(database.storage())).start('a').catch((thrown) => thrown);
+    expect([forwarded.constructor, rt.fromValue(forwarded.tenants)]).toEqual([RangeError, [1, 2]]);
+  });
+});
+
+describe('between two versions', () => {
+  const refused = { code: 'INSTANCE_VERSION' };
+  const migrate = (stored: rt.StoredState) => ({ ...stored, variables: { ...stored.variables, paid: 7 } });
+  const beside = async (convert?: object) => {
+    const database = new Database();
+    const newer = await openShop(database.storage(), { version: 3, convert });
+    await newer.start('a');
+    return { newer, old: await openShop(database.storage()) };
+  };
+
+  it('no input or result passes unconverted', async () => {
+    const { newer, old } = await beside({ 2: {} });
+    await expect(old.start('b')).rejects.toMatchObject(refused);
+    await expect(old.ask('a', 'end')).rejects.toMatchObject(refused);
+    expect([await newer.statusOf('b'), await old.orders.stop('a')]).toEqual([undefined, true]);
+    await expect(old.orders.wait('a')).rejects.toMatchObject(refused);
+  });
+
+  it('convert translates the input, the request and the reply', async () => {
+    const [input, request] = [() => ({ order: { cents: 50 } }), () => ({ op: 'end' })];
+    const { newer, old } = await beside({ 1: { input, request, reply: (...given: unknown[]) => given } });
+    expect([await old.start('b'), await old.ask('b', 'get')]).toEqual([true, [0, 'api']]);
+    expect(await newer.orders.wait('b')).toMatchObject({ version: 3, variables: { share: 2 } });
+  });
+
+  it('an empty conversion passes everything, and a failing one says whether the request had an effect', async () => {
+    const { old: same } = await beside({ 1: {} });
+    expect([await same.start('b'), await same.ask('b', 'get')]).toEqual([true, 0]);
+    const { old } = await beside({ 1: { input: () => ({}), reply: () => 0.5 } });
+    await expect(old.start('b')).rejects.toMatchObject(refused);
+    await expect(old.ask('a', 'get')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+  });
+
+  it.each([
+    { convert: { 2: {} } },
+    { convert: { 1: { inputs: String } } },
+    { convert: String },
+    { share: false },
+  ])('the option %o is refused', (options) =>
+    expect(openShop(lasting(), { version: 2, ...options })).rejects.toThrow(rt.ContextConfigError),
+  );
+
+  it('wait migrates an older result, and get shows it as stored', async () => {
+    const old = await openShop();
+    await old.start('a');
+    await old.ask('a', 'end');
+    await old.node.close();
+    const { orders } = await openShop(old.storage, { version: 2, migrate });
+    expect(await orders.wait('a')).toMatchObject({ version: 2, variables: { paid: 7 } });
+    expect(await orders.get('a')).toMatchObject({ version: 1, variables: { paid: 0 } });
+  });
+
+  it('an older program neither wakes, parks nor deletes a newer instance', async () => {
+    const newer = await openShop(lasting(), { version: 2 });
+    await Promise.all(['due', 'ended', 'stopped'].map((id) => newer.start(id)));
+    await Promise.all([newer.ask('ended', 'end'), newer.orders.stop('stopped')]);
+    await newer.pass(0);
+    const stored = await newer.orders.list();
+    await newer.node.close();
+    const { orders, ask, failures } = await openShop(newer.storage, { retentionMilliseconds: 1 }, 2 * day);
+    await expect(ask('due', 'get')).rejects.toMatchObject(refused);
+    await expect(orders.retry('stopped')).rejects.toMatchObject(refused);
+    await expect(orders.wait('ended')).rejects.toMatchObject(refused);
+    expect([await orders.list(), failures]).toEqual([stored, []]);
+  });
+});

@@ -1,0 +1,76 @@
+/**
+ * The members of one name, as their advisory locks show them. Release 0.2.0 reads only the exclusive locks: a member's
+ * number and its shards. Shared locks say the rest, so that too needs no table and ends with its session.
+ */
+import type { InstanceHost } from '../node/instances/table.ts';
+import type { Session } from './session.ts';
+import { shardCount } from './shards.ts';
+
+export interface Peer {
+  readonly number: number;
+  /** The backend of the session that has its shards. */
+  readonly pid: number;
+  /** Undefined for an *elder*: a member of release 0.2.0, which announces none. */
+  readonly version: number | undefined;
+  readonly takesShare: boolean;
+  /** False if its process has gone, while a backend that waits for a standby or a socket still has its locks. */
+  readonly isListening: boolean;
+  readonly shards: readonly number[];
+}
+
+/** The key of a shared lock is one of these tags plus a number. A version has up to 53 bits, so it takes two. */
+const span = 2 ** 27;
+const tags = { low: 0, high: span, guest: 2 * span, listener: 2 ** 31 };
+
+async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
+  const text = 'select pg_advisory_lock_shared($1::bigint << 32 | key) from unnest($2::bigint[]) key';
+  await session.rows(text, [lockClass, keys]);
+}
+
+/** Precedes the lock that makes `session` a member. */
+export async function announce(
+  { version, takesShare }: InstanceHost,
+  [session, listener]: readonly [Session, Session],
+  lockClass: number,
+  self: number,
+): Promise<void> {
+  const keys = [tags.low + (version % span), tags.high + Math.floor(version / span)];
+  await Promise.all([
+    show(session, lockClass, takesShare ? keys : [...keys, tags.guest]),
+    show(listener, lockClass, [tags.listener + self]),
+  ]);
+}
+
+/** @param known The last result. A session that ends drops its locks one by one, which must not change its version. */
+export async function readRoster(
+  session: Session,
+  lockClass: number,
+  known: readonly Peer[],
+): Promise<Peer[]> {
+  const rows = await session.rows(
+    `select pid, string_agg(objid::text, ' ' order by objid desc) filter (where objsubid = 2 and mode = 'ExclusiveLock'),
+        string_agg(objid::text, ' ') filter (where objsubid = 1 and mode = 'ShareLock')
+      from pg_locks where locktype = 'advisory' and classid = $1::integer::oid and granted
+        and database = (select oid from pg_database where datname = current_database())
+      group by pid`,
+    [lockClass],
+    0,
+  );
+  const keysIn = (text: string | null | undefined): number[] => text?.split(' ').map(Number) ?? [];
+  const shown = new Set(rows.flatMap(([, , shared]) => keysIn(shared)));
+  return rows.flatMap(([pid, exclusive, shared]): Peer[] => {
+    const [[number = 0, ...shards], keys] = [keysIn(exclusive), keysIn(shared)];
+    if (number < shardCount) return [];
+    const part = (tag: number): number => (keys.find((key) => key >= tag && key < tag + span) ?? tag) - tag;
+    const { version, takesShare } = known.find((peer) => peer.number === number) ?? {
+      version: keys.length === 0 ? undefined : part(tags.high) * span + part(tags.low),
+      takesShare: !keys.includes(tags.guest),
+    };
+    const isListening = version === undefined || shown.has(tags.listener + number);
+    return [{ number, pid: Number(pid), version, takesShare, isListening, shards }];
+  });
+}
+
+export function isElder({ version }: Pick<Peer, 'version'>): boolean {
+  return version === undefined;
+}
