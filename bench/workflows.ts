@@ -4,17 +4,20 @@
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import pg from 'pg';
 import { startPostgres } from '../test/postgres-server.ts';
 import { starterIn } from './instances/measured.ts';
-import type { Measured } from './instances/measured.ts';
-import type { Measurement } from './instances/program.ts';
+import type { Measured, Starter } from './instances/measured.ts';
+import type { Setup } from './instances/program.ts';
 import { publish, tableHead, tableRow } from './page.ts';
 
-const { values } = parseArgs({ options: { turns: { type: 'string' }, callers: { type: 'string' } } });
-const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 9), 3, 1000];
+const { values } = parseArgs({ options: { turns: { type: 'string' }, callers: { type: 'string' }, only: { type: 'string' } } });
+const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 5), 3, 1000];
 assert.ok(Number.isInteger(turns) && turns > 0, '--turns takes a whole number');
 /** Its default, and a larger one. The faster one counts. */
 const poolSizes = [10, 40];
@@ -26,54 +29,125 @@ const manifest =
 const peer = manifest && `DBOS ${(JSON.parse(manifest) as { version: string }).version}`;
 if (peer === undefined) console.error('DBOS_DIR is not set, so DBOS is left out.');
 
-const median = (numbers: number[]): number => numbers.sort((a, b) => a - b)[numbers.length >> 1] ?? NaN;
+const statements = {
+  none: undefined,
+  insert: 'insert into results values ($1)',
+  shared: 'update stock set sold = sold + 1 where item = abs(hashint4($1) % 50)',
+};
+const tables = `create table results (number integer primary key);
+  create table stock (item integer primary key, sold integer); insert into stock select generate_series(0, 49), 0`;
 
-async function rowOf(processes: readonly Measured[], callers: number): Promise<string> {
-  const results = processes.map((): Measurement[] => []);
-  for (let turn = -warmUpTurns; turn < turns; turn += 1)
-    for (const [index, process] of processes.entries()) {
-      const result = await process.run({ operation: 'workflow', callers, milliseconds });
-      if (turn >= 0) results[index]?.push(result);
-    }
-  const [ours, ...others] = results.map((all) => ({
-    rate: median(all.map((one) => (1000 * one.count) / one.milliseconds)),
-    cpu: median(all.map((one) => (1000 * one.cpuMilliseconds) / one.count)),
-  }));
-  const best = others.sort((a, b) => b.rate - a.rate)[0];
-  const whole = (number: number | undefined): string =>
-    number === undefined ? '-' : Math.round(number).toLocaleString('en');
-  const ratio = ours && best ? (ours.rate / best.rate).toFixed(1) : '-';
-  return tableRow([
-    String(callers),
-    whole(ours?.rate),
-    whole(best?.rate),
-    ratio,
-    whole(ours?.cpu),
-    whole(best?.cpu),
-  ]);
+interface Load {
+  readonly row: keyof typeof statements;
+  readonly isFar: boolean;
+  readonly callers: readonly number[];
+  /** DBOS runs with the last of these numbers of processes. */
+  readonly processes: readonly number[];
 }
 
+const loads: readonly Load[] = [
+  { row: 'none', isFar: false, callers: [1, 100], processes: [1] },
+  { row: 'insert', isFar: true, callers: [100], processes: [2] },
+  { row: 'shared', isFar: true, callers: [100], processes: [1, 2] },
+];
+
+/** Processes that share a database and the callers. */
+type Team = readonly Measured[];
+type Figures = Readonly<Record<'rate' | 'cpu', number>>;
+
+const median = (numbers: number[]): number => numbers.sort((a, b) => a - b)[numbers.length >> 1] ?? NaN;
+const whole = (number: number | undefined): string =>
+  number === undefined ? '-' : Math.round(number).toLocaleString('en');
+
+/** Delays each direction by a millisecond. */
+async function startLine(port: number): Promise<Server> {
+  const carry = (from: Socket, to: Socket): void => {
+    from.on('data', (bytes) => setTimeout(() => to.write(bytes), 1));
+    from.on('error', () => {}).on('close', () => to.destroy());
+  };
+  const line = createServer({ noDelay: true }, (near) => {
+    const far = connect({ host: '127.0.0.1', port, noDelay: true });
+    carry(near, far);
+    carry(far, near);
+  });
+  await new Promise<void>((done) => line.listen(0, '127.0.0.1', done));
+  return line;
+}
+
+async function sql(url: string, text: string): Promise<void> {
+  const client = new pg.Client(url);
+  await client.connect();
+  await client.query(text).finally(() => client.end());
+}
+
+async function turnOf(team: Team, callers: number): Promise<Figures> {
+  const command = { operation: 'workflow', callers: Math.ceil(callers / team.length), milliseconds } as const;
+  const results = await Promise.all(team.map((process) => process.run(command)));
+  const count = results.reduce((sum, one) => sum + one.count, 0);
+  return {
+    rate: (1000 * count) / Math.max(...results.map((one) => one.milliseconds)),
+    cpu: (1000 * results.reduce((sum, one) => sum + one.cpuMilliseconds, 0)) / count,
+  };
+}
+
+async function figuresOf(teams: readonly Team[], callers: number): Promise<Figures[]> {
+  const results = teams.map((): Figures[] => []);
+  for (let turn = -warmUpTurns; turn < turns; turn += 1)
+    for (const [index, team] of teams.entries()) {
+      const result = await turnOf(team, callers);
+      if (turn >= 0) results[index]?.push(result);
+    }
+  return results.map((all) => ({ rate: median(all.map(({ rate }) => rate)), cpu: median(all.map(({ cpu }) => cpu)) }));
+}
+
+async function rowsOf({ row, isFar, callers, processes }: Load, start: Starter, url: string): Promise<string[]> {
+  const teams: Measured[][] = [];
+  const addTeam = async (size: number, setup: Pick<Setup, 'role' | 'dbos'>): Promise<void> => {
+    const team: Measured[] = [];
+    const name = `${row}_${teams.push(team)}`;
+    const place = new URL(`/${name}`, url).href;
+    await sql(url, `create database ${name}`);
+    await sql(place, tables);
+    while (team.length < size)
+      team.push(await start({ ...setup, place, statement: statements[row], firstNumber: 1e8 * team.length }));
+  };
+  try {
+    for (const size of processes) await addTeam(size, { role: 'workflows' });
+    if (dbosFolder !== undefined)
+      for (const poolSize of poolSizes)
+        await addTeam(processes.at(-1) ?? 1, { role: 'dbos', dbos: { folder: dbosFolder, poolSize } });
+    const lines: string[] = [];
+    for (const count of values.callers === undefined ? callers : [Number(values.callers)]) {
+      const figures = await figuresOf(teams, count);
+      const [best] = figures.splice(processes.length).sort((a, b) => b.rate - a.rate);
+      for (const [index, { rate, cpu }] of figures.entries()) {
+        const other = index === figures.length - 1 ? best : undefined;
+        const ratio = other ? (rate / other.rate).toFixed(1) : '-';
+        const numbers = [isFar ? 2 : 0, processes[index], count, rate, other?.rate].map(whole);
+        lines.push(tableRow([row, ...numbers, ratio, whole(cpu), whole(other?.cpu)]));
+      }
+    }
+    return lines;
+  } finally {
+    await Promise.all(teams.flat().map((process) => process.kill()));
+  }
+}
+
+const chosen = loads.filter(({ row }) => row === (values.only ?? row));
+assert.ok(chosen.length > 0, '--only takes none, insert or shared');
 const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-workflows-'));
-const server = await startPostgres();
-const processes: Measured[] = [];
+const server = await startPostgres({ max_connections: 300 });
+const line = await startLine(server.port);
 try {
   const start = await starterIn(folder);
-  processes.push(await start({ role: 'workflows', place: server.url }));
-  if (dbosFolder !== undefined)
-    for (const poolSize of poolSizes) {
-      // DBOS creates this database.
-      const place = new URL(`/dbos${poolSize}`, server.url).href;
-      processes.push(await start({ role: 'dbos', place, dbos: { folder: dbosFolder, poolSize } }));
-    }
-  const lines = [
-    ...tableHead(['callers', 'workflows per second', peer ?? 'DBOS', 'ratio', 'µs of CPU each', 'DBOS']),
-  ];
-  for (const callers of values.callers === undefined ? [1, 100] : [Number(values.callers)])
-    lines.push(await rowOf(processes, callers));
+  const far = Object.assign(new URL(server.url), { port: (line.address() as AddressInfo).port }).href;
+  const heads = ["host's row", 'added ms', 'processes', 'callers', 'workflows per second', peer ?? 'DBOS'];
+  const lines = [...tableHead([...heads, 'ratio', 'µs of CPU each', 'DBOS'])];
+  for (const load of chosen) lines.push(...(await rowsOf(load, start, load.isFar ? far : server.url)));
   console.log(lines.join('\n'));
   if (peer !== undefined && Object.keys(values).length === 0) publish('workflows', lines);
 } finally {
-  await Promise.all(processes.map((process) => process.kill()));
+  line.close();
   await server.close();
   rmSync(folder, { recursive: true });
 }

@@ -37,6 +37,22 @@ Month == 30 * 24 * 60 * 60 * 1000
       };
     };
   }
+
+  \* The same, and its last section writes a row of the host's.
+  archetype ABooking(ref work, ref rows, number)
+    variables steps = 0;
+  {
+    first: while (steps < 3) {
+      work := number;
+      take: with (result = work) {
+        if (result.ok) {
+          number := result.value;
+          steps := steps + 1;
+        };
+      };
+    };
+    book: rows := number;
+  }
 }
 *)
 ====

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { setTimeout } from 'node:timers/promises';
+import type * as Pg from 'pg';
 import type * as Runtime from '../../runtime/index.ts';
 import type * as Postgres from '../../runtime/postgres/index.ts';
 
@@ -12,6 +13,10 @@ export interface Setup {
   /** A data directory, or the URL of a database. */
   readonly place: string;
   readonly dbos?: { readonly folder: string; readonly poolSize: number };
+  /** Each workflow runs this SQL with its result. */
+  readonly statement?: string | undefined;
+  /** Processes that share a database need different numbers for their workflows. */
+  readonly firstNumber?: number;
 }
 
 export type Operation = 'start' | 'call' | 'get' | 'workflow';
@@ -55,23 +60,22 @@ const setup = JSON.parse(process.argv[2] as string) as Setup;
 const increment = (number: number): Promise<number> => Promise.resolve(number + 1);
 /** Ids come in no order, as random ones would. The factor is odd, so no two are equal. */
 const idOf = (number: number): string => `order-${(Math.imul(number, 0x9e3779b1) >>> 0).toString(16)}`;
-let started = 0;
+let started = setup.firstNumber ?? 0;
 let chosen = 0;
 const anyBelow = (limit: number): number => (chosen = (chosen + 7919) % limit);
 
 async function ours(): Promise<Operations> {
-  const { modules, place, role } = setup;
+  const { modules, place, role, statement } = setup;
   const runtime = (await import(modules.runtime)) as typeof Runtime;
-  const spec = (await import(modules.spec)) as Record<'newASleeper' | 'newAWorkflow', Factory>;
-  const node = await runtime.openNode({
-    self: 'bench',
-    ...(place.startsWith('postgres')
-      ? { storage: await ((await import(modules.postgres)) as typeof Postgres).openPostgresStorage(place) }
-      : { directory: place }),
-  });
+  const spec = (await import(modules.spec)) as Record<'newASleeper' | 'newAWorkflow' | 'newABooking', Factory>;
+  const storage = place.startsWith('postgres')
+    ? await ((await import(modules.postgres)) as typeof Postgres).openPostgresStorage(place)
+    : undefined;
+  const node = await runtime.openNode({ self: 'bench', ...(storage ? { storage } : { directory: place }) });
   if (role === 'workflows') {
-    const flows = await node.instances('workflow', spec.newAWorkflow, {
-      params: () => ({ work: node.task(increment) }),
+    const rows = statement && storage?.statements((sql, number) => sql.query(statement, [number]));
+    const flows = await node.instances('workflow', rows ? spec.newABooking : spec.newAWorkflow, {
+      params: () => ({ work: node.task(increment), ...(rows && { rows }) }),
     });
     return {
       async workflow() {
@@ -100,11 +104,19 @@ async function ours(): Promise<Operations> {
 
 async function dbos({ folder, poolSize }: NonNullable<Setup['dbos']>): Promise<Operations> {
   const { DBOS } = createRequire(`${folder}/`)('@dbos-inc/dbos-sdk') as { DBOS: Dbos };
+  const { Pool } = createRequire(`${folder}/`)('pg') as typeof Pg;
+  const { statement, place } = setup;
+  const pool = new Pool({ connectionString: place, max: poolSize });
+  // This is the cheapest way for DBOS. A crash can repeat the statement, which a transaction of its own would prevent.
+  const last = async (number: number): Promise<number> => {
+    if (statement !== undefined) await pool.query(statement, [number + 1]);
+    return number + 1;
+  };
   const workflow = DBOS.registerWorkflow(
     async (given: number) => {
       let number = given;
       for (let step = 0; step < 3; step += 1)
-        number = await DBOS.runStep(() => increment(number), { name: 'work' });
+        number = await DBOS.runStep(() => (step < 2 ? increment : last)(number), { name: 'work' });
       return number;
     },
     { name: 'workflow' },
