@@ -16,7 +16,9 @@ import type { Measured, Starter } from './instances/measured.ts';
 import type { Setup } from './instances/program.ts';
 import { publish, tableHead, tableRow } from './page.ts';
 
-const { values } = parseArgs({ options: { turns: { type: 'string' }, callers: { type: 'string' }, only: { type: 'string' } } });
+const { values } = parseArgs({
+  options: { turns: { type: 'string' }, callers: { type: 'string' }, only: { type: 'string' } },
+});
 const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 5), 3, 1000];
 assert.ok(Number.isInteger(turns) && turns > 0, '--turns takes a whole number');
 /** Its default, and a larger one. The faster one counts. */
@@ -97,10 +99,17 @@ async function figuresOf(teams: readonly Team[], callers: number): Promise<Figur
       const result = await turnOf(team, callers);
       if (turn >= 0) results[index]?.push(result);
     }
-  return results.map((all) => ({ rate: median(all.map(({ rate }) => rate)), cpu: median(all.map(({ cpu }) => cpu)) }));
+  return results.map((all) => ({
+    rate: median(all.map(({ rate }) => rate)),
+    cpu: median(all.map(({ cpu }) => cpu)),
+  }));
 }
 
-async function rowsOf({ row, isFar, callers, processes }: Load, start: Starter, url: string): Promise<string[]> {
+async function rowsOf(
+  { row, isFar, callers, processes }: Load,
+  start: Starter,
+  url: string,
+): Promise<string[]> {
   const teams: Measured[][] = [];
   const addTeam = async (size: number, setup: Pick<Setup, 'role' | 'dbos'>): Promise<void> => {
     const team: Measured[] = [];

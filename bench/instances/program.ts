@@ -67,7 +67,10 @@ const anyBelow = (limit: number): number => (chosen = (chosen + 7919) % limit);
 async function ours(): Promise<Operations> {
   const { modules, place, role, statement } = setup;
   const runtime = (await import(modules.runtime)) as typeof Runtime;
-  const spec = (await import(modules.spec)) as Record<'newASleeper' | 'newAWorkflow' | 'newABooking', Factory>;
+  const spec = (await import(modules.spec)) as Record<
+    'newASleeper' | 'newAWorkflow' | 'newABooking',
+    Factory
+  >;
   const storage = place.startsWith('postgres')
     ? await ((await import(modules.postgres)) as typeof Postgres).openPostgresStorage(place)
     : undefined;

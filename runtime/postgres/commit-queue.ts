@@ -1,5 +1,6 @@
 import { reasonOf } from '../kernel/errors.ts';
 import { InstanceFault } from '../node/instances/table.ts';
+import type { Warn } from './database.ts';
 import { Habits } from './host-call.ts';
 import { isAborted } from './lanes.ts';
 import type { Lane, Lanes } from './lanes.ts';
@@ -63,6 +64,7 @@ export class CommitQueue<C extends Change> {
   private readonly owner: Session;
   private readonly lanes: Lanes;
   private readonly endingOf: (changes: readonly C[], lane: Lane) => Promise<Ending>;
+  private readonly warn: Warn | undefined;
   private readonly habits = new Habits();
   private readonly lines: Record<Line, Entry<C>[]> = { fresh: [], delayed: [], alone: [], patient: [] };
   private readonly running = new Set<{
@@ -80,7 +82,8 @@ export class CommitQueue<C extends Change> {
   private isDue = false;
 
   /** @param owner The session that holds the locks. */
-  constructor(owner: Session, lanes: Lanes, endingOf: CommitQueue<C>['endingOf']) {
+  constructor(owner: Session, lanes: Lanes, endingOf: CommitQueue<C>['endingOf'], warn?: Warn) {
+    this.warn = warn;
     this.owner = owner;
     this.lanes = lanes;
     this.endingOf = endingOf;
@@ -153,7 +156,7 @@ export class CommitQueue<C extends Change> {
     const error = database.error('STORAGE_UNUSABLE', problem, cause);
     if (performance.now() > this.warnedAt + database.timeoutMilliseconds) {
       this.warnedAt = performance.now();
-      database.warn?.(error);
+      this.warn?.(error);
     }
     return error;
   }

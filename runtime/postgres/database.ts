@@ -24,7 +24,7 @@ const targetPolicy: Policy = {
 /** PostgreSQL's settings and Node's timers hold 31 bits, and we add two of these times. */
 const longestMilliseconds = 1e9;
 
-type Warn = (problem: Error) => void;
+export type Warn = (problem: Error) => void;
 
 interface Driver {
   /** One for each host. */
@@ -44,7 +44,7 @@ export class Database {
   readonly connectMilliseconds: number;
   /** The authors whose last transactions were cut off. A `CommitQueue` keeps them here, as they must outlive its session. */
   readonly suspects = new Map<string, { readonly cuts: number; readonly reason: string }>();
-  readonly warn: Warn | undefined;
+  private readonly warn: Warn | undefined;
   private readonly driver: Driver;
   private lastHost = 0;
   private hasFsync = true;

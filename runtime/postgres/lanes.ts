@@ -16,7 +16,7 @@ export interface Lanes {
   giveBack(lane: Lane): void;
 }
 
-const mostLanes = 6;
+const [mostLanes, mostPolls] = [6, 50];
 const [spareMilliseconds, reopenMilliseconds, pollMilliseconds] = [10_000, 250, 20];
 
 /** Opens sessions beside the one that holds the locks, as they are needed. They end with it, but it outlives them. */
@@ -83,7 +83,7 @@ export class LanePool implements Lanes {
 export async function isAborted(owner: Session, transaction: string): Promise<boolean> {
   const text = `select pg_xact_status($1::xid8),
     (select count(pg_terminate_backend(pid)) from pg_stat_activity where backend_xid = $1::xid8::xid)`;
-  for (let polls = 0; polls < 50; polls += 1) {
+  for (let polls = 0; polls < mostPolls && owner.lost.failure === undefined; polls += 1) {
     const [[status] = []] = await owner.read(text, [transaction]).catch(() => []);
     if (status !== 'in progress') return status === 'aborted';
     await sleep(pollMilliseconds);

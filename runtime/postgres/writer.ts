@@ -2,6 +2,7 @@ import type { InstanceRow } from '../node/instances/table.ts';
 import { packed } from './bytes.ts';
 import { CommitQueue, mostBytes } from './commit-queue.ts';
 import type { Change } from './commit-queue.ts';
+import type { Warn } from './database.ts';
 import { Fence } from './fence.ts';
 import { LanePool } from './lanes.ts';
 import type { Changes, Session } from './session.ts';
@@ -46,17 +47,22 @@ export class Writer {
   private readonly followers = new Map<string, Write[]>();
   private isDue = false;
 
-  constructor(session: Session, name: string, number: number) {
+  constructor(session: Session, name: string, number: number, warn: Warn) {
     const { schema } = session.database;
     const table = instanceTableOf(schema, number);
     this.session = session;
     this.name = name;
     this.number = number;
     const fence = new Fence(session, number);
-    this.commits = new CommitQueue(session, new LanePool(session), async (writes, lane) => ({
-      changes: this.statementOf(writes, lane.number),
-      fence: await fence.around(writes.map(({ tenure }) => tenure)),
-    }));
+    this.commits = new CommitQueue(
+      session,
+      new LanePool(session),
+      async (writes, lane) => ({
+        changes: this.statementOf(writes, lane.number),
+        fence: await fence.around(writes.map(({ tenure }) => tenure)),
+      }),
+      warn,
+    );
     const upsert = `stored as (
       insert into ${table} (name, id, status, label, place, time, error, program, shard, state)
       select $1, id, status, label, place, time, error, program, shard, substr($10::bytea, start, length)

@@ -2,9 +2,45 @@ import type { CodeMutant } from '../mutant.ts';
 
 const folder = 'runtime/postgres';
 const tests = `${folder}/settings.postgres.ts`;
+const statements = `${folder}/statements.postgres.ts`;
 
 /** Their tests start a server, so they need PostgreSQL's programs. */
 export const postgresMutants: readonly CodeMutant[] = [
+  {
+    name: 'postgres-statements-interleave',
+    promise: 'The statements of two instances never interleave.',
+    file: `${folder}/shared-transaction.ts`,
+    edit: ['if (call !== this.calls.at(-1)) return false;', ''],
+    caughtBy: [[statements, 'no update is lost if a function that usually %s goes on from what it has read']],
+  },
+  {
+    name: 'postgres-tenant-leaks',
+    promise: "A setting lasts for that instance's statements.",
+    file: `${folder}/shared-transaction.ts`,
+    edit: ["{ text: 'reset all' }", "{ text: 'select' }"],
+    caughtBy: [[statements, "a setting or a role reaches no other instance's statements"]],
+  },
+  {
+    name: 'postgres-lane-unfenced',
+    promise: 'A replaced owner cannot commit.',
+    file: `${folder}/fence.ts`,
+    edit: ["'count(*) = cardinality($3::text[])'", "'true'"],
+    caughtBy: [[statements, 'statements do not commit once another process has marked their shard']],
+  },
+  {
+    name: 'postgres-doubt-repeated',
+    promise: 'A commit in doubt is not repeated.',
+    file: `${folder}/lanes.ts`,
+    edit: ["return status === 'aborted';", 'return true;'],
+    caughtBy: [[statements, 'a commit whose answer is lost with its connection is not repeated']],
+  },
+  {
+    name: 'postgres-lock-parks',
+    promise: 'Passing trouble is retried.',
+    file: `${folder}/trouble.ts`,
+    edit: ["'55P03', ", ''],
+    caughtBy: [[statements, 'a lock that outlasts the time limit ends the call, and parks nobody']],
+  },
   {
     name: 'postgres-commit-unsynced',
     promise: '`off` becomes `on` for each of our commits.',

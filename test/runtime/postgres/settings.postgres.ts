@@ -1,4 +1,5 @@
 /** These tests reconfigure and crash their server, so they have their own. */
+import pg from 'pg';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Database } from '../../../runtime/postgres/database.ts';
 import { Habits } from '../../../runtime/postgres/host-call.ts';
@@ -199,4 +200,58 @@ it('fsync gives one warning each time that it is turned off', async () => {
     counts.push(warnings.length);
   }
   expect(counts).toEqual([1, 1, 2, 2, 2]);
+});
+
+it.each([[[]], [running('set client_min_messages = error')]])(
+  'a commit is not confirmed if its wait for the standby is cancelled (%#)',
+  async (works) => {
+    const storage = await database.open({ name: 'shop' });
+    onTestFinished(() => reload('synchronous_standby_names', ''));
+    await reload('synchronous_standby_names', 'absent');
+    const cancel = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'";
+    const state = { isCancelled: false };
+    // The checkpointer makes the setting count, a moment after the reload.
+    const writing = (async () => {
+      while (!state.isCancelled) await storage.write(put(1), works);
+    })().catch((error: unknown) => error);
+    await eventually(() => database.sql(cancel)).toHaveLength(1);
+    state.isCancelled = true;
+    await reload('synchronous_standby_names', '');
+    expect(String(await writing)).toContain('has not replicated a commit');
+  },
+);
+
+it('writes wait for a server that is read-only for a while', async () => {
+  let tries = 0;
+  const book = (sql: Transaction): unknown =>
+    sql.query(`insert into ${database.at}.bookings values ('a', $1)`, [tries++]);
+  const { storage, accounts, ask, warnings } = await openAccounts(database, { name: 'shop', book });
+  await accounts.start('a');
+  await reload('default_transaction_read_only', 'on');
+  const writes = Promise.all([ask('a', 'book'), accounts.start('b'), storage.write(put(1))]);
+  await eventually(() => tries).toBeGreaterThan(2);
+  await reload('default_transaction_read_only', 'off');
+  expect([await writes, warnings]).toEqual([[0, true, undefined], []]);
+});
+
+it('a session for reading prepares no statement, so a pooler may share it', async () => {
+  const session = await Session.open(await Database.at(server.url, {}));
+  onTestFinished(() => session.close());
+  expect(await session.rows('select name from pg_prepared_statements where $1', [true])).toEqual([]);
+});
+
+it('the options of a pool keep their password', async () => {
+  const { options } = new pg.Pool({ host: '127.0.0.1', port: server.port, password: 'secret' });
+  expect((await Database.at(options, {})).newClient(0).password).toBe('secret');
+});
+
+it('of several hosts in a URL, the first that takes writes is used', async () => {
+  const other = await startPostgres({ default_transaction_read_only: 'on' });
+  onTestFinished(() => other.close());
+  const urlOf = (...ports: number[]): string =>
+    `postgres://postgres@${ports.map((port) => `127.0.0.1:${port}`).join()}/postgres`;
+  await (await database.open({ name: 'shop' }, urlOf(other.port, server.port))).write(put(1));
+  await expect(database.open({}, urlOf(other.port, other.port))).rejects.toThrow('host 2 is read-only');
+  await other.stop();
+  await database.open({}, urlOf(other.port, server.port));
 });

@@ -1,0 +1,220 @@
+/** The statements of many instances share transactions, and the trouble of one stays its own. */
+import pg from 'pg';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Flight } from '../../../runtime/postgres/flight.ts';
+import type { Transaction } from '../../../runtime/postgres/index.ts';
+import { eventually, idsUpTo, openAccounts, sharesIn } from './accounts.ts';
+import type { AccountsOptions } from './accounts.ts';
+import { testDatabase } from './database.ts';
+import type { TestDatabase } from './database.ts';
+
+type Book = NonNullable<AccountsOptions['book']>;
+const ids = idsUpTo(40);
+const raising = (code: string): string => `do $$ begin raise using errcode = '${code}'; end $$`;
+
+/** Accounts beside a table of 40 counters. */
+async function openShop(bookIn: (stock: string) => Book, options: AccountsOptions = {}) {
+  const database = testDatabase();
+  const stock = `${database.at}.stock`;
+  const shop = await openAccounts(database, { ...options, book: bookIn(stock) });
+  await database.sql(
+    `create table ${stock} as select 'a' || n as id, 0 as sold from generate_series(0, 39) n`,
+  );
+  await shop.startAll(ids);
+  return {
+    ...{ ...shop, database, stock },
+    bookAll: (some = ids) => Promise.all(some.map((id) => shop.ask(id, 'book'))),
+    sold: async () => Number((await database.sql(`select sum(sold) from ${stock}`))[0]?.['sum']),
+  };
+}
+
+const sell = (sql: Transaction, stock: string, id: string) =>
+  sql.query(`update ${stock} set sold = sold + 1 where id = $1`, [id]);
+const selling =
+  (stock: string): Book =>
+  (sql, { id }) =>
+    sell(sql, stock, id);
+
+/** Keeps the locks of a statement until the result is called. */
+async function holding({ url }: TestDatabase, text: string): Promise<() => Promise<void>> {
+  const client = new pg.Client(url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  await client.query(`begin; ${text}`);
+  return () => client.end();
+}
+
+it('the statements of many instances share their round trips', async () => {
+  const { bookAll, sold } = await openShop((stock) => async (sql, { id }) => {
+    await sell(sql, stock, id);
+    expect((await sql.query('select $1::text as id', [id])).rows).toEqual([{ id }]);
+  });
+  await bookAll();
+  const flights = vi.spyOn(Flight.prototype, 'submit');
+  onTestFinished(() => flights.mockRestore());
+  await bookAll();
+  expect(flights.mock.calls.length).toBeLessThan(ids.length);
+  expect(await sold()).toBe(80);
+});
+
+it.each(['stops there', 'ignores its result'])(
+  'no update is lost if a function that usually %s goes on from what it has read',
+  async (habit) => {
+    const { bookAll, sold } = await openShop((stock) => async (sql, { count }) => {
+      const read = await sql.query<{ sold: number }>(`select sold from ${stock} where id = 'a0' for update`);
+      if (count > 1)
+        await sql.query(`update ${stock} set sold = $1 + 1 where id = 'a0'`, [read.rows[0]?.sold]);
+      else if (habit === 'ignores its result') await sql.query('select');
+    });
+    await bookAll();
+    await bookAll();
+    expect(await sold()).toBe(40);
+  },
+);
+
+it("a setting or a role reaches no other instance's statements", async () => {
+  const seen = new Set<unknown>();
+  const { bookAll } = await openShop(() => async (sql, { id, count }) => {
+    const text = "select concat(current_setting('shop.tenant', true), current_setting('role')) as found";
+    seen.add((await sql.query(text)).rows[0]?.['found']);
+    await sql.query("select set_config('shop.tenant', $1, $2), set_config('role', user, $2)", [
+      id,
+      count > 1,
+    ]);
+    expect((await sql.query('show shop.tenant')).rows).toEqual([{ 'shop.tenant': id }]);
+  });
+  await bookAll();
+  await bookAll();
+  expect(seen).toEqual(new Set(['none']));
+});
+
+it('two processes do not deadlock over rows that each section takes in its own order', async () => {
+  const codes = new Set<unknown>();
+  const bookIn =
+    (stock: string): Book =>
+    async (sql, { id, count }) => {
+      for (const factor of [1, 2, 3])
+        await sell(sql, stock, `a${(Number(id.slice(1)) * factor + count) % 7}`).catch(({ code }) =>
+          codes.add(code),
+        );
+    };
+  const { database, stock, bookAll, sold } = await openShop(bookIn);
+  await openAccounts(database, { book: bookIn(stock) });
+  await eventually(() => sharesIn(database)).toEqual([32, 32]);
+  for (let round = 0; round < 10; round += 1) await bookAll();
+  expect([await sold(), codes.has('40P01')]).toEqual([1200, false]);
+});
+
+it.each(['stock', 'instances'])('locked rows of the table %s hold up only their instances', async (table) => {
+  const { database, accounts, bookAll, ask, sold, warnings } = await openShop(selling, {
+    timeoutMilliseconds: 60_000,
+  });
+  const release = await holding(
+    database,
+    `select from ${database.at}.${table} where id like 'a_' for update`,
+  );
+  const held = Promise.all([bookAll(ids.slice(1, 10)), ask('a0', 'end')]);
+  await bookAll(ids.slice(10));
+  await ask('a10', 'end');
+  expect([await sold(), (await accounts.get('a1'))?.status]).toEqual([30, 'waiting']);
+  await release();
+  await held;
+  expect([await sold(), warnings]).toEqual([39, []]);
+});
+
+it('a slow statement holds up no other instance', async () => {
+  const { bookAll, ask } = await openShop(
+    (stock) =>
+      (sql, { id }) =>
+        id === 'a0'
+          ? sql.query(
+              `do $$ begin while (select sum(sold) from ${stock}) < 78 loop perform pg_sleep(0.02); end loop; end $$`,
+            )
+          : sell(sql, stock, id),
+  );
+  const slow = ask('a0', 'book');
+  await bookAll(ids.slice(1));
+  await bookAll(ids.slice(1));
+  expect(await slow).toBe(0);
+});
+
+it('a lock that outlasts the time limit ends the call, and parks nobody', async () => {
+  const { database, stock, ask, warnings } = await openShop(selling, { timeoutMilliseconds: 1500 });
+  const release = await holding(database, `lock ${stock}`);
+  await expect(ask('a0', 'book')).rejects.toThrow('has not taken a write in 1500 ms');
+  await release();
+  expect(await ask('a0', 'book')).toBe(0);
+  expect(warnings).toEqual([expect.stringContaining('lock timeout')]);
+});
+
+it('passing trouble is retried, for instances and under a name', async () => {
+  const codes = [
+    'serialization_failure',
+    'lock_not_available',
+    'disk_full',
+    'out_of_memory',
+    'query_canceled',
+  ];
+  const troubled = (): ((sql: Transaction) => unknown) => {
+    const texts = codes.flatMap((code) => [raising(code), raising(code)]);
+    return (sql) => sql.query(texts.shift() ?? 'select');
+  };
+  const { storage, ask, warnings } = await openShop(troubled, { name: 'shop' });
+  const [answer] = await Promise.allSettled([ask('a0', 'book'), storage.write([], [troubled()])]);
+  await storage.write([]);
+  expect([answer, warnings]).toEqual([{ status: 'fulfilled', value: 0 }, []]);
+});
+
+it.each([
+  ['select pg_terminate_backend(pg_backend_pid())', [], 'due to administrator command'],
+  ['insert into AT.doom values (1)', [], 'due to administrator command'],
+  ['copy AT.stock from stdin', [], 'no data to copy'],
+  ['select $1::jsonb', [{ cents: 1n }], 'BigInt'],
+  ['set transaction read only', [], 'read-only transaction'],
+])('"%s" parks its instance, and disturbs no other', async (text, values, reason) => {
+  const { database, accounts, ask, sold, warnings } = await openShop(
+    (stock) =>
+      (sql, { id }) =>
+        id === 'a7'
+          ? sql.query(
+              text.replace('AT.', () => stock.slice(0, -5)),
+              values,
+            )
+          : sell(sql, stock, id),
+  );
+  const { at } = database;
+  await database.sql(`create table ${at}.doom (id integer);
+    create function ${at}.quit() returns trigger language plpgsql as
+      'begin perform pg_terminate_backend(pg_backend_pid()), pg_sleep(10); end';
+    create constraint trigger late after insert on ${at}.doom initially deferred for each row execute function ${at}.quit()`);
+  const outcomes = await Promise.allSettled(ids.map((id) => ask(id, 'book')));
+  expect(ids.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual(['a7']);
+  expect(await accounts.get('a7')).toMatchObject({
+    status: 'failed',
+    error: expect.stringContaining(reason),
+  });
+  expect([await sold(), warnings.length]).toEqual([39, 1]);
+});
+
+it('statements do not commit once another process has marked their shard', async () => {
+  const { database, ask, sold } = await openShop(selling);
+  await ask('a0', 'book');
+  await database.sql(`update ${database.at}.holders set takeovers = takeovers + 1 where shard >= 0`);
+  await expect(ask('a0', 'book')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+  expect(await sold()).toBe(1);
+});
+
+it('a commit whose answer is lost with its connection is not repeated', async () => {
+  const { ask, sold } = await openShop(selling);
+  const complete = Flight.prototype.handleCommandComplete;
+  const spy = vi.spyOn(Flight.prototype, 'handleCommandComplete');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(function (this: Flight, message) {
+    if (this.answers.at(-1)?.tag === 'DECLARE CURSOR') {
+      spy.mockRestore();
+      this.handleError(new Error('the connection was reset'));
+    } else complete.call(this, message);
+  });
+  await expect(ask('a0', 'book')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+  expect(await sold()).toBe(1);
+});
