@@ -23,7 +23,7 @@ import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Patience } from './patience.ts';
 import type { Delay } from './patience.ts';
-import type { Resource, Waiter } from './resource.ts';
+import type { Resource, Supervisor, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
 
@@ -59,6 +59,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   delay: Delay | undefined = undefined;
   /** Kernel only. */
   hasBlockedRead = false;
+  /** Node only. */
+  supervisor: Supervisor | undefined = undefined;
   private patience: Patience | undefined = undefined;
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. */

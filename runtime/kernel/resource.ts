@@ -8,6 +8,8 @@ import type { Delay } from './patience.ts';
 export interface Waiter {
   /** Makes the waiter ready to run and unparks it from every resource. */
   wake(): void;
+  /** Node only: set for an instance. */
+  readonly supervisor?: Supervisor | undefined;
   /** Kernel only. */
   readonly forecast?: Forecast | undefined;
 }
@@ -372,4 +374,19 @@ export class UnsupportedOperation extends Error {
     );
     this.name = 'UnsupportedOperation';
   }
+}
+
+/** Node only: has a say in the tasks of an instance. */
+export interface Supervisor {
+  /** As given to `node.instances`. */
+  readonly name: string;
+  /** Set once no further call should start. */
+  readonly leaving: Promise<void> | undefined;
+  /** True blocks the section that would join a full queue of calls. The instance then waits for room on disk. */
+  waitsFor(whenRoom: (bringBack: () => Promise<void>) => void): boolean;
+  /** Calls the function of a task. */
+  perform<Result>(
+    work: () => Result | PromiseLike<Result>,
+    signal: AbortSignal,
+  ): Result | PromiseLike<Result>;
 }

@@ -27,6 +27,7 @@ const longestMilliseconds = 1e9;
 export type Warn = (problem: Error) => void;
 
 interface Driver {
+  readonly stream: ClientConfig['stream'];
   /** One for each host. */
   readonly clients: readonly (() => Client)[];
   readonly prepareValue: (value: unknown) => Parameter;
@@ -82,7 +83,11 @@ export class Database {
       const clients = urlsOf(config.connectionString).map(
         (connectionString) => () => new pg.default.Client({ ...config, connectionString }),
       );
-      return new Database({ clients, prepareValue: utilities.default.prepareValue }, options, warn);
+      return new Database(
+        { stream: config.stream, clients, prepareValue: utilities.default.prepareValue },
+        options,
+        warn,
+      );
     } catch (error) {
       // The error may hold the whole URL, so it is no cause.
       throw new ResourceError(
@@ -90,6 +95,11 @@ export class Database {
         `pg refuses the database's settings: ${reasonOf(error)}`,
       );
     }
+  }
+
+  /** The host's own way to make a socket, if any. */
+  get stream(): ClientConfig['stream'] {
+    return this.driver.stream;
   }
 
   newClient(host: number): Client {

@@ -8,6 +8,7 @@ import type { InstanceFilter, InstanceHost, InstanceRow, InstanceStatus } from '
 import type { InstanceTable, TimedId } from '../node/instances/table.ts';
 import { onAbort } from '../abort.ts';
 import { closedError, ResourceError } from '../resources/errors.ts';
+import { blackBoxOf } from './black-box.ts';
 import type { Database } from './database.ts';
 import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
@@ -119,6 +120,10 @@ export class PostgresTable implements InstanceTable, MemberHome {
 
   outdated(program: string, after: string | undefined, limit: number): Promise<string[]> {
     return this.rows.outdatedIn(this.member?.ownShards ?? [], program, after, limit);
+  }
+
+  blackBox(): ReturnType<typeof blackBoxOf> {
+    return blackBoxOf(this.database, this.name);
   }
 
   storeFor(id: string): DurableStore {

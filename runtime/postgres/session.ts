@@ -1,4 +1,4 @@
-import type { Client, QueryConfig, QueryResult } from 'pg';
+import type { Client, ClientConfig, QueryConfig, QueryResult } from 'pg';
 import { errorOf } from '../kernel/errors.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import { hasCode } from '../resources/errors.ts';
@@ -210,6 +210,15 @@ export class Session {
       await this.ping();
     }
     act();
+  }
+
+  /** The settings that have led to this server. A thread refuses them if they hold a function. */
+  settingsForThread(): object {
+    const { connectionParameters: found } = this.client as unknown as { connectionParameters: ClientConfig };
+    // pg hides the password and the key from a spread.
+    const ssl = typeof found.ssl === 'object' ? { ...found.ssl, key: found.ssl.key } : found.ssl;
+    const password = typeof found.password === 'string' ? found.password : undefined;
+    return { ...found, ssl, password, stream: this.database.stream };
   }
 
   onNotification(listener: (payload: string) => void): void {

@@ -179,11 +179,18 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
       resources.newEndpoint(reads, writes, { ...options, environment }),
   },
   Task: {
-    options: ['timeoutMilliseconds'],
+    options: ['timeoutMilliseconds', 'concurrency', 'group'],
     main: ['work', isFunction, 'the function that does the work'],
     make({ node: { environment }, shared, reads, writes, isTyped }, options) {
-      const { work, timeoutMilliseconds } = options;
-      const all = { input: writes, ...(isTyped && { output: reads }), timeoutMilliseconds, environment };
+      const { work, timeoutMilliseconds, concurrency, group } = options;
+      const all = {
+        input: writes,
+        ...(isTyped && { output: reads }),
+        timeoutMilliseconds,
+        concurrency,
+        group,
+        environment,
+      };
       return shared(options, () => resources.newTask<Plain, unknown>(work, all));
     },
   },

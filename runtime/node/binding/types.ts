@@ -54,7 +54,12 @@ export interface Kinds<Read = Plain, Written = Plain> {
   readonly Endpoint: Kind<resources.Endpoint<Read, Written>, { readonly capacity?: number }, never, never>;
   readonly Task: Kind<
     resources.Task<Written, Read>,
-    Placed & { readonly work: Work<Read, Written>; readonly timeoutMilliseconds?: number },
+    Placed & {
+      readonly work: Work<Read, Written>;
+      readonly timeoutMilliseconds?: number;
+      readonly concurrency?: number;
+      readonly group?: string;
+    },
     Work<Read, Written>
   >;
   readonly Clock: Kind<resources.ClockResource>;

@@ -10,6 +10,8 @@ import { crc32 } from 'node:zlib';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
 import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
+import { LevelStorage } from '../../resources/durable/level-storage.ts';
+import { blackBoxIn } from './crashes/thread.ts';
 import { patchBetween, patched } from './patch.ts';
 import { encodeRow, rowOf, splitHeader, withHeader } from './rows.ts';
 import type { InstanceFilter, InstanceReader, InstanceRow, InstanceStatus } from './table.ts';
@@ -192,6 +194,7 @@ export class EntryReader implements InstanceReader {
 
 /** One process has the storage, so its share is everything. All stays use its store. */
 export class EntryTable extends EntryReader implements InstanceTable {
+  readonly blackBox: InstanceTable['blackBox'];
   private readonly store: DurableStore;
   private readonly name: string;
   /** As of the last change that was collected. */
@@ -202,6 +205,9 @@ export class EntryTable extends EntryReader implements InstanceTable {
     super(store.storage, name);
     this.store = store;
     this.name = name;
+    const { storage } = store;
+    if (storage instanceof LevelStorage)
+      this.blackBox = () => Promise.resolve(blackBoxIn(storage.directory, name));
   }
 
   static async open(store: DurableStore, name: string): Promise<EntryTable> {

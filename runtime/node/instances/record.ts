@@ -110,6 +110,7 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   override commit(): void {
     const state = this.state as Value;
     const isDone = fieldOf(state, 'label') === 'Done' && asTuple(fieldOf(state, 'calls')).length === 0;
+    if (isDone) this.suspected = undefined;
     this.update(isDone ? { ...running, status: 'finished', time: this.home.now() } : running);
   }
 

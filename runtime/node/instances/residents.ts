@@ -8,6 +8,8 @@ import type { ClockResource } from '../../resources/index.ts';
 import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { drain } from '../grace.ts';
+import { Suspects } from './crashes/suspects.ts';
+import type { Probation } from './crashes/suspects.ts';
 import type { Program } from './program.ts';
 import { hasEnded, InstanceRecord, running, unfit } from './record.ts';
 import type { RecordHome, Standing } from './record.ts';
@@ -15,7 +17,7 @@ import { inDoubt, Moved, titleOf } from './requests.ts';
 import { storableError } from './rows.ts';
 import type { InstanceId } from './rows.ts';
 import { Stay } from './stay.ts';
-import type { StayHome } from './stay.ts';
+import type { StayHome, WhenRoom } from './stay.ts';
 import { InstanceFault } from './table.ts';
 import type { InstanceRow, InstanceTable } from './table.ts';
 import { versionOf } from './versions.ts';
@@ -33,6 +35,10 @@ export interface ResidentsOptions {
   readonly ended: (row: InstanceRow) => void;
   /** An instance was parked. */
   readonly failed: (self: InstanceId, error: Error) => void;
+  /** Throws `Moved` if no stay of the instance may begin. */
+  readonly requireOwn: (id: string) => void;
+  /** Resumes a postponed instance. See `TaskQueue.whenRoom`. */
+  readonly bringBack: (id: string) => Promise<void>;
   /** An instance has left memory. Its standing is undefined if the stay's store has failed. */
   readonly left: (id: string, standing: Standing | undefined, error: Error | undefined) => void;
 }
@@ -52,6 +58,11 @@ export class Residents implements RecordHome, StayHome {
   readonly keep: ResidentsOptions['keep'];
   /** Set during the grace period of the node, in which no stay may start a task. */
   isHeld = false;
+  /** The time at which the share last grew. Another process may have ended over an earlier deadline. */
+  gainedAt = 0;
+  /** The running instances that wait on disk for room in a queue of calls. */
+  readonly postponed = new Set<string>();
+  readonly suspects: Suspects | undefined;
   private readonly options: ResidentsOptions;
   /** The time since which each has rested, the longest first. */
   private readonly resting = new Map<Stay, number>();
@@ -64,6 +75,7 @@ export class Residents implements RecordHome, StayHome {
     this.owner = options.owner;
     ({ program: this.program, table: this.table, scheduler: this.scheduler, keep: this.keep } = options);
     this.alarm = new Alarm(this.scheduler.environment.clock, () => this.evict());
+    this.suspects = this.table.blackBox && new Suspects(this, this.table.blackBox.bind(this.table));
   }
 
   now(): number {
@@ -82,6 +94,15 @@ export class Residents implements RecordHome, StayHome {
     this.resting.delete(stay);
     this.resting.set(stay, this.scheduler.environment.clock.nowMilliseconds());
     this.evict();
+  }
+
+  postpone(stay: Stay, whenRoom: WhenRoom): void {
+    const { id } = stay.record;
+    stay.record.update(running);
+    this.postponed.add(id);
+    // A closure would keep the stay in memory.
+    whenRoom(this.options.bringBack.bind(undefined, id));
+    void this.leave(stay);
   }
 
   endError(id: string, { status, error }: Standing): ResourceError {
@@ -127,12 +148,29 @@ export class Residents implements RecordHome, StayHome {
     const refusal = this.refusalOf(record);
     if (refusal !== undefined) return refusal;
     const self = fieldOf(record.value, 'self') as InstanceId;
+    const wasCut = this.mayHaveBeenCut(record);
+    let probation: Probation | undefined;
+    if (this.suspects !== undefined && (wasCut || record.suspicion !== undefined)) {
+      const terms = await this.suspects.examine(record, wasCut);
+      if (terms instanceof InstanceFault) return this.park(record, self, terms, undefined).then(() => terms);
+      try {
+        this.options.requireOwn(record.id);
+      } catch (moved) {
+        terms.end();
+        throw moved;
+      }
+      probation = terms;
+    }
     try {
-      const stay = new Stay(self, {}, record, this);
+      const enter = (): Stay => new Stay(self, {}, record, this);
+      const stay = probation?.run(enter) ?? enter();
+      if (probation !== undefined) stay.putOn(probation);
       if (record.standing?.status !== 'waiting') record.update(running);
       void this.run(stay);
       return undefined;
     } catch (thrown) {
+      probation?.end();
+      record.suspicion = undefined;
       await this.park(record, self, errorOf(thrown), unfit);
       return errorOf(thrown);
     }
@@ -149,7 +187,16 @@ export class Residents implements RecordHome, StayHome {
     return (stay.leaving ??= this.end(stay, why, closed));
   }
 
+  /** True if an earlier process had to do what comes next: go on, meet a deadline, or migrate. */
+  private mayHaveBeenCut(record: InstanceRecord): boolean {
+    const { status, time = Infinity } = record.standing as Standing;
+    const { version = 1, migrate } = this.program.options;
+    if (status === 'running') return !this.postponed.has(record.id);
+    return time < this.gainedAt || (migrate !== undefined && versionOf(record.value) < version);
+  }
+
   private run(stay: Stay): Promise<void> {
+    this.postponed.delete(stay.record.id);
     this.stays.set(stay.record.id, stay);
     if (this.isHeld) void drain([stay.context], this.scheduler.environment.clock, 0);
     const run = stay.context.run();
@@ -193,6 +240,7 @@ export class Residents implements RecordHome, StayHome {
     if (stay.hasCalls) stay.rejectCalls(...this.errorsOfCalls(id, standing, error, closed));
     await stay.close().catch((problem: unknown) => this.scheduler.environment.warn?.(errorOf(problem)));
     this.stays.delete(id);
+    if (standing?.status !== 'running') this.postponed.delete(id);
     this.options.left(id, standing, error);
   }
 

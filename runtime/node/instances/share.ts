@@ -15,9 +15,9 @@ import { Sweep } from './sweep.ts';
 import type { SweepOptions } from './sweep.ts';
 import { InstanceFault } from './table.ts';
 import type { InstanceRow, InstanceStatus, InstanceTable } from './table.ts';
-import { Turns, Waiters } from './turns.ts';
+import { Turns, unlessAborted, Waiters } from './turns.ts';
 
-export interface ShareOptions extends Omit<ResidentsOptions, 'ended' | 'left'> {
+export interface ShareOptions extends Omit<ResidentsOptions, 'ended' | 'left' | 'requireOwn' | 'bringBack'> {
   readonly retentionMilliseconds: number;
 }
 
@@ -44,6 +44,8 @@ export class Share {
     this.residents = new Residents({
       ...options,
       ended: (row) => this.waiters.resolve(row.id, row),
+      requireOwn: (id) => this.requireOwn(id),
+      bringBack: (id) => this.bringBack(id),
       left: (id, standing, error) => this.onLeft(id, standing, error),
     });
     const timed = (status: InstanceStatus): SweepOptions['read'] => table.timed.bind(table, status);
@@ -64,14 +66,21 @@ export class Share {
 
   /** Rejects with `Moved` if the request had no effect and must be routed again. */
   async perform(id: string, request: Request, signal: AbortSignal | undefined): Promise<unknown> {
-    if (this.isStalled) this.gained();
+    if (this.isStalled) this.lookAgain();
     try {
       // The turn ends when the request has been passed on, and not when it is answered.
-      const { outcome } = await this.inTurn(id, (record) => {
+      const turn = this.inTurn(id, (record) => {
         signal?.throwIfAborted();
         return this.begin(record, request, signal);
       });
-      return await outcome;
+      if (signal === undefined || (request.op !== 'call' && request.op !== 'wait'))
+        return await (
+          await turn
+        ).outcome;
+      return await unlessAborted(
+        turn.then(({ outcome }) => outcome),
+        signal,
+      );
     } catch (error) {
       if (!(error instanceof DurabilityError)) throw error;
       await this.residents.stays.get(id)?.leaving;
@@ -95,6 +104,11 @@ export class Share {
 
   /** Looks through the whole share again. */
   gained(): void {
+    this.residents.gainedAt = this.options.clock.now();
+    this.lookAgain();
+  }
+
+  private lookAgain(): void {
     this.isStalled = false;
     for (const sweep of Object.values(this.sweeps)) sweep.note();
   }
@@ -112,10 +126,12 @@ export class Share {
 
   async close(closure: Error): Promise<void> {
     this.closure = closure;
+    this.residents.suspects?.noteClosing();
     const sweeps = Object.values(this.sweeps).map((sweep) => sweep.close());
     await this.clear(() => true, 0);
     for (const id of this.waiters.ids) this.waiters.reject(id, () => new Moved());
     await Promise.all(sweeps);
+    await this.residents.suspects?.close();
   }
 
   private async clear(isGone: (id: string) => boolean, graceMilliseconds: number): Promise<void> {
@@ -125,9 +141,10 @@ export class Share {
     if (graceMilliseconds > 0) await drain(contexts, options.scheduler.environment.clock, graceMilliseconds);
     await Promise.all(stays.map((stay) => residents.leave(stay, undefined, this.closure)));
     await turns.taken(isGone);
+    for (const id of residents.postponed) if (isGone(id)) residents.postponed.delete(id);
   }
 
-  /** Gives `action` the row, which it alone may change. It must begin any stay before it awaits, or `clear` could miss that. */
+  /** Gives `action` the row, which it alone may change. After an await, it needs `requireOwn` to begin a stay, or `clear` could miss that. */
   private inTurn<Result>(id: string, action: (record: InstanceRecord) => Promise<Result>): Promise<Result> {
     const { residents } = this;
     const turn = async (): Promise<Result> => {
@@ -220,6 +237,7 @@ export class Share {
   }
 
   private onLeft(id: string, standing: Standing | undefined, error: Error | undefined): void {
+    if (this.residents.postponed.has(id)) return;
     if (error instanceof DeadlockError) {
       this.isStalled = true;
       this.waiters.reject(id, () => error);
@@ -227,7 +245,7 @@ export class Share {
     else if (standing === undefined) {
       // Nobody knows which of its commits are stored.
       this.waiters.reject(id, () => new Moved());
-      if (error instanceof DurabilityError) this.gained();
+      if (error instanceof DurabilityError) this.lookAgain();
     }
   }
 
@@ -244,6 +262,7 @@ export class Share {
       scheduler.environment.warn?.(new ResourceError('STORAGE_UNUSABLE', message, { cause }));
     };
     const visitOne = async (id: string): Promise<void> => {
+      if (this.residents.postponed.has(id)) return;
       try {
         await this.inTurn(id, async (record) => {
           record.decode();
@@ -263,6 +282,23 @@ export class Share {
         );
     };
     return new Sweep({ clock, delayMilliseconds, read, visit, warn });
+  }
+
+  private async bringBack(id: string): Promise<void> {
+    const { residents } = this;
+    if (!residents.postponed.has(id) || residents.isHeld) return;
+    try {
+      await this.inTurn(id, async (record) => {
+        if (!residents.postponed.has(id) || residents.stays.has(id)) return;
+        await this.wake(record);
+        residents.postponed.delete(id);
+        await residents.stays.get(id)?.admit();
+      });
+    } catch {
+      // The sweep tries again, and reports what is wrong.
+      residents.postponed.delete(id);
+      this.sweeps.running?.note();
+    }
   }
 
   private isCrowded(): boolean {

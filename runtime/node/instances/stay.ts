@@ -1,15 +1,19 @@
 import { Interruptible, withDurability, withScheduler } from '../../kernel/index.ts';
 import type { MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
+import type { Supervisor } from '../../kernel/resource.ts';
 import { FrameVariable } from '../../kernel/variable-resource.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';
 import type { Value } from '../../tla/index.ts';
+import type { Probation } from './crashes/suspects.ts';
 import { discard } from './program.ts';
 import type { Bound, Program } from './program.ts';
 import { running } from './record.ts';
 import type { InstanceRecord } from './record.ts';
 import type { InstanceId } from './rows.ts';
+
+export type WhenRoom = Parameters<Supervisor['waitsFor']>[0];
 
 export interface StayHome {
   readonly name: string;
@@ -20,6 +24,8 @@ export interface StayHome {
   keep(resource: Resource): void;
   /** The stay may have become idle. */
   rested(stay: Stay): void;
+  /** The stay waits for room in a queue of calls, and would lose nothing by leaving. */
+  postpone(stay: Stay, whenRoom: WhenRoom): void;
 }
 
 /**
@@ -29,7 +35,7 @@ export interface StayHome {
 const withSettings = 'settings';
 
 /** One period that an instance spends in memory: a context, its own resources, and its row. */
-export class Stay {
+export class Stay implements Supervisor {
   readonly self: InstanceId;
   readonly record: InstanceRecord;
   readonly context: MPCalContext;
@@ -43,6 +49,11 @@ export class Stay {
   private hasReadSetting = false;
   /** A constant operator may close over a setting, and a definition keeps its result for the whole stay. */
   private hasCalledOperator = false;
+  private probation: Probation | undefined = undefined;
+  /** Set if a full queue has blocked the current section. */
+  private whenRoom: WhenRoom | undefined = undefined;
+  /** Set if it has waited for room already. */
+  private onTried: (() => void) | undefined = undefined;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
   constructor(self: InstanceId, input: Record<string, Value>, record: InstanceRecord, home: StayHome) {
@@ -76,6 +87,11 @@ export class Stay {
       discard(this.bound.created);
       throw error;
     }
+    this.context.supervisor = this;
+  }
+
+  get name(): string {
+    return this.home.name;
   }
 
   get hasCalls(): boolean {
@@ -93,6 +109,37 @@ export class Stay {
     );
   }
 
+  /** Only a suspect's sections pay for being watched. */
+  putOn(probation: Probation): void {
+    const runSection = this.context.runSection.bind(this.context);
+    this.context.runSection = () => probation.run(runSection);
+    this.probation = probation;
+  }
+
+  perform<Result>(
+    work: () => Result | PromiseLike<Result>,
+    signal: AbortSignal,
+  ): Result | PromiseLike<Result> {
+    return this.probation === undefined ? work() : this.probation.perform(work, signal);
+  }
+
+  waitsFor(whenRoom: WhenRoom): boolean {
+    if (this.onTried !== undefined || this.hasCalls || !this.isRenewable()) return false;
+    if (!this.outputs.every(({ isDrained }) => isDrained)) return false;
+    if (this.whenRoom === undefined) this.context.afterSection(() => (this.whenRoom = undefined));
+    this.whenRoom = whenRoom;
+    return true;
+  }
+
+  /** Lets it join full queues. Resolves once its next section has committed or blocked. */
+  admit(): Promise<void> {
+    return new Promise((resolve) => {
+      this.onTried = resolve;
+      if (this.context.currentLabel === undefined) resolve();
+      else this.context.afterSection(resolve);
+    });
+  }
+
   call(name: string, request: Value, signal: AbortSignal | undefined): Promise<unknown> {
     const endpoint = this.bound.endpoints.get(name);
     if (endpoint === undefined) throw this.home.program.noEndpoint(name, this.bound.endpoints);
@@ -106,6 +153,7 @@ export class Stay {
 
   /** Closes its own resources, also those that no parameter leads to. */
   async close(): Promise<void> {
+    this.probation?.end();
     const bound = new Set<Resource>();
     this.everyOwnPart((part) => bound.add(part).has(part));
     try {
@@ -132,6 +180,15 @@ export class Stay {
   }
 
   private onParked(resources: readonly Resource[]): void {
+    const { whenRoom } = this;
+    this.whenRoom = undefined;
+    this.onTried?.();
+    if (whenRoom !== undefined) {
+      // A call may have come since an earlier attempt was blocked.
+      if (this.hasCalls) this.context.wake();
+      else this.home.postpone(this, whenRoom);
+      return;
+    }
     // Reading the row takes longer than an exact time lasts.
     const deadline = this.context.forecast?.isFleeting === true ? undefined : this.deadlineOf(resources);
     if (deadline === undefined) {
@@ -143,18 +200,13 @@ export class Stay {
       this.hasReadSetting || this.hasCalledOperator || resources.some(({ isStateless }) => isStateless);
     const program = hasSettings ? withSettings : this.home.program.digest;
     this.record.update({ status: 'waiting', time, error: undefined, program });
+    this.probation?.rested();
     this.home.rested(this);
   }
 
   /** Undefined if anything but a call or a deadline could wake the section, or if new resources would differ from its own. */
   private deadlineOf(parkedOn: readonly Resource[]): number | undefined {
     const endpoints: Resource[] = [...this.bound.endpoints.values()];
-    const isRenewable = (part: Resource): boolean => {
-      if (part instanceof Interruptible) return !part.isUnderWay;
-      if (part instanceof Endpoint) return endpoints.includes(part);
-      if (part instanceof OutputChannel) return this.follows(part);
-      return part instanceof ClockResource || part.isStateless === true;
-    };
     let deadline = Infinity;
     for (const resource of parkedOn) {
       // An idle task is not among them: it blocks a section only during a grace period.
@@ -165,12 +217,25 @@ export class Stay {
       if (bound === undefined) return undefined;
       deadline = Math.min(deadline, bound);
     }
-    this.outputs.length = 0;
-    if (this.everyOwnPart(isRenewable)) return deadline;
+    if (this.isRenewable()) return deadline;
     for (const [name, resource] of Object.entries(this.bound.params))
-      if (!this.everyOwnPart((part) => part instanceof Interruptible || isRenewable(part), [resource]))
+      if (
+        !this.everyOwnPart((part) => part instanceof Interruptible || this.forgetsNothing(part), [resource])
+      )
         this.warnOf(name);
     return undefined;
+  }
+
+  private isRenewable(): boolean {
+    this.outputs.length = 0;
+    return this.everyOwnPart((part) => this.forgetsNothing(part));
+  }
+
+  private forgetsNothing(part: Resource): boolean {
+    if (part instanceof Interruptible) return !part.isUnderWay;
+    if (part instanceof Endpoint) return [...this.bound.endpoints.values()].includes(part);
+    if (part instanceof OutputChannel) return this.follows(part);
+    return part instanceof ClockResource || part.isStateless === true;
   }
 
   /** False if the host holds the channel to receive from it. A consumer may call its instance, so it finishes first. */

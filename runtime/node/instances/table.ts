@@ -51,6 +51,13 @@ export interface InstanceReader {
   counts(): Promise<Record<InstanceStatus, number>>;
 }
 
+/** A place that a thread can write by itself while the process ends. It holds a short text for each of a few ids. */
+export interface BlackBox {
+  /** The source of an async function. Given `settings`, it returns `{ list(), put(id, text), remove(id), close() }`. */
+  readonly open: string;
+  readonly settings: unknown;
+}
+
 /** The instances of one name. Each belongs to the share of at most one process, and only that process writes it. */
 export interface InstanceTable extends InstanceReader {
   /** The first instances of this process's share that have the status and a time, and that come after `after`. */
@@ -82,6 +89,8 @@ export interface InstanceTable extends InstanceReader {
     signal: AbortSignal | undefined,
     runsSpec: boolean,
   ): Promise<Uint8Array | undefined>;
+  /** Without it, an instance that ends the process is not parked. */
+  readonly blackBox?: (() => Promise<BlackBox>) | undefined;
   /** Gives up the share. All stays have ended. */
   close(): Promise<void>;
 }

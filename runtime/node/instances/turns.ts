@@ -21,6 +21,13 @@ export class Turns {
   }
 }
 
+/** A turn may wait long for the storage, but its caller need not. */
+export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    void work.then(resolve, reject).finally(onAbort(signal, () => reject(signal.reason as Error)));
+  });
+}
+
 interface Waiter<Result> {
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;

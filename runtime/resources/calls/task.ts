@@ -13,6 +13,8 @@ import { recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
+import { groupOf, TaskQueue } from './task-queue.ts';
+import type { Place } from './task-queue.ts';
 
 /** The host's side of a task. `signal` aborts when the call times out or the task closes. */
 export type TaskFunction<Input, Output> = (input: Input, signal: AbortSignal) => Output | PromiseLike<Output>;
@@ -24,6 +26,10 @@ export interface TaskOptions<Input, Output> {
   readonly output?: Schema<Output>;
   /** After this time, a call's signal aborts, and its result is `Failed("timeout")`. Default: no limit. */
   readonly timeoutMilliseconds?: number | undefined;
+  /** The most calls of its group that run at once in this process. The others wait, in order. Default: no limit. */
+  readonly concurrency?: number | undefined;
+  /** Names the tasks that share the limit. Default: those of one parameter, in all instances and all elements of a map. */
+  readonly group?: string | undefined;
   /** Supplies the time, and receives warnings. Default: Node's. */
   readonly environment?: Environment;
 }
@@ -52,6 +58,8 @@ const optionRules: Rules<TaskOptions<unknown, unknown>> = {
   input: true,
   output: true,
   timeoutMilliseconds: true,
+  concurrency: true,
+  group: true,
   environment: true,
 };
 const successRecord = recordMaker(['ok', 'value']);
@@ -74,6 +82,10 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   private readonly outputs: Schema<Output> | undefined;
   private readonly environment: Environment;
   private readonly timeoutMilliseconds: number;
+  private readonly concurrency: number;
+  private group: string | undefined;
+  /** Set from the commit of a call to its end, if there is a limit. */
+  private place: Place | undefined = undefined;
   private readonly inHostContext = currentAsyncContext();
   private isBusy = false;
   private result: Value | undefined = undefined;
@@ -99,11 +111,20 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
       throw new ResourceError('RESOURCE_BAD_OPTION', 'the first argument of a task must be a function');
     const { input, output, timeoutMilliseconds = Infinity, environment = nodeEnvironment() } = options;
     requireNumber('timeoutMilliseconds of a task', timeoutMilliseconds, 1, false);
+    const { concurrency = Infinity, group } = options;
+    if (concurrency !== Infinity) requireNumber('concurrency of a task', concurrency, 1, true);
+    if (group !== undefined && (typeof group !== 'string' || options.concurrency === undefined))
+      throw new ResourceError(
+        'RESOURCE_BAD_OPTION',
+        'group of a task must be a string, and needs the option concurrency',
+      );
     checkResourceOptions('a task', options, optionRules, watchful);
     this.work = work;
     this.inputs = input ?? (anyValue as Schema<Input>);
     this.outputs = output;
     this.timeoutMilliseconds = timeoutMilliseconds;
+    this.concurrency = concurrency;
+    this.group = group;
     this.environment = environment;
   }
 
@@ -143,8 +164,12 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     }
     if (written === undefined) return;
     scope.follow?.(this.outlet);
+    if (this.group !== undefined)
+      this.queue.reserve(
+        (this.place = { concurrency: this.concurrency, start: () => this.startInTurn(written.input) }),
+      );
     scope.release(
-      () => this.inHostContext(() => this.start(written.input)),
+      () => this.begin(written.input),
       () => this.end(failureRecord([false, 'interrupted'])),
     );
   }
@@ -181,6 +206,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (this.written !== undefined) throw needsLabel('starts a task twice');
     if (this.isBusy && !this.isTaken) return false;
     if (graces.get(attempt)?.admits(this) === false) return false;
+    if (this.concurrency !== Infinity && this.waitsForRoom(attempt)) return false;
     this.caller = attempt;
     try {
       this.written = { input: this.inputs.fromValue(value, 'the input of a task') };
@@ -190,13 +216,43 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     return true;
   }
 
-  private start(input: Input): void {
+  private get queue(): TaskQueue {
+    return TaskQueue.of(this.environment.clock, this.group as string);
+  }
+
+  private waitsForRoom(attempt: Attempt): boolean {
+    const { clock } = this.environment;
+    const group = (this.group ??= groupOf(this, attempt));
+    if (TaskQueue.find(clock, group)?.isFull !== true) return false;
+    return (
+      attempt.supervisor?.waitsFor((bringBack) => TaskQueue.of(clock, group).whenRoom(bringBack)) === true
+    );
+  }
+
+  private begin(input: Input): void {
     if (this.closed) return;
-    const call: Call = { controller: new AbortController(), timer: undefined, onEnd: undefined };
-    this.running = call;
-    if (this.timeoutMilliseconds !== Infinity)
-      call.timer = setLongTimer(this.environment.clock, this.timeoutMilliseconds, () => this.timeOut(call));
-    void this.perform(call, input);
+    this.running = { controller: new AbortController(), timer: undefined, onEnd: undefined };
+    if (this.place === undefined) this.start(input);
+    else this.queue.ready(this.place);
+  }
+
+  /** The process may have lost the instance while the call waited. */
+  private startInTurn(input: Input): void {
+    const interrupt = (): void => this.end(failureRecord([false, 'interrupted']));
+    const unsure = this.caller?.dependsOnStores?.find(({ storage }) => storage.isLeased?.() === false);
+    if (this.caller?.supervisor?.leaving !== undefined) interrupt();
+    else if (unsure === undefined) this.start(input);
+    else unsure.release(() => this.start(input), interrupt);
+  }
+
+  private start(input: Input): void {
+    const call = this.running;
+    if (call === undefined) return;
+    this.inHostContext(() => {
+      if (this.timeoutMilliseconds !== Infinity)
+        call.timer = setLongTimer(this.environment.clock, this.timeoutMilliseconds, () => this.timeOut(call));
+      void this.perform(call, input);
+    });
   }
 
   private async perform(call: Call, input: Input): Promise<void> {
@@ -212,7 +268,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
         hasTimeLimit: call.timer !== undefined,
         perform: (own: AbortSignal) => this.work(input, own),
       };
-      const output = await ((simulated && faults.beforeCall(simulated)) ?? this.work(input, signal));
+      const output = await ((simulated && faults.beforeCall(simulated)) ?? this.callWork(input, signal));
       const lost = simulated && faults.afterCall(simulated);
       if (lost !== undefined) await lost;
       outcome = () => this.resultOf(output);
@@ -223,6 +279,13 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (this.running === call) this.end(outcome());
   }
 
+  private callWork(input: Input, signal: AbortSignal): Output | PromiseLike<Output> {
+    const supervisor = this.caller?.supervisor;
+    return supervisor === undefined
+      ? this.work(input, signal)
+      : supervisor.perform(() => this.work(input, signal), signal);
+  }
+
   private timeOut({ controller }: Call): void {
     this.end(failureRecord([false, 'timeout']));
     const message = `the call of a task has not ended within ${this.timeoutMilliseconds} ms`;
@@ -230,10 +293,11 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   }
 
   private end(result: Value | undefined): void {
-    const call = this.running;
-    this.running = undefined;
+    const { running: call, place } = this;
+    this.running = this.place = undefined;
     this.result = result;
     call?.timer?.cancel();
+    if (place !== undefined) this.queue.release(place);
     if (call?.onEnd !== undefined) for (const listener of call.onEnd) listener();
     this.announce();
   }

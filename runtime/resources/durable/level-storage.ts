@@ -50,8 +50,9 @@ export class LevelStorage implements IdentifiedStorage {
   readonly identity: string | undefined;
   /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
   readonly interrupted: string | undefined;
+  /** Node only. */
+  readonly directory: string;
   private readonly database: Database;
-  private readonly directory: string;
   private readonly guard: DirectoryGuard;
   private readonly location: Location;
   private readonly syncMark: SyncMarkWriter;

@@ -17,6 +17,70 @@ export const instancesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'task-limit-exceeded',
+    promise: 'At most `concurrency` calls run at once.',
+    file: 'runtime/resources/calls/task-queue.ts',
+    edit: ['size >= place.concurrency', 'size > place.concurrency'],
+    caughtBy: [
+      [
+        `${folder}/limits.test.ts`,
+        'due instances keep to the limit, wait outside memory, and each calls once',
+      ],
+    ],
+  },
+  {
+    name: 'task-queue-in-memory',
+    promise: 'Instances wait on disk for a full queue of calls.',
+    file: 'runtime/resources/calls/task.ts',
+    edit: ['?.isFull !== true', '!== null'],
+    caughtBy: [
+      [
+        `${folder}/limits.test.ts`,
+        'due instances keep to the limit, wait outside memory, and each calls once',
+      ],
+    ],
+  },
+  {
+    name: 'task-queued-past-lease',
+    promise: 'A replaced owner starts no further task.',
+    file: 'runtime/resources/calls/task.ts',
+    edit: ['unsure === undefined', 'true'],
+    caughtBy: [
+      [`${folder}/limits.test.ts`, 'a waiting call does not start once the process has lost its instances'],
+    ],
+  },
+  {
+    name: 'crash-never-parks',
+    promise: 'An instance that keeps ending its process is parked.',
+    file: 'runtime/node/instances/crashes/suspects.ts',
+    edit: ['note.points >= parkingPoints', 'false'],
+    caughtBy: [
+      [
+        `${folder}/crashes.test.ts`,
+        'only the instance whose task throws in each life is parked, until it is retried',
+      ],
+    ],
+  },
+  {
+    name: 'crash-blames-neighbour',
+    promise: 'A crash counts only against the instance that caused it.',
+    file: 'runtime/node/instances/crashes/suspects.ts',
+    edit: ['?.get(id)', '?.values().next().value'],
+    caughtBy: [
+      [
+        `${folder}/crashes.test.ts`,
+        'only the instance whose task throws in each life is parked, until it is retried',
+      ],
+    ],
+  },
+  {
+    name: 'failure-reported-unstored',
+    promise: 'A failure is reported only if it is stored.',
+    file: 'runtime/node/instances/share.ts',
+    edit: ["row?.status === 'failed'", 'row'],
+    caughtBy: [[`${folder}/moving.test.ts`, 'a failure that could not be stored is not reported as an end']],
+  },
+  {
     name: 'census-takes-late-count',
     promise: 'A scrape gives the last counts.',
     file: 'runtime/node/instances/census.ts',
@@ -41,7 +105,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-forgets-own-resource',
     promise: 'An instance stays running if a resource of its own would forget something.',
     file: `${folder}/stay.ts`,
-    edit: ['this.everyOwnPart(isRenewable)', 'true'],
+    edit: ['if (this.isRenewable())', 'if (true)'],
     caughtBy: [[resuming, 'stays in memory if a resource of its own would forget something']],
   },
   {

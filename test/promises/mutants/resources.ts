@@ -53,10 +53,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'task-before-sync',
     promise: "The start of a task waits until its section's changes are on disk.",
     file: 'runtime/resources/calls/task.ts',
-    edit: [
-      '() => this.inHostContext(() => this.start(written.input)),',
-      '(this.start(written.input), () => undefined),',
-    ],
+    edit: ['() => this.begin(written.input),', '(this.begin(written.input), () => undefined),'],
     caughtBy: [
       [
         'runtime/node/guarantees.test.ts',

@@ -279,3 +279,11 @@ describe('between two versions', () => {
     expect([await orders.list(), failures]).toEqual([stored, []]);
   });
 });
+
+it('a failure that could not be stored is not reported as an end', async () => {
+  const { database, first } = await twoShops();
+  const refusal = new InstanceFault('the server is read-only');
+  Object.defineProperty(database, 'refusal', { get: () => refusal, set: () => {} });
+  await expect(first.ask('a', 'end')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+  expect([await first.statusOf('a'), first.failures]).toEqual(['waiting', []]);
+});

@@ -1,0 +1,160 @@
+/**
+ * Follows the code of suspects, and charges the one that is about to end the process. Only direct evidence counts, so a
+ * kill charges nobody. The heap and the hooks belong to the whole process, and so does the state of this module.
+ */
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
+import type { AsyncHook } from 'node:async_hooks';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import type { Cause, ChargeThread } from './thread.ts';
+
+/** V8 also gives up on a single array of about a gigabyte, however large the heap is. */
+const mostAllowedBytes = 768e6;
+/** The heap is filling once this part of the room that it had is gone. */
+const fillingPart = 0.6;
+/** A host that handles an uncaught error may take this long to shut down. */
+const shutdownMilliseconds = 30_000;
+
+const watches = new Set<Watch>();
+/** The timers, promises and sockets that descend from a task of a suspect. */
+const owners = new WeakMap<object, Watch>();
+const outer: (Watch | undefined)[] = [];
+let current: Watch | undefined;
+let hook: AsyncHook | undefined;
+let heap = { limit: 0, atFirst: 0, atEntry: 0 };
+let leaking: readonly Watch[] = [];
+let uncaught: { readonly watch: Watch | undefined; readonly time: number } | undefined;
+
+/** One stay of a suspect. */
+export class Watch {
+  readonly id: string;
+  readonly thread: ChargeThread;
+  /** By its own callbacks. This includes garbage, but never rises above the growth of the old generation. */
+  allocatedBytes = 0;
+
+  constructor(id: string, thread: ChargeThread) {
+    this.id = id;
+    this.thread = thread;
+    if (watches.size === 0) begin();
+    watches.add(this);
+  }
+
+  /** Attributes synchronous work to the instance. */
+  run<Result>(work: () => Result): Result {
+    enter(this);
+    try {
+      return work();
+    } finally {
+      leave();
+    }
+  }
+
+  /** The same, and also the callbacks that descend from it. */
+  follow<Result>(work: () => Result): Result {
+    if (!watches.has(this)) return work();
+    hook ??= createHook({ init: inherit, before: () => enter(ownerNow()), after: leave }).enable();
+    const scope = new AsyncResource('mpcal-ts');
+    owners.set(scope, this);
+    return scope.runInAsyncScope(work);
+  }
+
+  end(): void {
+    if (!watches.delete(this)) return;
+    if (leaking.includes(this)) chargeWithLeak([]);
+    if (watches.size > 0) return;
+    switchTo(undefined);
+    outer.length = 0;
+    hook?.disable();
+    hook = undefined;
+    process.off('exit', onExit).off('uncaughtExceptionMonitor', onUncaught);
+  }
+}
+
+/** Called when the process or a node ends. True if a recent uncaught error is the likely reason. */
+export function chargeWithUncaught(): boolean {
+  if (uncaught === undefined || performance.now() > uncaught.time + shutdownMilliseconds) return false;
+  uncaught.watch?.thread.accuse([[uncaught.watch.id, 'uncaught']]);
+  return uncaught.watch !== undefined;
+}
+
+function begin(): void {
+  // V8's limit includes the young generation, which may be most of a small heap.
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const megabytes = Number(/.*--max[-_]old[-_]space[-_]size=(\d+)/.exec(flags)?.[1]);
+  const limits = [getHeapStatistics().heap_size_limit, megabytes * 2 ** 20, process.constrainedMemory()];
+  heap = { limit: Math.min(...limits.filter((bytes) => bytes > 0)), atFirst: heapUse().old, atEntry: 0 };
+  process.on('exit', onExit).on('uncaughtExceptionMonitor', onUncaught);
+}
+
+function ownerNow(): Watch | undefined {
+  const owner = owners.get(executionAsyncResource());
+  return owner !== undefined && watches.has(owner) ? owner : undefined;
+}
+
+/** A library that a task loads may handle the signals of the whole process. */
+function inherit(_id: number, type: string, _trigger: number, resource: object): void {
+  const owner = ownerNow();
+  if (owner !== undefined && type !== 'SIGNALWRAP') owners.set(resource, owner);
+}
+
+function onUncaught(): void {
+  uncaught = { watch: current ?? ownerNow(), time: performance.now() };
+}
+
+function onExit(): void {
+  const watch = current ?? ownerNow();
+  if (!chargeWithUncaught()) watch?.thread.accuse([[watch.id, 'exit']]);
+}
+
+function enter(watch: Watch | undefined): void {
+  outer.push(current);
+  switchTo(watch !== undefined && watches.has(watch) ? watch : undefined);
+}
+
+function leave(): void {
+  switchTo(outer.pop());
+}
+
+function switchTo(next: Watch | undefined): void {
+  if (next === current) return;
+  const [last, { used, old }] = [current, heapUse()];
+  current = next;
+  if (last !== undefined) {
+    last.thread.leave();
+    const grown = Math.max(0, old - heap.atFirst);
+    last.allocatedBytes = Math.min(grown, last.allocatedBytes + Math.max(0, used - heap.atEntry));
+    chargeWithLeak(grown > fillingPart * (heap.limit - heap.atFirst) ? allocatorsOf(grown) : []);
+  }
+  heap.atEntry = used;
+  next?.thread.enter(next.id, Math.min(mostAllowedBytes, Math.max((heap.limit - used) / 2, heap.limit / 4)));
+}
+
+/** In bytes: all, and the old generation. */
+function heapUse(): { readonly used: number; readonly old: number } {
+  let [used, old] = [0, 0];
+  for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics()) {
+    used += bytes;
+    if (!name.startsWith('new_')) old += bytes;
+  }
+  return { used, old };
+}
+
+/** The fewest suspects without which the heap could not have grown by so much. V8 does not say who keeps the memory. */
+function allocatorsOf(bytes: number): Watch[] {
+  let rest = 0;
+  for (const { allocatedBytes } of watches) rest += allocatedBytes;
+  if (rest < bytes / 3) return [];
+  const largest = [...watches].sort((a, b) => b.allocatedBytes - a.allocatedBytes);
+  return largest.slice(
+    0,
+    1 + largest.findIndex(({ allocatedBytes }) => (rest -= allocatedBytes) < bytes / 6),
+  );
+}
+
+function chargeWithLeak(found: readonly Watch[]): void {
+  if (found.length === leaking.length && new Set([...found, ...leaking]).size === found.length) return;
+  const threads = new Set([...found, ...leaking].map(({ thread }) => thread));
+  const cause: Cause = found.length === 1 ? 'leak' : 'crowd';
+  leaking = found;
+  for (const thread of threads)
+    thread.accuse(found.filter((watch) => watch.thread === thread).map(({ id }) => [id, cause]));
+}

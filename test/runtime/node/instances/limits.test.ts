@@ -1,0 +1,116 @@
+/** Limits on the calls that run at once. */
+import { expect, it } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import { ManualClock } from '../../../../runtime/testing/index.ts';
+import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { settle, testNode } from '../fixtures.ts';
+import { lasting } from './shop.ts';
+import type { spec } from './shop.ts';
+
+const text = `---- MODULE limits ----
+  EXTENDS Naturals, Resources
+  (* --mpcal limits {
+    archetype AOne(ref work, ref clock) variables result; { ask: await clock >= 5000; work := self; hear: result := work; }
+    archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
+    variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
+    process (One = 1) == instance AOne(ref task, ref time) mapping task via Task mapping time via Clock;
+    process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
+  } *)
+  ====`;
+const { newAOne, newAFan } = (await loadCompiled('limits', text)) as Record<
+  'newAOne' | 'newAFan',
+  typeof spec.newAFan
+>;
+
+async function openDesk(storage: rt.Storage = lasting()) {
+  const clock = new ManualClock();
+  const node = await testNode({ storage, environment: { ...rt.nodeEnvironment(), clock } });
+  const called: unknown[] = [];
+  const open: (() => void)[] = [];
+  const work = (input: unknown): Promise<void> => new Promise((end) => open.push(end) && called.push(input));
+  const pass = async (milliseconds: number): Promise<void> => {
+    await settle();
+    clock.advance(milliseconds);
+    await settle();
+  };
+  const endAll = (): Promise<void> => {
+    for (const end of open.splice(0)) end();
+    return pass(0);
+  };
+  const startAll = async (name: string, count: number, settings: object) => {
+    const all = await node.instances(name, newAOne, { params: () => ({ work: { work, ...settings } }) });
+    await Promise.all(Array.from({ length: count }, (_, id) => all.start(id)));
+    return all;
+  };
+  return { node, storage, called, open, work, pass, endAll, startAll };
+}
+
+it('due instances keep to the limit, wait outside memory, and each calls once', async () => {
+  const { node, called, open, pass, endAll, startAll } = await openDesk();
+  const all = await startAll('one', 150, { concurrency: 10 });
+  await pass(2000);
+  await pass(3000);
+  for (let round = 0; round < 15; round += 1) {
+    expect(open).toHaveLength(10);
+    expect(node.inspect().length).toBeLessThanOrEqual(52);
+    await endAll();
+  }
+  expect([new Set(called).size, (await all.counts()).finished]).toEqual([150, 150]);
+});
+
+it('an instance that waits outside memory can be stopped and deleted, and a restart does not interrupt it', async () => {
+  const first = await openDesk();
+  await first.pass(5000);
+  const before = await first.startAll('one', 40, { concurrency: 1 });
+  await first.pass(0);
+  expect([await before.stop(34), await before.delete(35)]).toEqual([true, true]);
+  await first.endAll();
+  await first.node.close();
+  expect(first.called).toEqual([0, 1]);
+  const { called, pass, startAll } = await openDesk(first.storage);
+  const all = await startAll('one', 0, {});
+  await pass(5000);
+  expect(called).toEqual([37, 38, 39]);
+  expect((await all.get(36))?.variables).toEqual({ result: { ok: false, error: 'interrupted' } });
+});
+
+it.each([
+  [undefined, 4],
+  ['bank', 2],
+])('two names with the group %s run %i calls', async (group, count) => {
+  const { open, pass, startAll } = await openDesk();
+  for (const name of ['one', 'two']) await startAll(name, 3, { concurrency: 2, group });
+  await pass(5000);
+  expect(open).toHaveLength(count);
+});
+
+it('a time limit begins with the function, and frees its place', async () => {
+  const { called, pass, startAll } = await openDesk();
+  await pass(5000);
+  const all = await startAll('one', 3, { concurrency: 1, timeoutMilliseconds: 100 });
+  await pass(100);
+  expect([called, (await all.counts()).finished]).toEqual([[0, 1], 1]);
+});
+
+it('a waiting call does not start once the process has lost its instances', async () => {
+  const { storage, called, pass, endAll, startAll } = await openDesk();
+  await pass(5000);
+  await startAll('one', 2, { concurrency: 1 });
+  await pass(0);
+  Object.assign(storage, { isLeased: () => false, write: () => Promise.reject(new Error('replaced')) });
+  await endAll();
+  expect(called).toEqual([0]);
+});
+
+it('one section of node.start may start more calls than the limit', async () => {
+  const { node, called, work, pass, endAll } = await openDesk();
+  await node.start(newAFan, { self: 2, params: { works: { work, concurrency: 2 } } });
+  await pass(0);
+  expect(called).toEqual([1, 2]);
+  await endAll();
+  expect(called).toEqual([1, 2, 3]);
+});
+
+it.each([{ concurrency: 0 }, { concurrency: 1.5 }, { group: 'bank' }])('a task refuses %j', (options) => {
+  expect(() => rt.newTask(() => true, options)).toThrow('concurrency');
+});
