@@ -48,3 +48,4 @@ export { mappedParameters } from './system/processes.ts';
 export type { MappedParameter } from './system/processes.ts';
 export { variableUses } from './system/variable-uses.ts';
 export type { VariableUse } from './system/variable-uses.ts';
+export { callSitesOf } from './program/call-sites.ts';

@@ -45,7 +45,7 @@ export function variableTypesOf(
   return { digest: checksumOf([...names, digestOf(spans)].join()), constants: constantNamesIn(sets, spec) };
 }
 
-function digestOf(spans: readonly Span[]): string {
+export function digestOf(spans: readonly Span[]): string {
   const texts = spans.map((span) =>
     spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'),
   );

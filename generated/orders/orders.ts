@@ -541,6 +541,11 @@ export const procTable: MPCalProcTable = [
     entry: label$Retry_retryStart,
     refParams: ['work', 'clock', 'result'],
     valParams: ['input', 'attempts', 'pause'],
+    callers: [
+      { section: 'AOrder.pay', statement: '3e68099f', returnsTo: 'charging', references: { work: 'charge', clock: 'clock', result: 'result' } },
+      { section: 'AOrder.send', statement: '53718a0f', returnsTo: 'shipping', references: { work: 'ship', clock: 'clock', result: 'result' } },
+      { section: 'AOrder.undo', statement: 'f785d2c7', returnsTo: 'refunding', references: { work: 'refund', clock: 'clock', result: 'result' } },
+    ],
     locals: ['deadline'],
     newFrame: () => new RetryFrame(),
     preAmble: Retry_preAmble,

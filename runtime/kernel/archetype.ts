@@ -19,6 +19,8 @@ export abstract class Frame {
   returnLabel = DONE;
   /** The index of the section that has called it, if `return` ends the caller. No other line then says where that stands. */
   declare calledFrom?: number;
+  /** Only in a durable archetype. See `StoredCall.sites`. */
+  declare $sites?: readonly string[] | undefined;
 }
 
 /**
@@ -83,8 +85,24 @@ export interface MPCalCriticalSection {
   readonly body: (iface: ArchetypeInterface, frame: never) => number;
 }
 
+/** A `call` statement. durable-state/return-points.ts compares stored calls with these. */
+export interface MPCalCallSite {
+  /** `AOrder.pay` */
+  readonly section: string;
+  /** A checksum of its text. */
+  readonly statement: string;
+  /** The label that follows it, or `Done`. A tail call has none. */
+  readonly returnsTo?: string;
+  /** The caller's parameter or variable that each `ref` parameter gets. */
+  readonly references?: Readonly<Record<string, string>>;
+  /** The string literals that it passes to parameters which the procedure never changes. */
+  readonly strings?: Readonly<Record<string, string>>;
+}
+
 export interface MPCalProc {
   readonly name: string;
+  /** Modules compiled by earlier versions lack it. */
+  readonly callers?: readonly MPCalCallSite[];
   /** The jump table index of its first label. */
   readonly entry: number;
   readonly refParams: readonly string[];

@@ -218,6 +218,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
+      this.keeper?.warnOfDoubts(this.scheduler);
       // An archetype may wait for long, and the next program may have no `migrate`.
       if (this.keeper?.isMigrated === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
@@ -507,6 +508,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     callee.caller = this.frame;
     callee.returnLabel = returnLabel;
     if (returnLabel === DONE) callee.calledFrom = this.label;
+    if (this.keeper !== undefined) callee.$sites = this.keeper.sitesOf(this.label, entry, returnLabel);
     this.nextFrame = callee;
     return entry;
   }
@@ -515,6 +517,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     callee.caller = this.frame.caller;
     callee.returnLabel = this.frame.returnLabel;
     if (this.frame.calledFrom !== undefined) callee.calledFrom = this.frame.calledFrom;
+    const { $sites: sites } = this.frame;
+    // The origin of a call stays unknown if it was.
+    if (sites !== undefined)
+      callee.$sites = sites.length === 0 ? sites : this.keeper?.sitesOf(this.label, entry, undefined, sites);
     this.nextFrame = callee;
     return entry;
   }

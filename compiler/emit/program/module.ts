@@ -18,6 +18,8 @@ import { ModelFunctionEmitter } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
+import { callSitesOf } from './call-sites.ts';
+import type { CallSite } from './call-sites.ts';
 import { withCalled } from './called-procedures.ts';
 import { constantsIn, neededConstants } from './needed-constants.ts';
 import { ModuleContext } from './module-context.ts';
@@ -502,6 +504,7 @@ class ModuleEmitter {
       ['entry', this.module.labelConstant(names.sectionNames[0] ?? '')],
       ['refParams', paramNames(true)],
       ['valParams', paramNames(false)],
+      ['callers', lines('[', callSitesOf(body, [...this.archetypes, ...this.procedures]).map(callSiteValue), ']')],
       ...this.frameProperties(names),
     ]);
   }
@@ -551,6 +554,17 @@ class ModuleEmitter {
     if (different.length === 0) return undefined;
     return objectOf(different.map((name) => [`[${quote(name)}]`, quote(fieldNameFor(name))]));
   }
+}
+
+function callSiteValue({ section, statement, returnsTo, references, strings }: CallSite): Doc {
+  // Only a computed key can be `__proto__`.
+  const keyOf = (name: string): string => (/^[a-z]\w*$/i.test(name) ? name : `[${quote(name)}]`);
+  const fieldsOf = (texts: CallSite['strings']): readonly string[] =>
+    Object.entries(texts).map(([name, text]) => `${keyOf(name)}: ${quote(text)}`);
+  const maps = Object.entries({ references, strings }).flatMap(([name, texts]) =>
+    Object.keys(texts).length === 0 ? [] : `${name}: { ${fieldsOf(texts).join(', ')} }`,
+  );
+  return `{ ${[...fieldsOf({ section, statement, ...(returnsTo && { returnsTo }) }), ...maps].join(', ')} }`;
 }
 
 /** A variant has another symbol, but the same definition. */

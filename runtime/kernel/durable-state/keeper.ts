@@ -1,16 +1,18 @@
-import { emptyTuple, makeRecordFromObject, makeTupleFrom, recordMaker } from '../../tla/index.ts';
+import { emptyTuple, makeRecordFromObject, makeTupleFrom, recordMaker, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../activations.ts';
 import type { Activation, Routine } from '../activations.ts';
 import { DONE } from '../archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
 import { shortName } from '../binding.ts';
-import { ContextConfigError, reasonOf } from '../errors.ts';
+import { ContextConfigError, reasonOf, StoredStateError } from '../errors.ts';
 import { resourceBehind } from '../named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
+import type { Scheduler } from '../scheduler.ts';
 import { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
+import { ownerOf, ReturnPoints } from './return-points.ts';
 import { requireEncoding } from './storable.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { Tasks } from './tasks.ts';
@@ -52,7 +54,13 @@ const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
 );
 const callFields = ['procedure', 'label', 'variables', 'references'];
-const [callRecord, lastCallRecord] = [recordMaker(callFields), recordMaker([...callFields, 'from'])];
+/** Without and with `sites`, and each without and with `from`. */
+const callRecords = [callFields, [...callFields, 'sites']].map(
+  (fields) => [recordMaker(fields), recordMaker([...fields, 'from'])] as const,
+);
+
+/** The doubts of which each node has warned. Thousands of instances may share one. */
+const warned = new WeakMap<Scheduler, Set<string>>();
 
 /** The keeper commits its variable itself, so no attempt has to know of it. */
 const noAttempt: Attempt = { self: false, touch: () => undefined };
@@ -69,6 +77,9 @@ export class StateKeeper {
   readonly tasks: Tasks;
   /** True if `migrate` has made the state from which the archetype resumes. */
   readonly isMigrated: boolean;
+  /** One sentence for each stored return point that could not be verified. */
+  readonly doubts: readonly string[];
+  private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
   stamp: string | undefined = undefined;
   private stored: StoredState<Value> | undefined;
@@ -103,16 +114,19 @@ export class StateKeeper {
     this.tasks = tasks;
     const schemas = archetype.schemas?.(iface) ?? {};
     const types = (this.types = digestOfTypes(archetype.module, iface.constants));
+    const returnPoints = (this.returnPoints = ReturnPoints.of(archetype));
+    const resources = bindings.refParams;
     const fitting =
       value === false
         ? undefined
         : fittingState(
             value,
-            { routines, sections, self, version, schemas, types, tasks, isInstance },
+            { routines, sections, self, version, schemas, types, tasks, isInstance, returnPoints, resources },
             migrate,
           );
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
+    this.doubts = fitting?.doubts ?? [];
     this.unchanged = new Map(
       (isInstance ? [] : routines.main.valueParameters).map((name) => [
         name,
@@ -145,6 +159,7 @@ export class StateKeeper {
         ({ name }) => name === `${caller.routine.name}.${call.from ?? ''}`,
       );
       if (from >= 0 && caller.label === DONE) frame.calledFrom = from;
+      frame.$sites = call.sites;
       stack.push(this.restored(routine, frame, call));
       for (const name of routine.references)
         referencesIn(frame)[routine.fieldOf(name)] = resourceAt(call.references[name] as string);
@@ -155,6 +170,23 @@ export class StateKeeper {
       this.saved = { label: top.label, tasks: this.tasks.underWay(), values: this.lastValues };
     }
     return top;
+  }
+
+  warnOfDoubts(scheduler: Scheduler): void {
+    const known = warned.get(scheduler);
+    const fresh = this.doubts.filter((doubt) => known?.has(doubt) !== true);
+    if (fresh.length === 0) return;
+    warned.set(scheduler, new Set([...(known ?? []), ...fresh]));
+    const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)}, and any like it, at a return point that is not verified:`;
+    const remedy = 'If the steps around that call have changed, raise version and set the label in migrate.';
+    scheduler.environment.warn?.(new StoredStateError(heading, fresh, remedy));
+  }
+
+  /** `ReturnPoints.sitesOf` for indices of the jump table. */
+  sitesOf(label: number, entry: number, returnLabel?: number, earlier?: readonly string[]): readonly string[] {
+    const { sections, returnPoints } = this;
+    const returnsTo = returnLabel === undefined ? undefined : this.labelName(returnLabel);
+    return returnPoints.sitesOf(sections[label]?.name ?? '', ownerOf(sections[entry]?.name ?? ''), returnsTo, earlier);
   }
 
   /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
@@ -298,7 +330,9 @@ function callsOf(stack: readonly Activation[], labelName: (label: number) => str
     const recordOf = (entries: unknown[][]): Value =>
       makeRecordFromObject(Object.fromEntries(entries) as Record<string, Value>);
     const fields = [routine.name, labelName(label), recordOf(variables), recordOf(references)];
-    const { calledFrom } = frame;
+    const { calledFrom, $sites: sites } = frame;
+    const [callRecord, lastCallRecord] = callRecords[sites === undefined ? 0 : 1] as (typeof callRecords)[0];
+    if (sites !== undefined) fields.push(makeTupleFrom([...sites]));
     return calledFrom === undefined ? callRecord(fields) : lastCallRecord([...fields, labelName(calledFrom)]);
   };
   return makeTupleFrom(stack.slice(1).map((activation, position) => callOf(activation, position + 1)));

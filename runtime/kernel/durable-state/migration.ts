@@ -12,12 +12,12 @@ import {
   toValue,
 } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import type { Routine, Routines } from '../activations.ts';
-import type { MPCalJumpTable, MPCalModule } from '../archetype.ts';
+import type { Routine as RunningRoutine } from '../activations.ts';
+import type { MPCalModule } from '../archetype.ts';
 import { reasonOf, StoredStateError } from '../errors.ts';
+import type { ReturnPoints, ReturnProblem } from './return-points.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
-import type { Tasks } from './tasks.ts';
 
 export interface DurableStateOptions {
   /** Raise it when variables change their meaning, or their shape if they have no types. Default: 1. */
@@ -29,17 +29,22 @@ export interface DurableStateOptions {
   readonly migrate?: (stored: StoredState, differences: readonly string[]) => StoredState;
 }
 
-/** The process that wants to resume. */
+type Routine = Omit<RunningRoutine, 'newFrame' | 'fieldOf'>;
+
+/** The process that wants to resume, in a program or in a model. */
 export interface Resumer {
-  readonly routines: Routines;
-  readonly sections: MPCalJumpTable;
+  readonly routines: { readonly main: Routine; readonly procedures: readonly Routine[] };
+  readonly sections: readonly { readonly name: string }[];
+  readonly returnPoints: ReturnPoints;
+  /** By `ref` parameter. They are only compared. */
+  readonly resources: ReadonlyMap<string, unknown>;
   readonly self: Value;
   readonly version: number;
   /** The types of variables, under names such as `ABroker.jobs`. */
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
   /** See `digestOfTypes`. */
   readonly types: string | undefined;
-  readonly tasks: Tasks;
+  readonly tasks: { named(name: string): object | undefined };
   /** Its value parameters are all stored, and an older program may meet its state during a rolling upgrade. */
   readonly isInstance: boolean;
 }
@@ -60,19 +65,26 @@ export function digestOfTypes(
   return [variableTypes.digest, ...hashes].join();
 }
 
+export interface FittingState {
+  readonly state: StoredState<Value>;
+  readonly isMigrated: boolean;
+  /** One sentence for each return point that could not be verified. */
+  readonly doubts: readonly string[];
+}
+
 /** Returns the stored state, migrated if necessary. Throws a StoredStateError. */
 export function fittingState(
   stored: Value,
   resumer: Resumer,
   migrate: DurableStateOptions['migrate'],
-): { readonly state: StoredState<Value>; readonly isMigrated: boolean } {
+): FittingState {
   const state = storedStateOf(stored, (value) => value);
   // A program does not test its assignments, so it must take back whatever it has stored under the same types.
   const hasSameTypes =
     resumer.types !== undefined && isRecord(stored) && stored.get('types') === resumer.types;
   const isOwn = hasSameTypes && differencesOf(state, { ...resumer, schemas: {} }).length === 0;
   const differences = isOwn ? [] : differencesOf(state, resumer);
-  if (differences.length === 0) return { state, isMigrated: false };
+  if (differences.length === 0) return { state, isMigrated: false, doubts: returnProblems(state, resumer, false) };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';
   if (resumer.isInstance && state.version > resumer.version)
@@ -99,13 +111,43 @@ export function fittingState(
       cause,
     });
   }
+  migrated = withSitesOf(state, migrated, resumer);
   const remaining = differencesOf(migrated, resumer);
-  if (remaining.length === 0) return { state: migrated, isMigrated: true };
+  if (remaining.length === 0) return { state: migrated, isMigrated: true, doubts: returnProblems(migrated, resumer, false) };
   throw new StoredStateError(
     `${name} cannot resume from the state that migrate returned:`,
     remaining,
     untouched,
   );
+}
+
+/** A return point that `migrate` has left alone must still follow its call. One that it has set is its own choice. */
+function withSitesOf(
+  before: StoredState<Value>,
+  after: StoredState<Value>,
+  { returnPoints, resources }: Resumer,
+): StoredState<Value> {
+  const returnPoint = ({ label, calls }: StoredState<Value>, level: number): string | undefined =>
+    calls[level] && (calls[level - 1]?.label ?? label);
+  const calls = after.calls.map((given, level): StoredCall<Value> => {
+    const sites = given.sites ?? before.calls[level]?.sites;
+    const call = { ...given, ...(sites && { sites }) };
+    if (returnPoint(before, level) === returnPoint(after, level)) return call;
+    const problem = returnPoints.problemOf({ ...after, calls: after.calls.with(level, call) }, level, resources);
+    return problem === undefined ? call : { ...call, sites: [] };
+  });
+  return { ...after, calls };
+}
+
+function returnProblems(
+  state: StoredState<Value>,
+  { returnPoints, resources }: Resumer,
+  isCertain: ReturnProblem['isCertain'],
+): readonly string[] {
+  return state.calls.flatMap((_, level) => {
+    const problem = returnPoints.problemOf(state, level, resources);
+    return problem?.isCertain === isCertain ? [problem.text] : [];
+  });
 }
 
 /** A variable has the form of its type if it fits. For example, an empty function is then `{}` and not `[]`. */
@@ -137,11 +179,30 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
         ...lostReferences(routine, call, state, main),
       );
   }
+  if (hasNamesOfStack(state, resumer)) differences.push(...returnProblems(state, resumer, true));
   // An archetype that has finished reads no result.
   for (const name of state.label === 'Done' && state.calls.length === 0 ? [] : state.tasks)
     if (resumer.tasks.named(name) === undefined)
       differences.push(`its task ${name} was under way, but ${main.name} has no such task`);
   return differences;
+}
+
+/** A missing procedure, label or target is a difference already, and explains why its call is not found. */
+function hasNamesOfStack(state: StoredState<Value>, resumer: Resumer): boolean {
+  const { main, procedures } = resumer.routines;
+  return state.calls.every((call, level) => {
+    const routine = procedures.find(({ name }) => name === call.procedure);
+    const caller = state.calls[level - 1];
+    return (
+      routine !== undefined &&
+      hasLabel(caller?.procedure ?? main.name, (caller ?? state).label, resumer.sections) &&
+      lostReferences(routine, call, state, main).length === 0
+    );
+  });
+}
+
+function hasLabel(routine: string, label: string, sections: Resumer['sections']): boolean {
+  return label === 'Done' || sections.some(({ name }) => name === `${routine}.${label}`);
 }
 
 function differencesIn(
@@ -151,11 +212,9 @@ function differencesIn(
   { sections, schemas }: Resumer,
 ): string[] {
   const { name, variables } = routine;
-  const hasLabel =
-    stored.label === 'Done' || sections.some((section) => section.name === `${name}.${stored.label}`);
   const storedNames = Object.keys(stored.variables).filter((variable) => !variable.startsWith(adoptedMark));
   return [
-    ...(hasLabel ? [] : [`it is at the label ${stored.label}, which ${name} lacks`]),
+    ...(hasLabel(name, stored.label, sections) ? [] : [`it is at the label ${stored.label}, which ${name} lacks`]),
     ...storedNames
       .filter((variable) => !variables.includes(variable))
       .map((variable) => `it has the variable ${variable}, which ${name} lacks`),

@@ -16,6 +16,11 @@ export interface StoredCall<Data = Plain> {
   readonly references: Readonly<Record<string, string>>;
   /** The label that has called it, if that was the archetype's last statement. It serves only for messages. */
   readonly from?: string;
+  /**
+   * Identifies the statements that led to it. Earlier versions stored none. With `[]`, `migrate` confirms a return
+   * point that no longer follows the call.
+   */
+  readonly sites?: readonly string[];
 }
 
 export interface StoredState<Data = Plain> {
@@ -49,6 +54,7 @@ export function storedStateOf<Data>(
     ),
     references: objectOf(fieldOf(call, 'references'), (target) => asString(target)),
     ...(isRecord(call) && call.get('from') !== undefined && { from: asString(fieldOf(call, 'from')) }),
+    ...(isRecord(call) && call.get('sites') !== undefined && { sites: stringsIn(fieldOf(call, 'sites')) }),
   });
   return {
     version: asInteger(fieldOf(stored, 'version')),
@@ -57,7 +63,7 @@ export function storedStateOf<Data>(
     label: asString(fieldOf(stored, 'label')),
     variables: objectOf(fieldOf(stored, 'variables'), convert),
     calls: [...asTuple(fieldOf(stored, 'calls'))].map(callOf),
-    tasks: [...asTuple(fieldOf(stored, 'tasks'))].map((name) => asString(name)),
+    tasks: stringsIn(fieldOf(stored, 'tasks')),
   };
 }
 
@@ -65,6 +71,10 @@ export function storedStateOf<Data>(
 export function stampOf(stored: Value): string | undefined {
   const stamp = isRecord(stored) ? stored.get('stamp') : undefined;
   return typeof stamp === 'string' ? stamp : undefined;
+}
+
+function stringsIn(tuple: Value): readonly string[] {
+  return [...asTuple(tuple)].map((each) => asString(each));
 }
 
 function objectOf<Data>(record: Value, convert: (value: Value, name: string) => Data): Record<string, Data> {

@@ -1,0 +1,59 @@
+import type { CallStep, LoweredArchetype } from '../../lower/index.ts';
+import { stepsWithin } from '../definitions.ts';
+import { digestOf } from '../spec-digest.ts';
+
+/** A `call` statement. See `MPCalCallSite` in the runtime. */
+export interface CallSite {
+  readonly section: string;
+  readonly statement: string;
+  readonly returnsTo?: string;
+  readonly references: Readonly<Record<string, string>>;
+  readonly strings: Readonly<Record<string, string>>;
+}
+
+/** The statements of `bodies` that call a procedure, with their labels as written. */
+export function callSitesOf(
+  procedure: LoweredArchetype,
+  bodies: readonly LoweredArchetype[],
+): readonly CallSite[] {
+  const changed = changedIn(procedure);
+  const siteOf = (body: LoweredArchetype, label: string, { span, args, returnTo }: CallStep): CallSite => {
+    const written = (name: string): string =>
+      body.sections.find((section) => section.label === name)?.written ?? name;
+    const references: [string, string][] = [];
+    const strings: [string, string][] = [];
+    procedure.params.forEach((parameter, position) => {
+      const argument = args[position];
+      if (argument?.kind === 'reference') references.push([parameter.name, argument.parameter.name]);
+      else if (argument?.kind === 'variable') references.push([parameter.name, argument.variable.name]);
+      else if (argument?.value.kind === 'string' && !changed.has(parameter))
+        strings.push([parameter.name, argument.value.value]);
+    });
+    return {
+      section: `${body.name}.${written(label)}`,
+      statement: digestOf([span]),
+      ...(returnTo && { returnsTo: returnTo.kind === 'section' ? written(returnTo.label) : 'Done' }),
+      references: Object.fromEntries(references),
+      strings: Object.fromEntries(strings),
+    };
+  };
+  return bodies.flatMap((body) =>
+    body.sections.flatMap(({ label, body: steps }) =>
+      stepsWithin(steps).flatMap((step) =>
+        step.kind === 'call' && step.procedure === procedure.name ? [siteOf(body, label, step)] : [],
+      ),
+    ),
+  );
+}
+
+/** The variables that a procedure assigns, or passes by reference. */
+function changedIn({ sections, params }: LoweredArchetype): ReadonlySet<object> {
+  return new Set<object>(
+    stepsWithin(sections.flatMap(({ body }) => body)).flatMap((step): readonly object[] => {
+      if (step.kind === 'set') return [step.target];
+      // A tail call may lead back here with other arguments.
+      if (step.kind === 'call' && step.returnTo === undefined) return params;
+      return step.kind === 'call' ? step.args.flatMap((each) => ('variable' in each ? each.variable : [])) : [];
+    }),
+  );
+}

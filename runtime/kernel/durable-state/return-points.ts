@@ -1,0 +1,172 @@
+/**
+ * Decides whether the label to which a stored call returns still follows that call.
+ *
+ * A call is stored with its *sites*: the statement that made it, and the tail calls since. Each is a text such as
+ * `AOrder.pay 5d41402a`, with the section and a checksum of the statement. A changed spec finds a statement by its
+ * checksum, so that it may move, or else by its label, so that it may be edited. Earlier releases stored no sites. Then
+ * every statement counts that passes the same references to the same procedure.
+ */
+import { hashInLane } from '../../tla/hash.ts';
+import type { Value } from '../../tla/index.ts';
+import type { MPCalArchetype, MPCalCallSite, MPCalProc } from '../archetype.ts';
+import { shortName } from '../binding.ts';
+import type { StoredCall, StoredState } from './stored-state.ts';
+
+interface Site extends MPCalCallSite {
+  readonly procedure: string;
+}
+
+/** A return point that is wrong, or that may be. */
+export interface ReturnProblem {
+  readonly isCertain: boolean;
+  readonly text: string;
+}
+
+/** By `ref` parameter, its target as it is stored. Undefined for a variable that a tail call has left behind. */
+type Targets = ReadonlyMap<string, string | undefined>;
+
+const tailMark = 'tail';
+const ofModules = new WeakMap<object, ReturnPoints>();
+
+export class ReturnPoints {
+  /** Undefined for a module of an earlier release. */
+  private readonly sites: readonly Site[] | undefined;
+  /** In such a module, this checksum of the whole spec stands for each statement. */
+  private readonly digest: string;
+  private readonly stored = new Map<string, readonly string[]>();
+
+  static of({ procTable, jumpTable, module }: MPCalArchetype): ReturnPoints {
+    let points = ofModules.get(jumpTable);
+    if (points === undefined) {
+      const digest = module.digest ?? String(hashInLane(jumpTable.map(({ name }) => name).join(), 0));
+      ofModules.set(jumpTable, (points = new ReturnPoints(procTable, digest)));
+    }
+    return points;
+  }
+
+  constructor(procedures: readonly Pick<MPCalProc, 'name' | 'callers'>[], digest = '') {
+    this.digest = digest;
+    this.sites = procedures.some(({ callers }) => callers === undefined)
+      ? undefined
+      : procedures.flatMap(({ name, callers = [] }) => callers.map((site) => ({ ...site, procedure: name })));
+  }
+
+  /** The sites to store for a call in a section. A tail call has no `returnsTo`, and adds to the sites of its caller. */
+  sitesOf(
+    section: string,
+    procedure: string,
+    returnsTo: string | undefined,
+    earlier: readonly string[] = [],
+  ): readonly string[] {
+    const key = `${section} ${procedure} ${returnsTo ?? ''}`;
+    let own = this.stored.get(key);
+    if (own === undefined) {
+      const statements = this.sites
+        ?.filter((site) => site.section === section && site.procedure === procedure)
+        .filter((site) => site.returnsTo === returnsTo)
+        .map(({ statement }) => statement) ?? [this.digest];
+      own = statements.map((each) => `${section} ${each}${returnsTo === undefined ? ` ${tailMark}` : ''}`);
+      this.stored.set(key, own);
+    }
+    return earlier.length === 0 ? own : [...new Set([...earlier, ...own])].sort();
+  }
+
+  /**
+   * Judges `state.calls[level]`.
+   * @param resources By `ref` parameter of the archetype. A resource that is bound twice is stored under either name.
+   */
+  problemOf(
+    state: StoredState<Value>,
+    level: number,
+    resources: ReadonlyMap<string, unknown>,
+  ): ReturnProblem | undefined {
+    const call = state.calls[level] as StoredCall<Value>;
+    const { label, procedure: owner = state.archetype } = { ...state, ...state.calls[level - 1] };
+    // Without sites, `migrate` has chosen the label.
+    const problem = (isCertain: boolean, reason: string): ReturnProblem => ({
+      isCertain: isCertain && call.sites?.length !== 0,
+      text: `its call of ${call.procedure} returns to ${label} of ${owner}, but ${reason}`,
+    });
+    const stored = (call.sites ?? []).map((site) => site.split(' '));
+    if (this.sites === undefined)
+      return stored.length > 0 && stored.every(([, statement]) => statement === this.digest)
+        ? undefined
+        : problem(false, 'this module does not list its calls: compile the spec again');
+    let [isUnchanged, isFound] = [stored.length > 0, stored.length > 0];
+    for (const [section = '', statement, mark] of stored) {
+      const [routine, wanted] = mark === tailMark ? [ownerOf(section), undefined] : [owner, label];
+      const all = this.sitesIn(routine);
+      const atLabel = all.filter((site) => shortName(site.section) === shortName(section));
+      const alike = all.filter((site) => site.statement === statement);
+      const same = alike.filter((site) => atLabel.includes(site));
+      const found = [same, alike, atLabel].find(({ length }) => length > 0) ?? [];
+      const others = found.filter(({ returnsTo }) => returnsTo !== wanted);
+      if (found.length > 0 && others.length === found.length) return problem(true, `now ${textOf(others)}`);
+      isUnchanged &&= same.length > 0;
+      isFound &&= same.length > 0 || (found.length > 0 && others.length === 0);
+    }
+    if (isUnchanged) return undefined;
+    const possible = this.possibleSites(state, level, resources);
+    const named = possible.filter((site) => hasStringsOf(call, site, 'every'));
+    const likely = !isFound && named.some((site) => hasStringsOf(call, site, 'some')) ? named : possible;
+    const others = likely.filter(({ returnsTo }) => returnsTo !== label);
+    if (likely.length === 0) return problem(true, `${owner} has no such call with these ref arguments`);
+    if (others.length === likely.length) return problem(true, `now ${textOf(others)}`);
+    if (isFound) return undefined;
+    if (others.length > 0) return problem(false, `it is not known which statement made it, and ${textOf(others)}`);
+    return stored.length > 0 || named.length === 0
+      ? problem(false, 'the statement that made it has changed or is gone')
+      : undefined;
+  }
+
+  private sitesIn(routine: string): readonly Site[] {
+    return (this.sites ?? []).filter(({ section }) => ownerOf(section) === routine);
+  }
+
+  /** The statements of its caller that lead to a call like this one, directly or through tail calls. */
+  private possibleSites(
+    { archetype, calls }: StoredState<Value>,
+    level: number,
+    resources: ReadonlyMap<string, unknown>,
+  ): readonly Site[] {
+    const [caller, call] = [calls[level - 1], calls[level] as StoredCall<Value>];
+    const ofCaller: Targets = new Map(
+      caller ? Object.entries(caller.references) : [...resources.keys()].map((name) => [name, name]),
+    );
+    const behind = (target = ''): unknown => resources.get(target) ?? target;
+    const isStored = ([name, target]: readonly [string, string | undefined]): boolean =>
+      target === undefined || target.includes('&') || behind(target) === behind(call.references[name]);
+    const leads = (site: Site, targetOf: (name: string) => string | undefined, seen: Set<string>): boolean => {
+      const targets: Targets = new Map(
+        Object.entries(site.references ?? {}).map(([name, argument]) => [name, targetOf(argument)]),
+      );
+      if (site.procedure === call.procedure && [...targets].every(isStored)) return true;
+      const key = [site.procedure, ...targets.values()].join();
+      if (seen.has(key)) return false;
+      seen.add(key);
+      return this.sitesIn(site.procedure).some(
+        (next) => next.returnsTo === undefined && leads(next, (name) => targets.get(name), seen),
+      );
+    };
+    return this.sitesIn(caller?.procedure ?? archetype).filter(
+      (site) =>
+        site.returnsTo !== undefined &&
+        leads(site, (name) => ofCaller.get(name) ?? `${level}.${name}`, new Set()),
+    );
+  }
+}
+
+export function ownerOf(section: string): string {
+  return section.slice(0, section.indexOf('.'));
+}
+
+/** Compares the string literals that a statement passes with the parameters of a stored call. */
+function hasStringsOf(call: StoredCall<Value>, site: Site, quantifier: 'some' | 'every'): boolean {
+  const strings = site.procedure === call.procedure ? Object.entries(site.strings ?? {}) : [];
+  return strings[quantifier](([name, text]) => call.variables[name] === text);
+}
+
+function textOf(sites: readonly Site[]): string {
+  const texts = sites.map(({ section, returnsTo = 'return' }) => `${returnsTo} follows the call at ${section}`);
+  return [...new Set(texts)].join(', and ');
+}
