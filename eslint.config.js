@@ -67,6 +67,15 @@ const arrows = {
   ],
   'checker/diagram': ['checker/conformance', 'checker/trace', 'compiler', 'runtime'],
   'checker/compiled-run': ['checker/simulate', 'checker/trace', 'checker/model', 'compiler', 'runtime'],
+  'checker/deployment': [
+    'checker/trace',
+    'checker/liveness',
+    'checker/search',
+    'checker/model',
+    'checker/config',
+    'compiler',
+    'runtime',
+  ],
   'checker/probe': ['checker/trace', 'checker/model', 'compiler', 'runtime'],
   'checker/session': [
     'checker/diagram',

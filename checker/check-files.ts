@@ -9,6 +9,7 @@ import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
 import type { Assumptions } from './config/index.ts';
 import { parseAssumptions } from './config/index.ts';
+import type { DeploymentOptions } from './deployment/index.ts';
 import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
@@ -23,13 +24,15 @@ export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | un
 }
 
 export interface CheckFilesOptions
-  extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'assumptions'> {
+  extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'assumptions' | 'deployment'> {
   /** Path of the .tla file. The modules that it extends must be in the same folder. */
   readonly spec: string;
   /** Path of the TLC configuration file. Default: the one that the command finds. `false` reads none. */
   readonly config?: string | false;
   /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
   readonly assumptions?: string | Assumptions;
+  /** Resumes from every state that the spec in the file `from` can store. `config` is the path of its configuration. */
+  readonly deployment?: DeploymentOptions & { readonly from: string; readonly config?: string };
 }
 
 /**
@@ -39,15 +42,13 @@ export interface CheckFilesOptions
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   checkFileOptions(options);
-  const source = sourceIn(options.spec);
-  const config = options.config === false ? undefined : findConfig(source, options.spec, options.config);
-  const folder = dirname(options.spec);
-  const { assumptions } = options;
+  const { assumptions, deployment } = options;
   const texts: SpecTexts = {
     ...options,
-    source,
-    findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
-    config: config === undefined ? undefined : sourceIn(config),
+    ...filesAt(options.spec, options.config),
+    deployment: deployment
+      ? { ...deployment, ...filesAt(deployment.from, deployment.config ?? options.config) }
+      : undefined,
     assumptions:
       typeof assumptions === 'string'
         ? parseAssumptions(assumptions, sourceIn(assumptions).text)
@@ -67,6 +68,19 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     spill.close();
     await pool?.end();
   }
+}
+
+function filesAt(
+  spec: string,
+  given: CheckFilesOptions['config'],
+): Pick<SpecTexts, 'source' | 'findModule' | 'config'> {
+  const source = sourceIn(spec);
+  const config = given === false ? undefined : findConfig(source, spec, given);
+  return {
+    source,
+    findModule: (name) => readIfThere(join(dirname(spec), `${name}.tla`)),
+    config: config === undefined ? undefined : sourceIn(config),
+  };
 }
 
 function sourceIn(path: string): Source {

@@ -1,5 +1,6 @@
 import { errorAt } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
+import { checkDeployment } from './check-deployment.ts';
 import type { Config } from './config/index.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
@@ -77,7 +78,19 @@ export interface Checked {
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   checkRunOptions('checkModel', prepared, options);
-  const { model } = prepared;
+  const { model, deployment } = prepared;
+  if (deployment !== undefined)
+    return inOwnRun(prepared, options, async (threads) => {
+      let after: Checked | undefined;
+      const check = async (deployed: PreparedModel['model']): Promise<CheckReport> =>
+        (after = await checked(
+          Object.create(prepared, { model: { value: deployed } }) as PreparedModel,
+          options,
+          threads,
+        )).report;
+      const report = await checkDeployment(model, deployment, exploreOptions(prepared, options, 1), check);
+      return { report, graph: after?.graph };
+    });
   if (model instanceof ProfiledModel) return profiled(prepared, model, options);
   return inOwnRun(prepared, options, (threads) => checked(prepared, options, threads));
 }
@@ -117,7 +130,7 @@ async function profiled(
 
 async function checked(prepared: PreparedModel, options: CheckOptions, threads: number): Promise<Checked> {
   const begin = performance.now();
-  const { model, config, recipe } = prepared;
+  const { model, config } = prepared;
   const draws = randomnessErrors(model);
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
@@ -125,24 +138,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced } = await explored(
     model,
     options.reduce === true,
-    {
-      order,
-      maximumDepth: options.maximumDepth,
-      spill: options.spill,
-      workers: threads,
-      recipe,
-      workerSpill: options.workerSpill,
-      pool: options.pool ?? options.crew,
-      keepGraph: options.keepGraph ?? false,
-      signal: options.signal,
-      guard: options.guard,
-      onProgress: options.onProgress,
-      checkpoint: options.checkpoint && {
-        identity: prepared.identity,
-        inputs: prepared.inputs,
-        ...options.checkpoint,
-      },
-    },
+    exploreOptions(prepared, options, threads),
   );
   model.profiler?.enter(Phase.report);
   const limited = qualifyVerdict(model, finding, outcome.statistics, isReduced);
@@ -183,6 +179,27 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     seconds: (performance.now() - begin) / 1000,
   };
   return { report: withRestarts(model, { ...report, explanation: explain(prepared, report) }), graph };
+}
+
+function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {
+  return {
+    order: options.order ?? 'breadth-first',
+    maximumDepth: options.maximumDepth,
+    spill: options.spill,
+    workers: threads,
+    recipe: prepared.recipe,
+    workerSpill: options.workerSpill,
+    pool: options.pool ?? options.crew,
+    keepGraph: options.keepGraph ?? false,
+    signal: options.signal,
+    guard: options.guard,
+    onProgress: options.onProgress,
+    checkpoint: options.checkpoint && {
+      identity: prepared.identity,
+      inputs: prepared.inputs,
+      ...options.checkpoint,
+    },
+  };
 }
 
 /** Explores the model. Throws SpecProblem if a counterexample cannot be rebuilt because steps read TLC registers. */

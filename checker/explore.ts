@@ -133,7 +133,7 @@ function whyOneThread(model: Model, options: ExploreOptions): string | undefined
     : undefined;
 }
 
-function supervisionOf({ ledger }: Model, { signal, guard, onProgress }: ExploreOptions): Supervision {
+export function supervisionOf({ ledger }: Model, { signal, guard, onProgress }: ExploreOptions): Supervision {
   return {
     now: () => performance.now(),
     pause,
@@ -222,7 +222,10 @@ async function searchAlone(
 const graceMilliseconds = 1000;
 
 /** Does the work in slices. Returns undefined if it was stopped. */
-async function supervised<Result>(work: Work<Result>, supervision: Supervision): Promise<Result | undefined> {
+export async function supervised<Result>(
+  work: Work<Result>,
+  supervision: Supervision,
+): Promise<Result | undefined> {
   let step: IteratorResult<void, Result> | undefined;
   const advance = (): boolean => (step = work.next()).done === true;
   let end = Infinity;

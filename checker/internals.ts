@@ -1,4 +1,5 @@
 /** The parts of the checker that the command line and the simulation need, or that were once public. No entry exports this file. */
+export { replayDeployment } from './check-deployment.ts';
 export { startWorkers } from './check-files.ts';
 export { traceExpressions } from './check.ts';
 export { hasOwnConfig, withConstants } from './config/index.ts';

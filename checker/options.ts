@@ -5,6 +5,7 @@ import type { CheckFilesOptions } from './check-files.ts';
 import type { CheckOptions } from './check.ts';
 import { assumptionRules } from './config/assumptions.ts';
 import type { ValidationOptions } from './conformance/index.ts';
+import type { DeploymentOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import type { PreparedModel, SpecTexts } from './prepare.ts';
 import type { SimulateOptions } from './simulate-model.ts';
@@ -26,6 +27,14 @@ export const traceSpecRules: Rules<TraceSpec> = {
   constants: specFileRules.constants,
 };
 
+const version: Rule = { expected: 'a whole number', accepts: Number.isSafeInteger };
+const deploymentRules: Rules<DeploymentOptions> = {
+  version,
+  fromVersion: version,
+  migrate: { ...callback, aliases: ['migration'] },
+  single: texts('ABroker'),
+};
+
 const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
   invariants: texts('TypeOK', 'inv', 'invariantNames'),
   properties: texts('Termination', 'prop', 'propertyNames', 'liveness', 'temporalProperties'),
@@ -37,6 +46,10 @@ const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
   },
   durable: texts('log'),
   assumptions: { ...rule.object('an object, as from parseAssumptions'), fields: assumptionRules },
+  deployment: {
+    ...rule.object('an object with the source of the earlier spec'),
+    fields: { ...deploymentRules, ...traceSpecRules, from: true },
+  },
   bigIntegers: flag,
   optimize: { ...flag, aliases: ['noOptimize'] },
   profile: flag,
@@ -94,6 +107,11 @@ const checkRules: Rules<CheckFilesOptions> = {
     accepts: (value) => value === false || typeof value === 'string',
     aliases: configAliases,
   },
+  deployment: {
+    ...rule.object("an object such as { from: 'old/orders.tla', version, migrate }", 'from', 'deploy'),
+    resembles: (value) => /\.tla$/u.test(String(isFields(value) ? value['from'] : value)),
+    fields: { ...deploymentRules, from: specFileRules.spec, config: specFileRules.config },
+  },
   assumptions: {
     expected: 'the path of a JSON file, or an object',
     accepts: (value) => typeof value === 'string' || isFields(value),
@@ -140,6 +158,7 @@ export const traceRules: Rules<ValidateTraceOptions> = {
 const searchPolicy = {
   ...guarded,
   strays: {
+    migrate: 'Put it into the option deployment.',
     timeLimit: 'Pass signal: AbortSignal.timeout(milliseconds).',
     ...Object.fromEntries(
       ['constraint', 'constraints', 'symmetry', 'specification'].map((name) => [
@@ -184,6 +203,18 @@ export function checkRunOptions(
   else checkOptions<object>(owner, options, { ...walkRules, ...claims }, guarded);
   const given = options as Partial<SpecTexts>;
   const { overrides } = prepared.recipe.spec;
+  if (prepared.deployment !== undefined) {
+    if (owner === 'simulateModel') refuse('only checkModel can check a deployment.');
+    const { reduce, checkpoint, requireCoverage } = options as CheckOptions;
+    for (const [name, value] of Object.entries({
+      reduce,
+      checkpoint,
+      requireCoverage,
+      profile: prepared.model.profiler,
+    }))
+      if (value) refuse(`deployment cannot be combined with ${name}.`);
+  } else if (isFields(given.deployment))
+    refuse('the model was prepared without this deployment. Pass it to prepareModel.');
   for (const name of ['invariants', 'properties', 'constants'] as const)
     if (isNames(given[name]) && given[name].some((one) => overrides[name]?.includes(one) !== true))
       refuse(`the model was prepared without these ${name}. Pass them to prepareModel.`);

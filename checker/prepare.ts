@@ -1,13 +1,15 @@
-import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
-import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/internals.ts';
+import { Source, errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
+import type { Diagnostic, FindModule, PhaseResult } from '../compiler/internals.ts';
 import { guarded } from '../runtime/option-faults.ts';
 import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
 import type { Assumptions, Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
+import { earlierModel } from './deployment/index.ts';
+import type { Deployment, DeploymentOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import { hostSurroundings, identityOf } from './host.ts';
-import { buildModel, optionSpan } from './model/index.ts';
+import { buildModel, durableNames, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import { specTextRules } from './options.ts';
 import type { SpecRecipe } from './parallel/index.ts';
@@ -33,6 +35,13 @@ export interface SpecTexts {
   readonly durable?: readonly string[] | undefined;
   /** The effects of a restart, as log validation takes them. Needs `restarts`. */
   readonly assumptions?: Assumptions | undefined;
+  /**
+   * Resumes from every state that an earlier spec can store. Without a `config`, that takes the one above. `durable` and
+   * `assumptions` then need no `restarts`.
+   */
+  readonly deployment?:
+    | (DeploymentOptions & Pick<SpecTexts, 'source'> & Partial<Pick<SpecTexts, 'findModule' | 'config'>>)
+    | undefined;
   /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
   readonly bigIntegers?: boolean | undefined;
   /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
@@ -61,6 +70,8 @@ export interface PreparedModel {
   readonly surroundings?: Surroundings | undefined;
   /** The files and environment variables that the spec has read. */
   readonly inputs: Inputs;
+  /** `sources` are the files of the earlier spec. */
+  readonly deployment?: (Deployment & { readonly sources: readonly Source[] }) | undefined;
   /** The time that the preparation took. */
   readonly seconds?: number;
 }
@@ -78,7 +89,13 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     texts.config === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(texts.config);
   if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
   const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
-  const overrides = overridesOf(texts);
+  const earlier = prepareEarlier(texts, config);
+  if (earlier.diagnostics.length > 0) return { ...earlier, value: undefined };
+  const deployment = earlier.value;
+  const overrides = overridesOf(
+    texts,
+    deployment && { deployment: 'begins', foreignNames: durableNames(deployment.earlier.spec.layout) },
+  );
   const read = (file: Source): Source => (texts.translation === true ? withoutAlgorithm(file) : file);
   const source = read(texts.source);
   const recorder = new ModuleRecorder((name) => {
@@ -112,6 +129,7 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     model,
     config,
     recipe,
+    deployment,
     surroundings,
     inputs,
     seconds: (performance.now() - begin) / 1000,
@@ -124,23 +142,61 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   return { value, diagnostics: all };
 }
 
-function unusedAssumptions({ restarts, durable = [], assumptions }: SpecTexts): readonly Diagnostic[] {
-  if (restarts !== undefined || (durable.length === 0 && assumptions === undefined)) return [];
+/** The earlier spec of a deployment. Only its errors are reported, since it can no longer be improved. */
+function prepareEarlier(texts: SpecTexts, config: Config): PhaseResult<PreparedModel['deployment']> {
+  const { deployment, durable = [], assumptions = {} } = texts;
+  if (deployment === undefined) return { value: undefined, diagnostics: [] };
+  const parsed = deployment.config ? parseConfig(deployment.config) : { value: config, diagnostics: [] };
+  if (hasErrors(parsed.diagnostics)) return { ...parsed, value: undefined };
+  // A trace finds the file of a step by its name.
+  const apart = (file: Source, other: Source | undefined): Source =>
+    file.name === other?.name && file.text !== other.text
+      ? new Source(`earlier/${file.name}`, file.text)
+      : file;
+  const source = apart(deployment.source, texts.source);
+  const { findModule, found } = new ModuleRecorder((name) => {
+    const file = deployment.findModule?.(name);
+    return file && apart(file, texts.findModule(name));
+  });
+  const foreignNames = [...durable, ...(assumptions.restarts?.durable ?? []), ...(assumptions.inputs ?? [])];
+  const surroundings = texts.surroundings ?? hostSurroundings();
+  const { value: earlier, diagnostics } = earlierModel({
+    ...{ source, findModule, config: parsed.value },
+    overrides: overridesOf(texts, { deployment: 'ends', foreignNames }),
+    context: new EvaluationContext({ surroundings, output: () => undefined }),
+    tuning: texts.optimize === false ? unoptimized : {},
+  });
+  return {
+    value: earlier && { ...deployment, earlier, sources: [source, ...found.values()] },
+    diagnostics: diagnostics
+      .filter(({ severity }) => severity === 'error')
+      .map((each) => ({ ...each, message: `In the earlier spec: ${each.message}` })),
+  };
+}
+
+function unusedAssumptions({
+  deployment,
+  restarts,
+  durable = [],
+  assumptions,
+}: SpecTexts): readonly Diagnostic[] {
+  if ((restarts ?? deployment) !== undefined || (durable.length === 0 && assumptions === undefined))
+    return [];
   const span = optionSpan('restarts', 'undefined');
   const message = '`durable` and `assumptions` describe restarts, but no restart is allowed.';
   return [errorAt('MP110', span, message, { hint: 'Add the option restarts: 1.' })];
 }
 
-function overridesOf(texts: SpecTexts): ModelOverrides {
+function overridesOf(texts: SpecTexts, side?: Partial<ModelOverrides['restarts']>): ModelOverrides {
   const { invariants, properties, constants, bigIntegers, seed } = texts;
-  const { restarts: most, durable = [], assumptions = {} } = texts;
+  const { restarts: most = side && 0, durable = [], assumptions = {} } = texts;
   return {
     invariants: invariants ?? [],
     properties: properties ?? [],
     constants: constants ?? [],
     ...(bigIntegers === true ? { bigIntegers } : {}),
     ...(seed === undefined ? {} : { seed }),
-    ...(most === undefined ? {} : { restarts: { most, durable, assumptions } }),
+    ...(most === undefined ? {} : { restarts: { most, durable, assumptions, ...side } }),
   };
 }
 

@@ -53,7 +53,7 @@ export { ProfiledModel } from './profiled-model.ts';
 export { Phase, during, formulaActivity, newProfileMemory, stepActivity } from './profiler.ts';
 export type { Activity, ProfileMemory, SlowCause, SlowReason } from './profiler.ts';
 export { partsOf } from './plan/names.ts';
-export { optionSpan } from './plan/restart-plan.ts';
+export { durableNames, optionSpan } from './plan/restart-plan.ts';
 export { listenToWarnings } from './plan/warnings.ts';
 export { reductionOf } from './reduction/index.ts';
 export type { Move, Reduction } from './reduction/index.ts';

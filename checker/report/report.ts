@@ -55,6 +55,17 @@ export interface LabelCoverage {
   readonly newStates: number;
 }
 
+export interface DeploymentReport {
+  /** The file of the earlier spec, and the number of its states. */
+  readonly from: string;
+  readonly states: number;
+  /** The distinct stored states of processes that were resumed, and those of them that `migrate` has converted. */
+  readonly stored: number;
+  readonly migrated: number;
+  /** One sentence or two each. */
+  readonly assumptions: readonly string[];
+}
+
 /** The result of a check or a simulation. */
 export interface CheckReport extends Finding {
   readonly spec: string;
@@ -82,6 +93,8 @@ export interface CheckReport extends Finding {
   readonly explanation?: Explanation | undefined;
   /** Present if restarts were allowed. */
   readonly restarts?: RestartReport | undefined;
+  /** Present with the option `deployment`. The counts and `path` then begin after it, but `trace` is whole. */
+  readonly deployment?: DeploymentReport | undefined;
   /** The formulas that were tested. Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas | undefined;
   /** Present with the option `profile`. */
@@ -120,6 +133,8 @@ export interface JsonReport {
   readonly alsoViolated?: readonly string[];
   /** Present if restarts were allowed. */
   readonly restarts?: RestartReport;
+  /** Present with `--from`. */
+  readonly deployment?: DeploymentReport;
   /** Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas;
   /** Present with the option `profile`. */
@@ -140,7 +155,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     generated: report.generated,
     depth: report.depth,
     initial: report.initial,
-    traceLength: path?.states.length ?? null,
+    traceLength: (trace ?? path)?.states.length ?? null,
     seconds: Number(report.seconds.toFixed(3)),
     workers: report.workers,
     ...(report.isReduced === undefined ? {} : { reduced: report.isReduced }),
@@ -156,6 +171,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     ...(falsePart === undefined ? {} : { falsePart }),
     ...(explanation?.alsoViolated && { alsoViolated: explanation.alsoViolated }),
     ...(report.restarts === undefined ? {} : { restarts: report.restarts }),
+    ...(report.deployment && { deployment: report.deployment }),
     ...(report.profile && { profile: report.profile }),
     trace: trace === undefined ? null : traceToJson(trace),
   };

@@ -19,7 +19,8 @@ type Crashes = NonNullable<BuiltModel['crashes']>;
 export function withRestarts(model: BuiltModel, report: CheckReport): CheckReport {
   const { crashes } = model;
   if (crashes === undefined) return report;
-  const { most } = crashes.plan.request;
+  const { most, deployment } = crashes.plan.request;
+  if (most === 0 && deployment !== undefined) return report;
   const labels = new Set(
     crashes.steps.flatMap(({ label, fault }) => (fault?.kind === 'backup' ? [] : label)),
   );
@@ -156,7 +157,7 @@ function namesOf(variables: readonly ModelVariable[]): readonly string[] {
 }
 
 /** No sentence if there are no names. */
-function sentence(names: readonly string[], about: (names: string) => string): readonly string[] {
+export function sentence(names: readonly string[], about: (names: string) => string): readonly string[] {
   return names.length === 0 ? [] : [about(listed(names))];
 }
 

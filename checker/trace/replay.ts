@@ -6,6 +6,7 @@ import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
 import { TraceFormatError } from './recorded.ts';
 import { sameState } from './states.ts';
+import { deploymentLabel } from './trace.ts';
 import type { Path, PathEnd } from './trace.ts';
 
 export type ReplayOutcome =
@@ -59,6 +60,10 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
 function requireRestarts(model: Model, { states, end }: RecordedTrace): void {
   const steps = [...states.map(({ step }) => step), end?.kind === 'failure' ? end.step : undefined];
   const faults = steps.flatMap((step) => (step?.label.startsWith('(') === true ? [step] : []));
+  if (faults.some(({ label }) => label === deploymentLabel))
+    throw new TraceFormatError(
+      'this trace has a deployment. Replay it with --from, and the other options of the check.',
+    );
   const crashes = faults.filter(({ label }) => label !== '(backup)').length;
   if (crashes > (model.mostRestarts ?? 0))
     throw new TraceFormatError(

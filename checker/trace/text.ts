@@ -72,6 +72,7 @@ function stepLine(step: TraceStep, painter: Painter, before: number): string {
 const faultVerbs = { crash: 'crashes', backup: 'takes a backup', restore: 'crashes and restores a backup' };
 
 function faultLine(step: TraceStep, { kind, processes }: TraceFault, painter: Painter): string {
+  if (kind === 'deploy') return painter.bad('the deployment of the new spec');
   const node = processes.length > 1 ? `the node of ${stepName(step)}` : stepName(step);
   return `${node} ${painter.bad(faultVerbs[kind])}`;
 }
@@ -80,13 +81,13 @@ function faultLine(step: TraceStep, { kind, processes }: TraceFault, painter: Pa
 export function faultDetails({ kind, processes, lost }: TraceFault): readonly (readonly [string, string])[] {
   if (kind === 'backup' || processes.length === 0) return [];
   return [
-    ...processes.map(({ label, nextLabel, isDurable, ...process }) => {
+    ...processes.map(({ label, nextLabel, isDurable, isMigrated, ...process }) => {
       const was = label === 'Done' ? 'had finished' : `was at ${label}`;
       const then =
         nextLabel === 'Done' ? 'stays finished' : `${isDurable ? 'resumes' : 'starts again'} at ${nextLabel}`;
-      return [stepName(process), `${was}, and ${then}`] as const;
+      return [stepName(process), `${was}, ${isMigrated === true ? 'is migrated, ' : ''}and ${then}`] as const;
     }),
-    ['lost', lost.length === 0 ? 'nothing' : lost.join(', ')],
+    ...(kind === 'deploy' && lost.length === 0 ? [] : [['lost', lost.join(', ') || 'nothing'] as const]),
   ];
 }
 

@@ -48,9 +48,11 @@ export interface TraceStep {
   readonly isWait?: true;
 }
 
-/** A node crashes and restarts, takes a backup, or crashes and restarts from a backup. */
+export const deploymentLabel = '(deploy)';
+
+/** A node crashes and restarts, takes a backup, or restores one. With `deploy`, all restart with the new spec. */
 export interface TraceFault {
-  readonly kind: Fault['kind'];
+  readonly kind: Fault['kind'] | 'deploy';
   /** The processes of the node. Empty if the step failed. */
   readonly processes: readonly {
     readonly process: string;
@@ -59,6 +61,8 @@ export interface TraceFault {
     readonly label: string;
     readonly nextLabel: string;
     readonly isDurable: boolean;
+    /** Present if `migrate` has converted its state. */
+    readonly isMigrated?: boolean;
   }[];
   /** The variables, or parts of them, that no longer have their value: `pc[1]`, `cache[1].size`. */
   readonly lost: readonly string[];

@@ -28,7 +28,7 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
   const notes = report.notes.filter((note) => !isUnclaimed(note));
   blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
-  blocks.push(...restartLines(report, painter));
+  blocks.push(...deploymentLines(report, painter), ...restartLines(report, painter));
   if (report.checked !== undefined) blocks.push(checkedText(report.checked));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
@@ -65,6 +65,15 @@ function verdictText({ result, message, trace }: CheckReport, scope: string, pai
   const [first = '', ...cause] = isFolded ? told.replace(failed, '$1:\n  ').split('\n') : [inOne];
   const paint = result === 'ok' ? painter.after : result === 'incomplete' ? painter.label : painter.bad;
   return [painter.heading(paint(first)) + scope, ...cause, ...others].join('\n');
+}
+
+function deploymentLines({ deployment }: CheckReport, painter: Painter): readonly string[] {
+  if (deployment === undefined) return [];
+  const { from, states, stored, migrated, assumptions } = deployment;
+  return [
+    `${painter.heading('Deployment:')} from ${counted(states, 'state')} of ${from}; ${counted(stored, 'stored state')} resumed, ${grouped(migrated)} migrated`,
+    ...assumptions.flatMap((sentence) => wrapped('  - ', sentence)),
+  ];
 }
 
 function restartLines({ restarts }: CheckReport, painter: Painter): readonly string[] {

@@ -39,8 +39,8 @@ export function refuseTraceFiles({ itf, quint, traceTla, html }: TraceFiles, ter
 /** Writes the trace of a report, if it has one. Throws InputProblem. */
 export function writeTraceFiles(
   trace: WritableTrace | undefined,
-  { message, explanation, notes }: CheckReport,
-  { recipe }: PreparedModel,
+  { message, explanation, notes, deployment: assumed }: CheckReport,
+  { recipe, deployment }: PreparedModel,
   { itf, quint, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): void {
@@ -52,7 +52,9 @@ export function writeTraceFiles(
   }
   if (html !== undefined) {
     const diagram = diagramOfTrace(trace, explainedVerdict(message, explanation), filesOf(recipe.spec));
-    writePage(html, { ...diagram, notes }, terminal);
+    const files = [...(diagram.sources ?? []), ...(deployment?.sources ?? [])];
+    const sources = [...new Map(files.map(({ name, text }) => [name, { name, text }])).values()];
+    writePage(html, { ...diagram, sources, notes: [...notes, ...(assumed?.assumptions ?? [])] }, terminal);
   }
   if (itf !== undefined) {
     const path = resolve(terminal.workingDirectory, itf);

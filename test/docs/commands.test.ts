@@ -107,6 +107,7 @@ describe('the flags in the manual', async () => {
     'language/plain-tla',
     'testing/recording',
     'checking/restarts',
+    'checking/deployments',
     'testing/step-logs',
     'checking/tlc',
     'hosting/running',

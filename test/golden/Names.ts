@@ -296,6 +296,9 @@ export const procTable: MPCalProcTable = [
     entry: label$delete__function,
     refParams: ['null'],
     valParams: ['await_', 'caller'],
+    callers: [
+      { section: 'ArchetypeInterface.export', statement: 'd043420e', returnsTo: 'async', references: { null: 'net' } },
+    ],
     fieldNames: {
       ['caller']: 'caller$',
       ['returnLabel']: 'returnLabel$',

@@ -247,6 +247,9 @@ export const procTable: MPCalProcTable = [
     entry: label$Transfer_check,
     refParams: ['from', 'to'],
     valParams: ['amount'],
+    callers: [
+      { section: 'Bank.first', statement: '710c6737', returnsTo: 'second', references: { from: 'accounts', to: 'balance' } },
+    ],
     locals: ['left'],
     newFrame: () => new TransferFrame(),
     preAmble: Transfer_preAmble,
@@ -256,6 +259,11 @@ export const procTable: MPCalProcTable = [
     entry: label$Countdown_down,
     refParams: ['counter'],
     valParams: [],
+    callers: [
+      { section: 'Countdown.down', statement: '497db812', references: { counter: 'counter' } },
+      { section: 'Twice.once', statement: '497db812', returnsTo: 'again', references: { counter: 'counter' } },
+      { section: 'Twice.again', statement: '497db812', returnsTo: 'done', references: { counter: 'counter' } },
+    ],
     locals: ['now'],
     newFrame: () => new CountdownFrame(),
     preAmble: Countdown_preAmble,
@@ -265,6 +273,9 @@ export const procTable: MPCalProcTable = [
     entry: label$Twice_once,
     refParams: ['counter'],
     valParams: [],
+    callers: [
+      { section: 'Bank.second', statement: '8a4d7cc5', returnsTo: 'third', references: { counter: 'balance' } },
+    ],
     locals: [],
     newFrame: () => new TwiceFrame(),
     preAmble: () => undefined,

@@ -1,5 +1,4 @@
 /** Gives the spec the data that a program had stored. */
-import { modelLabel, slotOf } from '../../../compiler/internals.ts';
 import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -9,10 +8,10 @@ import {
   exceptPath,
   isFunctionLike,
   isRecord,
-  makeRecordFromObject,
-  makeTupleFrom,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import type { ProcessPlace } from '../../model/internals.ts';
+import { setFrames } from '../../model/machine/frames.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { LogPlace, LoggedAccess } from '../logs/log.ts';
 import { Digest, LogProblem, splitName } from '../logs/log.ts';
@@ -38,32 +37,13 @@ const plainMacros = ['Persistent', 'SharedVariable'];
  * that. Throws LogProblem for a name that the spec lacks.
  */
 export function restoreProcess(state: Value[], stored: StoredState<Value>, owner: Owner): boolean {
-  const { spec, runner, process } = owner;
+  const { spec, process } = owner;
   const { layout, population } = spec;
   // A tail call has left a variable behind, and the spec's stack has no frame for it.
   if (stored.calls.some(({ variables }) => Object.keys(variables).some((name) => name.startsWith('&'))))
     return false;
-  const base = population.places[process]?.base ?? 0;
-  setVariables(state, stored.archetype, Object.entries(stored.variables), owner);
-  const frames: Value[] = [];
-  let { label } = stored;
-  for (const call of stored.calls) {
-    const earlier = [...variablesOf(call.procedure, owner).values()].map(
-      (variable) => [variable.name, state[slotOf(variable, base)] as Value] as const,
-    );
-    frames.unshift(
-      makeRecordFromObject({ procedure: call.procedure, pc: label, ...Object.fromEntries(earlier) }),
-    );
-    const references = Object.entries(call.references).map(
-      ([name, target]) => [name, referenceTo(target, stored, owner)] as const,
-    );
-    setVariables(state, call.procedure, [...Object.entries(call.variables), ...references], owner);
-    label = modelLabel(layout, call.procedure, call.label);
-  }
-  if (label !== 'Done' && runner.sections.stepAt(process, label) === undefined)
-    throw unknown(`the label ${label}`, owner);
-  state[runner.sections.pcSlots[process] as number] = label;
-  if (layout.stack !== undefined) state[slotOf(layout.stack, base)] = makeTupleFrom(frames);
+  const lacking = setFrames(state, layout, population.places[process] as ProcessPlace, stored);
+  if (lacking !== undefined) throw unknown(lacking, owner);
   return restoreTasks(state, stored.tasks, owner);
 }
 
@@ -123,34 +103,6 @@ function restoreTasks(state: Value[], names: readonly string[], owner: Owner): b
     state[slot] = restored(state[slot] as Value, splitName(name)[1], (key) => owner.usesAlone(slot, key));
   }
   return missing.size === 0;
-}
-
-/** A reference as the spec's calls pass it: a name in the archetype, or a variable of a call on the stack. */
-function referenceTo(target: string, { calls }: StoredState<Value>, owner: Owner): Value {
-  const [level = '', name] = target.split('.');
-  if (name === undefined || level === '0') return name ?? level;
-  const procedure = calls[Number(level) - 1]?.procedure ?? '';
-  const variable = variablesOf(procedure, owner).get(name);
-  if (variable === undefined) throw unknown(`the variable ${procedure}.${name}`, owner);
-  const number = owner.spec.layout.procedures.findIndex((each) => each.name === procedure);
-  return makeTupleFrom([variable.index, number, Number(level)]);
-}
-
-/** The parameters and locals of a procedure, by their names in it. */
-function variablesOf(
-  name: string,
-  owner: Owner,
-): ReadonlyMap<string, LoggedSpec['layout']['variables'][number]> {
-  const { procedures, bySymbol } = owner.spec.layout;
-  const procedure = procedures.find((each) => each.name === name);
-  if (procedure === undefined) throw unknown(`a call of ${name}`, owner);
-  const symbols = [...procedure.params, ...procedure.variables.map(({ symbol }) => symbol)];
-  return new Map(
-    symbols.flatMap((symbol) => {
-      const variable = bySymbol.get(symbol);
-      return variable === undefined ? [] : [[symbol.name, variable] as const];
-    }),
-  );
 }
 
 function unknown(what: string, { spec, place }: Owner): LogProblem {

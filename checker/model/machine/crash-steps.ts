@@ -22,7 +22,7 @@ import type { Fault, ModelStep, SlotValues } from '../model.ts';
 import type { RestartPlan } from '../plan/restart-plan.ts';
 import { siteOf } from '../sites.ts';
 import type { CrashHistory } from './crash-history.ts';
-import { hasRestartFor, historyValue } from './crash-history.ts';
+import { hasRestartFor, historyIn, historyValue } from './crash-history.ts';
 import { Evaluator } from './evaluator.ts';
 import { withInterruptedWrites } from './interrupted-steps.ts';
 import type { Machine } from './machine.ts';
@@ -44,10 +44,14 @@ export interface CrashTools extends NodeSpec {
 export class CrashSteps {
   readonly steps: readonly ModelStep[];
   readonly nodes: readonly Node[];
+  /** With a deployment, also the nodes that `mayCrash` leaves out. */
+  readonly allNodes: readonly Node[];
   /** The number of the first of these steps. All others come before it. */
   readonly first: number;
   readonly historySlot: number;
   readonly plan: RestartPlan;
+  /** The restarts of the history that are kept for a coming deployment, so that each node may have unsent writes. */
+  private readonly reserved: number;
   private readonly tools: CrashTools;
   private readonly evaluator: Evaluator;
   private readonly faults: readonly { readonly kind: Fault['kind']; readonly node: Node }[];
@@ -60,11 +64,17 @@ export class CrashSteps {
     this.first = first;
     this.historySlot = layout.historySlot as number;
     this.evaluator = new Evaluator(machine, tools.program);
-    this.nodes = crashingNodes(plan, tools, (index, self = false) => {
+    const evaluate = (index: number, self: Value = false): Value => {
       machine.self = self;
       return this.evaluator.evaluate(index, [], []);
-    });
-    const { most, assumptions } = plan.request;
+    };
+    const { most, assumptions, deployment } = plan.request;
+    this.nodes = crashingNodes(plan, tools, evaluate);
+    this.allNodes =
+      deployment === undefined
+        ? this.nodes
+        : crashingNodes({ ...plan, mayCrash: undefined }, tools, evaluate);
+    this.reserved = deployment === 'ends' ? this.allNodes.length : 0;
     this.faults = (most === 0 ? [] : this.nodes).flatMap((node) => {
       const rollsBack = assumptions.restarts?.rollback === true && hasBackups(node);
       const kinds = rollsBack ? (['crash', 'backup', 'restore'] as const) : (['crash'] as const);
@@ -82,12 +92,16 @@ export class CrashSteps {
     });
   }
 
+  private get stoppingNodes(): readonly Node[] {
+    return this.reserved > 0 ? this.allNodes : this.nodes;
+  }
+
   /** The variables that a node which may crash maps through a macro with the operator `M_Unsent`. */
   get outputs(): readonly ModelVariable[] {
     const { layout, places } = this.tools;
     const isOutput = (macro: string | undefined): boolean =>
       layout.mappingMacros.some(({ name, unsent }) => name === macro && unsent !== undefined);
-    return this.nodes
+    return this.stoppingNodes
       .flatMap(({ processes }) => processes)
       .flatMap((process) => this.plan.uses[places[process]?.declaration ?? 0] ?? [])
       .filter(({ isWrite, macro }) => isWrite && isOutput(macro))
@@ -115,19 +129,45 @@ export class CrashSteps {
    * values. Throws TlaEvaluationError.
    */
   started(initial: SlotValues, declared = initial): SlotValues {
-    const volatile = this.nodes.flatMap((node) => node.volatile);
+    const { most, deployment } = this.plan.request;
+    const volatile = this.allNodes.flatMap((node) => node.volatile);
     return this.withHistory(this.recovered(initial, undefined), {
-      left: this.plan.request.most,
+      // `deployed` needs the rest of the history, which would be dropped without a restart.
+      left: deployment === 'begins' ? 1 : most + this.reserved,
       initial: snapshotOf(declared, volatile),
       backups: [],
-      nodes: makeSet(this.nodes.map(({ ids }) => ids)),
+      nodes: makeSet(this.stoppingNodes.map(({ ids }) => ids)),
       unsent: [],
     });
+  }
+
+  /** The first half of a deployment: the states after all nodes have crashed, and the restarts that are left. */
+  stopped(state: SlotValues): { readonly states: readonly SlotValues[]; readonly left: number } {
+    const { machine, runner } = this.tools;
+    let states = [state];
+    for (const node of this.allNodes)
+      states = states.flatMap((each) => withInterruptedWrites(runner, node, each, each));
+    for (const node of this.allNodes)
+      states = states.flatMap((each) => afterModelledCrashes(machine, each, node.modelled));
+    return {
+      states,
+      left: (historyIn(state[this.historySlot] as Value) as CrashHistory).left - this.reserved,
+    };
+  }
+
+  /** The second half, in the new model: all nodes start. `state` has the history of an initial state. */
+  deployed(state: SlotValues, left: number, resuming: readonly number[]): readonly SlotValues[] {
+    const history = historyIn(state[this.historySlot] as Value) as CrashHistory;
+    const volatile = this.allNodes.flatMap((node) => node.volatile);
+    const processes = this.allNodes.flatMap((node) => node.processes);
+    const reset = withSnapshot(this.withHistory(state, { ...history, left }), volatile, history.initial);
+    return this.restarted({ processes, resuming }, this.recovered(reset, volatile));
   }
 
   /** Throws StepFailure. */
   successorsOf(state: SlotValues, history: CrashHistory, step: number): readonly SlotValues[] {
     const { kind, node } = this.faults[step - this.first] as (typeof this.faults)[number];
+    if (history.left <= this.reserved) return [];
     if (!hasRestartFor(history, node.ids)) return [];
     try {
       if (kind === 'crash') return this.crashed(node, state, history, undefined);
@@ -172,7 +212,10 @@ export class CrashSteps {
   }
 
   /** The states after the processes have started afresh. Initial values may choose, or block. */
-  private restarted({ processes, resuming }: Node, state: SlotValues): readonly SlotValues[] {
+  private restarted(
+    { processes, resuming }: Pick<Node, 'processes' | 'resuming'>,
+    state: SlotValues,
+  ): readonly SlotValues[] {
     const { machine, runner } = this.tools;
     const found: SlotValues[] = [];
     machine.choices.reset();

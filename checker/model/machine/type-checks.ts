@@ -69,6 +69,11 @@ export class TypeChecks {
     }
   }
 
+  /** The types of variables, as a compiled module has them. */
+  get schemas(): Readonly<Record<string, Schema<unknown>>> {
+    return Object.fromEntries([...this.ofVariables.values()].map(({ name, schema }) => [name, schema]));
+  }
+
   /** In each access, `name` is the ref parameter that the code uses. In a procedure, it stands for another. */
   read(name: string, reference: Reference, indices: readonly Value[], site: Site): Value | undefined {
     const all = this.setsOf(name, reference, indices, site);
@@ -185,7 +190,7 @@ function modelValuesIn(values: readonly Value[]): readonly ModelValue[] {
   });
 }
 
-/** STRING, Nat or Int, with the model values that stand for its elements. Models never convert, so the rest is the base's. */
+/** STRING, Nat or Int, with the model values that stand for its elements. The rest is the base's. */
 class WithStandIns<T> extends CheckedType<T> {
   private readonly base: CheckedType<T>;
   private readonly isStandIn: (value: ModelValue) => boolean;

@@ -24,6 +24,10 @@ export interface RestartRequest {
   /** Added to `restarts.durable` of the assumptions. */
   readonly durable: readonly string[];
   readonly assumptions: Assumptions;
+  /** Set if the behaviours end in a deployment, or begin with one. That stops every node, and counts as no restart. */
+  readonly deployment?: 'ends' | 'begins';
+  /** The names that only the other spec of a deployment needs to have. */
+  readonly foreignNames?: readonly string[];
 }
 
 /** A use whose `keys` are an index into the program's expressions. */
@@ -60,7 +64,10 @@ export function planRestarts(
   expressions: Expressions,
   remembers = true,
 ): PhaseResult<RestartPlan | undefined> {
-  const span = optionSpan('--restarts', String(request.most));
+  const isImplied = request.deployment !== undefined && request.most === 0;
+  const span = isImplied
+    ? optionSpan('--from', 'a deployment')
+    : optionSpan('--restarts', String(request.most));
   const refusal = refusalOf(request, layout, span);
   if (refusal !== undefined) return { value: undefined, diagnostics: [refusal] };
   const diagnostics: Diagnostic[] = [];
@@ -70,6 +77,7 @@ export function planRestarts(
   const resolved = (key: string, names: readonly string[], others: ReadonlySet<string>): ModelVariable[] =>
     names.flatMap((name) => {
       if (variables.has(name) || others.has(name)) return variables.get(name) ?? [];
+      if (request.foreignNames?.includes(name) === true) return [];
       const kinds =
         others.size > 0 ? 'global variable, ref parameter or archetype' : 'global variable or ref parameter';
       const hint = suggestion(name, [...others, ...variables.keys()]);
@@ -116,7 +124,15 @@ export function planRestarts(
   return { value: diagnostics.length > 0 ? undefined : plan, diagnostics };
 }
 
-function refusalOf({ most }: RestartRequest, layout: ModelLayout, span: Span): Diagnostic | undefined {
+function refusalOf(
+  { most, deployment, assumptions }: RestartRequest,
+  layout: ModelLayout,
+  span: Span,
+): Diagnostic | undefined {
+  if (deployment !== undefined && assumptions.restarts?.rollback === true)
+    return errorAt('MP110', span, 'A deployment cannot be combined with restarts.rollback.', {
+      hint: 'Check backups on each spec by itself.',
+    });
   if (!Number.isSafeInteger(most) || most < 0)
     return errorAt('MP110', span, 'The number of restarts must be a whole number, 0 or more.');
   if (layout.pc === undefined)
@@ -125,7 +141,7 @@ function refusalOf({ most }: RestartRequest, layout: ModelLayout, span: Span): D
       span,
       'Only instances of archetypes can restart, and this is a plain TLA+ spec.',
       {
-        hint: 'Write the crash as an action of Next, and check without --restarts.',
+        hint: `Write the crash as an action of Next, and check without ${span.source.name}.`,
       },
     );
   if (layout.declarations.every(({ instance }) => instance === undefined))
@@ -133,6 +149,14 @@ function refusalOf({ most }: RestartRequest, layout: ModelLayout, span: Span): D
       hint: 'Write the processes that may crash as archetypes. Ordinary processes model the environment.',
     });
   return undefined;
+}
+
+/** The names that `durable` may have. */
+export function durableNames(layout: ModelLayout): readonly string[] {
+  return [
+    ...variablesByName(layout).keys(),
+    ...layout.declarations.flatMap(({ instance }) => instance?.archetype ?? []),
+  ];
 }
 
 /** Global variables by their own names, and by those of the parameters that they are passed to: `AClient.net`. */

@@ -9,11 +9,13 @@ import { UsageError } from '../../failures.ts';
 import { flag, numberOption, textOption, withExamples, withSwitchOff, workersOption } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { watch } from '../../watch.ts';
+import { checkDeploymentArguments, withDeploymentOptions } from './deployment.ts';
+import type { DeploymentArguments } from './deployment.ts';
 import { runCheck } from './run-check.ts';
 import type { TlcArguments } from './tlc/options.ts';
 import { distributedOf, withTlcOptions } from './tlc/options.ts';
 
-interface CheckArguments extends ModelArguments, TlcArguments {
+interface CheckArguments extends ModelArguments, DeploymentArguments, TlcArguments {
   readonly workers: string;
   readonly 'depth-first': boolean;
   readonly reduce: boolean;
@@ -40,7 +42,7 @@ export const checkCommand: Command<CheckArguments> = {
   options: (yargs: Argv): Argv<CheckArguments> =>
     withExamples(
       withSwitchOff(
-        withTlcOptions(withModelOptions(yargs)),
+        withTlcOptions(withDeploymentOptions(withModelOptions(yargs))),
         'optimize',
         'Use no packed code and no caches, for a slower second opinion',
       )
@@ -116,6 +118,7 @@ export const checkCommand: Command<CheckArguments> = {
 };
 
 async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal): Promise<ExitCode> {
+  checkDeploymentArguments(args);
   if (args.dumpTo !== undefined && args.dump === undefined)
     throw new UsageError('--dump-to needs --dump dot or --dump json');
   if (args.checkpointEvery !== undefined && args.checkpoint === undefined)

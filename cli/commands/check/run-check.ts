@@ -12,6 +12,7 @@ import {
   MemoryGuard,
   spillPlanFor,
   hasSpareProcessors,
+  replayDeployment,
   replayReport,
   startWorkers,
   traceExpressions,
@@ -21,6 +22,8 @@ import type {
   Checked,
   CheckpointPieces,
   PreparedModel,
+  RecordedTrace,
+  ReplayOutcome,
   SpecTexts,
   TimedProgress,
 } from '../../../checker/index.ts';
@@ -37,12 +40,14 @@ import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
+import { deploymentOf } from './deployment.ts';
+import type { DeploymentArguments } from './deployment.ts';
 import { graphToDot, graphToJson, mostDumped } from './graph-dump.ts';
 import type { DistributedRequest } from './tlc/distributed.ts';
 import { checkByTlc } from './tlc/run-tlc.ts';
 import { agreementsWith } from './tlc/trace.ts';
 
-export interface CheckRequest extends ModelRequest {
+export interface CheckRequest extends ModelRequest, Partial<DeploymentArguments> {
   readonly workers: number;
   readonly depthFirst: boolean;
   readonly reduce: boolean;
@@ -70,7 +75,11 @@ async function checkAsAsked(run: ModelRun, request: CheckRequest, terminal: Term
   const { checkpoint, dump } = request;
   if (checkpoint !== undefined) refuseCheckpointFile(pathOf(checkpoint, terminal), checkpoint);
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
-  const texts = textsOf(request, terminal);
+  const restarts = request.restarts ?? (request.from === undefined ? undefined : 0);
+  const texts = {
+    ...textsOf({ ...request, restarts }, terminal),
+    deployment: await deploymentOf(request, terminal),
+  };
   const pool =
     mayUseThreads(request) && !request.reduce && hasSpareProcessors()
       ? startWorkers(texts, request.workers)
@@ -254,19 +263,16 @@ function followTrace(
   file: string,
   terminal: Terminal,
 ): ExitCode {
-  const { model, config } = prepared;
+  const { model, config, deployment } = prepared;
   terminal.noteInput?.(pathOf(file, terminal));
   const text = readText(pathOf(file, terminal));
   try {
     const recorded = readTrace(text);
     const expressions = traceExpressions(model, config, request.traceExpr);
-    const strict = replay(model, recorded);
-    // Earlier versions disambiguated same-named locals in another order, so their traces have the same values under
-    // other names.
-    const [, onValues] = agreementsWith(recorded, model.variables);
-    const renamed = strict.kind === 'notABehaviour' ? replay(model, recorded, onValues) : strict;
-    const outcome = renamed.kind === 'notABehaviour' ? strict : renamed;
-    const report = replayReport(model, recorded, outcome, expressions);
+    const report =
+      deployment === undefined
+        ? replayReport(model, recorded, outcomeOf(prepared, recorded), expressions)
+        : replayDeployment(model, deployment, recorded, expressions);
     if (report.kind === 'reproduced') return run.report(report.report, prepared);
     const { message, checked } = report;
     if (request.json) run.printJson({ result: 'incomplete', reproduced: false, message, checked });
@@ -277,4 +283,13 @@ function followTrace(
       throw new InputProblem(`${file}: ${error.message}`, { cause: error });
     throw error;
   }
+}
+
+function outcomeOf({ model }: PreparedModel, recorded: RecordedTrace): ReplayOutcome {
+  const strict = replay(model, recorded);
+  // Earlier versions disambiguated same-named locals in another order, so their traces have the same values under
+  // other names.
+  const [, onValues] = agreementsWith(recorded, model.variables);
+  const renamed = strict.kind === 'notABehaviour' ? replay(model, recorded, onValues) : strict;
+  return renamed.kind === 'notABehaviour' ? strict : renamed;
 }

@@ -53,7 +53,9 @@ function changedIn({ sections, params }: LoweredArchetype): ReadonlySet<object> 
       if (step.kind === 'set') return [step.target];
       // A tail call may lead back here with other arguments.
       if (step.kind === 'call' && step.returnTo === undefined) return params;
-      return step.kind === 'call' ? step.args.flatMap((each) => ('variable' in each ? each.variable : [])) : [];
+      return step.kind === 'call'
+        ? step.args.flatMap((each) => ('variable' in each ? each.variable : []))
+        : [];
     }),
   );
 }

@@ -504,7 +504,10 @@ class ModuleEmitter {
       ['entry', this.module.labelConstant(names.sectionNames[0] ?? '')],
       ['refParams', paramNames(true)],
       ['valParams', paramNames(false)],
-      ['callers', lines('[', callSitesOf(body, [...this.archetypes, ...this.procedures]).map(callSiteValue), ']')],
+      [
+        'callers',
+        lines('[', callSitesOf(body, [...this.archetypes, ...this.procedures]).map(callSiteValue), ']'),
+      ],
       ...this.frameProperties(names),
     ]);
   }

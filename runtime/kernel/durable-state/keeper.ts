@@ -1,4 +1,10 @@
-import { emptyTuple, makeRecordFromObject, makeTupleFrom, recordMaker, toTlaString } from '../../tla/index.ts';
+import {
+  emptyTuple,
+  makeRecordFromObject,
+  makeTupleFrom,
+  recordMaker,
+  toTlaString,
+} from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../activations.ts';
 import type { Activation, Routine } from '../activations.ts';
@@ -183,10 +189,20 @@ export class StateKeeper {
   }
 
   /** `ReturnPoints.sitesOf` for indices of the jump table. */
-  sitesOf(label: number, entry: number, returnLabel?: number, earlier?: readonly string[]): readonly string[] {
+  sitesOf(
+    label: number,
+    entry: number,
+    returnLabel?: number,
+    earlier?: readonly string[],
+  ): readonly string[] {
     const { sections, returnPoints } = this;
     const returnsTo = returnLabel === undefined ? undefined : this.labelName(returnLabel);
-    return returnPoints.sitesOf(sections[label]?.name ?? '', ownerOf(sections[entry]?.name ?? ''), returnsTo, earlier);
+    return returnPoints.sitesOf(
+      sections[label]?.name ?? '',
+      ownerOf(sections[entry]?.name ?? ''),
+      returnsTo,
+      earlier,
+    );
   }
 
   /** Called after the resources of a section have committed. A section that changed nothing costs no write. */

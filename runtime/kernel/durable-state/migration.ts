@@ -84,7 +84,9 @@ export function fittingState(
     resumer.types !== undefined && isRecord(stored) && stored.get('types') === resumer.types;
   const isOwn = hasSameTypes && differencesOf(state, { ...resumer, schemas: {} }).length === 0;
   const differences = isOwn ? [] : differencesOf(state, resumer);
-  if (differences.length === 0) return { state, isMigrated: false, doubts: returnProblems(state, resumer, false) };
+  const doubtsOf = (fitting: StoredState<Value>): readonly string[] =>
+    returnProblems(fitting, resumer, false);
+  if (differences.length === 0) return { state, isMigrated: false, doubts: doubtsOf(state) };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';
   if (resumer.isInstance && state.version > resumer.version)
@@ -113,7 +115,7 @@ export function fittingState(
   }
   migrated = withSitesOf(state, migrated, resumer);
   const remaining = differencesOf(migrated, resumer);
-  if (remaining.length === 0) return { state: migrated, isMigrated: true, doubts: returnProblems(migrated, resumer, false) };
+  if (remaining.length === 0) return { state: migrated, isMigrated: true, doubts: doubtsOf(migrated) };
   throw new StoredStateError(
     `${name} cannot resume from the state that migrate returned:`,
     remaining,
@@ -133,7 +135,11 @@ function withSitesOf(
     const sites = given.sites ?? before.calls[level]?.sites;
     const call = { ...given, ...(sites && { sites }) };
     if (returnPoint(before, level) === returnPoint(after, level)) return call;
-    const problem = returnPoints.problemOf({ ...after, calls: after.calls.with(level, call) }, level, resources);
+    const problem = returnPoints.problemOf(
+      { ...after, calls: after.calls.with(level, call) },
+      level,
+      resources,
+    );
     return problem === undefined ? call : { ...call, sites: [] };
   });
   return { ...after, calls };
@@ -190,13 +196,26 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
 /** A missing procedure, label or target is a difference already, and explains why its call is not found. */
 function hasNamesOfStack(state: StoredState<Value>, resumer: Resumer): boolean {
   const { main, procedures } = resumer.routines;
+  const routines = [
+    main,
+    ...state.calls.map((call) => procedures.find(({ name }) => name === call.procedure)),
+  ];
+  const isDeclared = (target: string): boolean => {
+    const [level, name] = target.split('.');
+    return (
+      name === undefined ||
+      name.startsWith(adoptedMark) ||
+      routines[Number(level)]?.variables.includes(name) === true
+    );
+  };
   return state.calls.every((call, level) => {
-    const routine = procedures.find(({ name }) => name === call.procedure);
+    const routine = routines[level + 1];
     const caller = state.calls[level - 1];
     return (
       routine !== undefined &&
       hasLabel(caller?.procedure ?? main.name, (caller ?? state).label, resumer.sections) &&
-      lostReferences(routine, call, state, main).length === 0
+      lostReferences(routine, call, state, main).length === 0 &&
+      routine.references.every((name) => isDeclared(call.references[name] as string))
     );
   });
 }
@@ -214,7 +233,9 @@ function differencesIn(
   const { name, variables } = routine;
   const storedNames = Object.keys(stored.variables).filter((variable) => !variable.startsWith(adoptedMark));
   return [
-    ...(hasLabel(name, stored.label, sections) ? [] : [`it is at the label ${stored.label}, which ${name} lacks`]),
+    ...(hasLabel(name, stored.label, sections)
+      ? []
+      : [`it is at the label ${stored.label}, which ${name} lacks`]),
     ...storedNames
       .filter((variable) => !variables.includes(variable))
       .map((variable) => `it has the variable ${variable}, which ${name} lacks`),

@@ -106,14 +106,20 @@ export class ReturnPoints {
       isFound &&= same.length > 0 || (found.length > 0 && others.length === 0);
     }
     if (isUnchanged) return undefined;
-    const possible = this.possibleSites(state, level, resources);
-    const named = possible.filter((site) => hasStringsOf(call, site, 'every'));
-    const likely = !isFound && named.some((site) => hasStringsOf(call, site, 'some')) ? named : possible;
+    const passing = (test: (agreements: readonly boolean[]) => boolean): readonly Site[] =>
+      this.possibleSites(state, level, resources, ({ strings = {} }) =>
+        test(Object.entries(strings).map(([name, text]) => call.variables[name] === text)),
+      );
+    // A literal may have been edited, so literals exclude statements only if one has those of the call.
+    const named = passing((all) => all.every(Boolean));
+    const isNamed = !isFound && passing((all) => all.length > 0 && all.every(Boolean)).length > 0;
+    const likely = isNamed ? named : passing(() => true);
     const others = likely.filter(({ returnsTo }) => returnsTo !== label);
     if (likely.length === 0) return problem(true, `${owner} has no such call with these ref arguments`);
     if (others.length === likely.length) return problem(true, `now ${textOf(others)}`);
     if (isFound) return undefined;
-    if (others.length > 0) return problem(false, `it is not known which statement made it, and ${textOf(others)}`);
+    if (others.length > 0)
+      return problem(false, `it is not known which statement made it, and ${textOf(others)}`);
     return stored.length > 0 || named.length === 0
       ? problem(false, 'the statement that made it has changed or is gone')
       : undefined;
@@ -128,6 +134,7 @@ export class ReturnPoints {
     { archetype, calls }: StoredState<Value>,
     level: number,
     resources: ReadonlyMap<string, unknown>,
+    mayBeLast: (site: Site) => boolean,
   ): readonly Site[] {
     const [caller, call] = [calls[level - 1], calls[level] as StoredCall<Value>];
     const ofCaller: Targets = new Map(
@@ -136,11 +143,15 @@ export class ReturnPoints {
     const behind = (target = ''): unknown => resources.get(target) ?? target;
     const isStored = ([name, target]: readonly [string, string | undefined]): boolean =>
       target === undefined || target.includes('&') || behind(target) === behind(call.references[name]);
-    const leads = (site: Site, targetOf: (name: string) => string | undefined, seen: Set<string>): boolean => {
+    const leads = (
+      site: Site,
+      targetOf: (name: string) => string | undefined,
+      seen: Set<string>,
+    ): boolean => {
       const targets: Targets = new Map(
         Object.entries(site.references ?? {}).map(([name, argument]) => [name, targetOf(argument)]),
       );
-      if (site.procedure === call.procedure && [...targets].every(isStored)) return true;
+      if (site.procedure === call.procedure && [...targets].every(isStored) && mayBeLast(site)) return true;
       const key = [site.procedure, ...targets.values()].join();
       if (seen.has(key)) return false;
       seen.add(key);
@@ -160,13 +171,9 @@ export function ownerOf(section: string): string {
   return section.slice(0, section.indexOf('.'));
 }
 
-/** Compares the string literals that a statement passes with the parameters of a stored call. */
-function hasStringsOf(call: StoredCall<Value>, site: Site, quantifier: 'some' | 'every'): boolean {
-  const strings = site.procedure === call.procedure ? Object.entries(site.strings ?? {}) : [];
-  return strings[quantifier](([name, text]) => call.variables[name] === text);
-}
-
 function textOf(sites: readonly Site[]): string {
-  const texts = sites.map(({ section, returnsTo = 'return' }) => `${returnsTo} follows the call at ${section}`);
+  const texts = sites.map(
+    ({ section, returnsTo = 'return' }) => `${returnsTo} follows the call at ${section}`,
+  );
   return [...new Set(texts)].join(', and ');
 }

@@ -13,6 +13,7 @@ import { raftkvsCallMutants } from './raftkvs-calls.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
 import { raftkvsEtcdMutants } from './raftkvs-etcd.ts';
 import { raftkvsServerMutants } from './raftkvs-servers.ts';
+import { redeploymentMutants } from './redeployment.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
 import { simulationMutants } from './simulation.ts';
@@ -35,6 +36,7 @@ const areas = {
   'raftkvs-clients': raftkvsClientMutants,
   'raftkvs-etcd': raftkvsEtcdMutants,
   'raftkvs-servers': raftkvsServerMutants,
+  redeployment: redeploymentMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,
   simulation: simulationMutants,

@@ -1,0 +1,196 @@
+/** Carries the variables outside the frames of processes from the earlier model to the new one. */
+import { slotOf } from '../../compiler/internals.ts';
+import type { ModelVariable } from '../../compiler/internals.ts';
+import {
+  TlaRecord,
+  domain,
+  elements,
+  isFunctionLike,
+  makeFunctionFromEntries,
+  makeRecordFromObject,
+  sameValue,
+} from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import type { ExecutableModel } from '../model/executable-model.ts';
+import { partIn, setPart } from '../model/internals.ts';
+import type { SlotValues } from '../model/internals.ts';
+import { isOfResources } from '../model/machine/references.ts';
+import { DeploymentProblem, fieldsOf } from './processes.ts';
+import type { Binding, Process } from './processes.ts';
+
+/** One of the two models. */
+export interface Side {
+  readonly model: ExecutableModel;
+  readonly processes: readonly Process[];
+  readonly initial: readonly SlotValues[];
+}
+
+/** The fields in which built-in macros keep the arguments of `NewTask` and the like. These come from the new spec. */
+const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
+  Object.entries({
+    ...{ TcpMailbox: ['capacity'], RelaxedMailbox: ['capacity'], MailboxLength: ['capacity'] },
+    ...{
+      Channel: ['capacity', 'default'],
+      IntervalChannel: ['capacity', 'default'],
+      InputChannel: ['inputs'],
+    },
+    ...{ Endpoint: ['requests'], Task: ['results', 'key'], Clock: ['end'] },
+    ...{ PersistentLog: ['commands'], Nested: ['values'] },
+  }),
+);
+
+export class Environment {
+  /** Pairs of an earlier variable and a new one. */
+  private readonly links: (readonly [from: Binding, to: Binding])[] = [];
+  private readonly earlier: Side;
+  private readonly later: Side;
+  private readonly starts = new Map<SlotValues, readonly SlotValues[]>();
+
+  /** `pairs` are the processes that both models have. Throws DeploymentProblem. */
+  constructor(earlier: Side, later: Side, pairs: readonly (readonly [Process, Process])[]) {
+    this.earlier = earlier;
+    this.later = later;
+    const named = (among: readonly Binding[], { name }: Binding): Binding | undefined =>
+      among.find((each) => each.name === name);
+    const globals = globalsOf(earlier);
+    for (const to of globalsOf(later)) this.link(named(globals, to), to);
+    for (const [{ bindings: old }, { bindings }] of pairs)
+      bindings.forEach((to, position) => {
+        const from = old[position];
+        const isRenamed = from !== undefined && from.macro === to.macro && !named(bindings, from);
+        this.link(named(old, to) ?? (isRenamed ? from : undefined), to);
+      });
+  }
+
+  private link(from: Binding | undefined, to: Binding): void {
+    if (from === undefined || this.links.some(([a, b]) => a.slot === from.slot || b.slot === to.slot)) return;
+    const isAlike =
+      from.macro === to.macro ||
+      this.settingsOf(from, this.earlier)?.join() === this.settingsOf(to, this.later)?.join();
+    if (isAlike) this.links.push([from, to]);
+  }
+
+  private settingsOf({ macro }: Binding, { model }: Side): readonly string[] | undefined {
+    const { span } = model.parts.layout.mappingMacros.find(({ name }) => name === macro) ?? {};
+    return isOfResources(span) ? settings.get(macro) : undefined;
+  }
+
+  /** The names of the variables of the new model, by their fate. */
+  get names(): Readonly<Record<'kept' | 'reset' | 'added' | 'redefined', readonly string[]>> {
+    const { earlier, later, links } = this;
+    const isVolatile = (side: Side, { slot }: Binding): boolean =>
+      side.processes.some(({ node }) => node?.volatile.some((part) => part.slot === slot));
+    const kept = links.filter(([from, to]) => !isVolatile(earlier, from) && !isVolatile(later, to));
+    const namesOf = (some: typeof links): readonly string[] =>
+      some.map(([{ variable: from }, { variable: to }]) =>
+        from.name === to.name ? to.name : `${to.name} (from ${from.name})`,
+      );
+    const isRedefined = ([from, to]: (typeof links)[number]): boolean =>
+      this.settingsOf(to, later) === undefined &&
+      to.macro !== 'Immutable' &&
+      !later.initial.every((fresh) => occurs(fresh[to.slot], earlier, from));
+    return {
+      kept: namesOf(kept),
+      reset: namesOf(links.filter((link) => !kept.includes(link))),
+      redefined: namesOf(kept.filter(isRedefined)),
+      added: [...globalsOf(later), ...later.processes.flatMap(({ bindings }) => bindings)]
+        .filter(({ slot }) => links.every(([, to]) => to.slot !== slot))
+        .map(({ variable }) => variable.name),
+    };
+  }
+
+  /** The new initial states that can follow a behaviour from `first`. A choice that both specs offer is not made twice. */
+  startsAfter(first: SlotValues): readonly SlotValues[] {
+    const { earlier, later, starts } = this;
+    if (!starts.has(first)) {
+      const common = this.links.filter(([from, to]) => occurs(first[from.slot], later, to));
+      const agreeing = later.initial.filter((fresh) =>
+        common.every(
+          ([from, { slot }]) =>
+            sameValue(first[from.slot] as Value, fresh[slot] as Value) || !occurs(fresh[slot], earlier, from),
+        ),
+      );
+      starts.set(first, agreeing.length > 0 ? agreeing : later.initial);
+    }
+    return starts.get(first) as readonly SlotValues[];
+  }
+
+  /** The new initial state `fresh` with the variables of `state`, whose behaviour began in `first`. */
+  carried(state: SlotValues, first: SlotValues, fresh: SlotValues): Value[] {
+    const next = fresh.slice();
+    for (const [{ slot }, to] of this.links)
+      next[to.slot] = this.merged(
+        to,
+        to.arity,
+        state[slot] as Value,
+        first[slot] as Value,
+        fresh[to.slot] as Value,
+      );
+    return next;
+  }
+
+  /** The parts that the earlier program had only in memory are lost, even if the new one stores them. */
+  forget(next: Value[], fresh: SlotValues): void {
+    for (const { slot, index } of this.earlier.model.crashes?.allNodes.flatMap(({ volatile }) => volatile) ??
+      []) {
+      const [, to] = this.links.find(([from]) => from.slot === slot) ?? [];
+      if (to !== undefined) setPart(next, { slot: to.slot, index }, partIn(fresh, { slot: to.slot, index }));
+    }
+  }
+
+  private merged(to: Binding, arity: number, value: Value, first: Value, fresh: Value): Value {
+    if (sameValue(first, fresh)) return value;
+    if (to.macro === 'Immutable') return fresh;
+    if (arity > 0 && isFunctionLike(value) && isFunctionLike(first) && isFunctionLike(fresh))
+      return makeFunctionFromEntries(
+        elements(domain(fresh)).map((key) => {
+          const [old, now] = [value.get(key), fresh.get(key) as Value];
+          return [key, old === undefined ? now : this.merged(to, arity - 1, old, first.get(key) ?? now, now)];
+        }),
+      );
+    const names = this.settingsOf(to, this.later);
+    if (names === undefined) return value;
+    const [old, before, now] = [value, first, fresh].map((each) =>
+      each instanceof TlaRecord ? fieldsOf(each) : {},
+    ) as [Fields, Fields, Fields];
+    if ('effects' in before !== 'effects' in now)
+      throw new DeploymentProblem(
+        (
+          this.later.processes.find(({ bindings }) =>
+            bindings.some(({ slot }) => slot === to.slot),
+          ) as Process
+        ).declaration.span,
+        `Only one of the two specs records the effects of the task ${to.name}.`,
+        'Create it alike in both. That changes the model, and not the program.',
+      );
+    const fields = Object.fromEntries([
+      ...Object.entries(old).filter(([name]) => !names.includes(name)),
+      ...Object.entries(now).filter(([name]) => names.includes(name)),
+    ]);
+    // The calls and the time that are used up stay so.
+    if ('left' in old)
+      fields['left'] = Math.max(0, Number(now['left']) - Number(before['left']) + Number(old['left']));
+    if ('end' in old) fields['end'] = Math.max(Number(now['end']), Number(old['now']));
+    return makeRecordFromObject(fields);
+  }
+}
+
+type Fields = Record<string, Value>;
+
+/** True if the variable has the value in an initial state. */
+function occurs(value: Value | undefined, { initial }: Side, { slot }: Binding): boolean {
+  return initial.some((state) => sameValue(state[slot] as Value, value as Value));
+}
+
+function globalsOf({ model, processes }: Side): readonly Binding[] {
+  const { globals, bySymbol, variables } = model.parts.layout;
+  const bindings = processes.flatMap((process) => process.bindings);
+  return [
+    ...globals.map(({ symbol }) => bySymbol.get(symbol) as ModelVariable),
+    ...variables.filter(({ isBeside }) => isBeside),
+  ].map((variable) => {
+    const own = bindings.filter((binding) => binding.variable === variable);
+    const { arity = 0, macro } = own.find((binding) => binding.macro !== undefined) ?? own[0] ?? {};
+    return { name: variable.name, variable, slot: slotOf(variable, 0), arity, macro };
+  });
+}

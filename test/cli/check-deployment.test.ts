@@ -1,0 +1,246 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { check, renderTrace } from '../../checker/index.ts';
+import type { CheckFilesOptions, CheckReport, JsonReport, Trace } from '../../checker/index.ts';
+import type { StoredState } from '../../runtime/index.ts';
+import { itInBulk } from '../bulk.ts';
+import { runIn, temporaryFolder } from './harness.ts';
+import { violations } from './json-schema.ts';
+import type { Schema } from './json-schema.ts';
+
+const schema = JSON.parse(
+  readFileSync(new URL('../../docs/check-report.schema.json', import.meta.url), 'utf8'),
+) as Schema;
+
+/** A folder with old/s.tla, and with s.tla, which has the edits. */
+function folderWith(algorithm: string, ...edits: (readonly [string, string])[]): string {
+  const folder = temporaryFolder();
+  const text = `---- MODULE s ----\nEXTENDS Resources\n(* --mpcal s {\n${algorithm}\n} *)\n====\n`;
+  mkdirSync(join(folder, 'old'));
+  writeFileSync(join(folder, 'old/s.tla'), text);
+  writeFileSync(
+    join(folder, 's.tla'),
+    edits.reduce((each, edit) => each.replaceAll(...edit), text),
+  );
+  return folder;
+}
+
+function checkIn(
+  folder: string,
+  options: Partial<CheckFilesOptions> = {},
+  deployment: Partial<CheckFilesOptions['deployment']> = {},
+): Promise<CheckReport> {
+  const from = join(folder, 'old/s.tla');
+  return check({
+    spec: join(folder, 's.tla'),
+    durable: ['A'],
+    ...options,
+    deployment: { from, ...deployment },
+  });
+}
+
+const labelsOf = ({ trace }: CheckReport): string =>
+  (trace?.states ?? []).flatMap(({ step }) => step?.label ?? []).join(' ');
+const one = 'fair process (P = 1) == instance A();';
+const steps = `archetype A() variables n = 0; { a: n := 1; b: n := n + 1; c: await n = 2; } ${one}`;
+const doubled = [
+  ['n := 1', 'n := 2'],
+  ['n + 1', 'n + 2'],
+  ['n = 2', 'n = 4'],
+] as const;
+const task = `archetype A(ref work) variables r = Ok(1); { a: work := 1; b: r := work; }
+  fair process (P \\in {1}) == instance A(NewTaskWithEffects({Ok(1)})) mapping @1 via Task;`;
+const from = ['check', 's.tla', '--from', 'old/s.tla', '--durable', 'A'];
+
+describe('the check of a deployment', () => {
+  it('finds a deadlock that neither spec has, unless migrate converts the state', async () => {
+    const folder = folderWith(steps, ...doubled);
+    const report = await checkIn(folder);
+    expect([report.result, labelsOf(report)]).toEqual(['deadlock', 'a b (deploy)']);
+    expect(renderTrace(report.trace as Trace)).toMatch(
+      /earlier\/s.tla[^]*State 4: the deployment of the new spec\n.*was at c, and resumes at c/,
+    );
+    const migrate = (stored: StoredState): StoredState => ({
+      ...stored,
+      variables: { n: 2 * Number(stored.variables['n']) },
+    });
+    expect(await checkIn(folder, {}, { version: 2, migrate })).toMatchObject({
+      result: 'ok',
+      deployment: { states: 4, migrated: 4 },
+    });
+    expect((await checkIn(folder, {}, { migrate })).notes.join()).toContain('migrate never ran');
+    expect((await checkIn(folder, {}, { fromVersion: 2, migrate })).message).toContain(
+      'Run the newer program',
+    );
+  });
+
+  it('judges a temporal property on the whole behaviour', async () => {
+    const owed = { deadlock: false, properties: ['pc[1] = "a" ~> pc[1] = "Done"'] };
+    expect(await checkIn(folderWith(steps, ...doubled), owed)).toMatchObject({
+      result: 'property',
+      isLiveness: true,
+    });
+    expect(
+      (await checkIn(folderWith(steps), { properties: ['<>(n = 1)', 'n = 0', ...owed.properties] })).result,
+    ).toBe('ok');
+  });
+
+  it('interrupts tasks, and takes their results from the new spec', async () => {
+    expect(labelsOf(await checkIn(folderWith(task), { invariants: ['r[1].ok'] }))).toBe('a (deploy) b');
+    const wider = folderWith(task, ['{Ok(1)}', '{Ok(1), Ok(2)}']);
+    expect(labelsOf(await checkIn(wider, { invariants: ['r[1] # Ok(2)'] }))).toBe('(deploy) a b');
+  });
+
+  it('loses the unsent outputs of every node', async () => {
+    const folder = folderWith(`archetype A(ref out) { a: out := self; } variables seen = <<>>;
+      process (P \\in 1..2) == instance A(ref seen) mapping seen via OutputChannel;`);
+    const invariants = ['pc = <<"Done", "Done">> => seen # <<>>'];
+    expect(
+      labelsOf(await checkIn(folder, { invariants, assumptions: { restarts: { mayCrash: '{1}' } } })),
+    ).toBe('a a (deploy)');
+  });
+
+  it('knows which statement has made a call', async () => {
+    const folder = folderWith(
+      `procedure Q(k) { q: return; } archetype A() { s: either { x: call Q(1); } or { y: call Q(2); }; z: skip; } ${one}`,
+      ['Q(2);', 'Q(2); w: skip;'],
+    );
+    const report = await checkIn(folder);
+    expect([report.result, labelsOf(report)]).toEqual(['error', 's y']);
+    expect(report.message).toContain('returns to z of A, but now w follows the call at A.y');
+  });
+
+  it('is incomplete if the earlier spec was not explored in full', async () => {
+    const mended = folderWith(steps.replace('await n = 2', 'assert n = 3'), ['n = 3', 'n = 2']);
+    expect(await checkIn(mended)).toMatchObject({
+      result: 'incomplete',
+      message: expect.stringContaining('Its step c fails'),
+    });
+  });
+
+  it('takes value parameters from the store, except for a single archetype', async () => {
+    const folder = folderWith('archetype A(k) { a: skip; b: skip; } process (P = 1) == instance A(5);', [
+      'A(5)',
+      'A(6)',
+    ]);
+    expect((await checkIn(folder, { invariants: ['k = 5'] })).result).toBe('ok');
+    expect((await checkIn(folder, { invariants: ['k = 6'] }, { single: ['A'] })).result).toBe('ok');
+  });
+
+  itInBulk('lets migrate rename or drop a task', async () => {
+    const folder = folderWith(task, ['work', 'job']);
+    const invariants = ['pc[1] # "a" => Len(Effects(job[1])) = 1'];
+    expect((await checkIn(folder)).message).toContain('its task work was under way');
+    for (const [tasks, result] of [
+      [['job'], 'ok'],
+      [[], 'deadlock'],
+    ] as const)
+      expect(
+        (await checkIn(folder, { invariants }, { migrate: (stored) => ({ ...stored, tasks }) })).result,
+      ).toBe(result);
+  });
+
+  itInBulk('resumes an unchanged spec in just its own states', async () => {
+    const folder = folderWith(`
+      procedure Sum(k, ref total) variables part = 0; {
+        a: if (k > 0) { call Sum(k - 1, ref part); }; b: call Add(ref total, part + k); return; }
+      procedure Add(ref to, k) { a: to := to + k; return; }
+      archetype A(ref go, ref mode) variables n = 0; { a: await go; call Sum(mode, ref n); b: assert n = mode; }
+      variables open = FALSE, size \\in {0, 1};
+      process (P = 1) == instance A(ref open, ref size);
+      process (E = 2) variables e = 0; { e1: e := 1; e2: open := TRUE; }`);
+    const { distinct } = await check({ spec: join(folder, 's.tla') });
+    expect(await checkIn(folder)).toMatchObject({ result: 'ok', distinct, initial: distinct });
+  });
+
+  itInBulk('counts the restarts before and after it together, with any number of workers', async () => {
+    const folder = folderWith(
+      `archetype A(ref disk) { a: disk := disk + 1; } variables d = 0; process (P = 1) == instance A(ref d);`,
+    );
+    for (const workers of [1, 2]) {
+      const within = (most: number): Promise<CheckReport> =>
+        checkIn(folder, { durable: ['d'], restarts: 1, workers, invariants: [`d <= ${most}`] });
+      expect(await within(3)).toMatchObject({ result: 'ok', workers });
+      expect(labelsOf(await within(2))).toBe('a (crash) a (deploy) a');
+    }
+  });
+
+  itInBulk('takes new constants and processes, and passes model values through migrate', async () => {
+    const folder = folderWith(
+      `\\* @values A.who: STRING
+      archetype A(ref work[_]) variables who = self; { a: work[self] := 1; b: with (r = work[self]) { assert who = self; } }
+      variables tasks = [id \\in Ids |-> NewTask({Ok(1)})];
+      process (P \\in Ids) == instance A(ref tasks[_]) mapping tasks[_] via Task;`,
+      ['Resources', 'Resources\nCONSTANTS Ids, N\nAlike == Permutations(Ids)'],
+    );
+    const [old, config] = [join(folder, 'old/s.tla'), join(folder, 'two.cfg')];
+    writeFileSync(old, readFileSync(old, 'utf8').replace('Resources', 'Resources\nCONSTANT Ids'));
+    writeFileSync(config, 'CONSTANT Ids = {x, y}');
+    writeFileSync(join(folder, 's.cfg'), 'CONSTANT Ids = {x, y, z}\nSYMMETRY Alike');
+    const report = await checkIn(
+      folder,
+      { constants: ['N = 1'] },
+      { config, version: 2, migrate: (stored) => stored },
+    );
+    expect(report.message).toBe('Nothing wrong was found across the deployment');
+    expect(report.deployment?.assumptions).toContain('New, and in their initial state: P(z).');
+  });
+});
+
+describe('check --from', () => {
+  itInBulk('writes traces that it can replay', async () => {
+    const folder = folderWith(
+      steps,
+      ['n = 0;', 'n = 0, m = 0;'],
+      ['await n = 2;', 'while (m > 0) { m := 3 - m; }'],
+    );
+    for (const m of [0, 1])
+      writeFileSync(
+        join(folder, `m${m}.mjs`),
+        `export const migrate = (s) => ({ ...s, variables: { ...s.variables, m: ${m} } });`,
+      );
+    for (const [module, code] of [
+      [[], 75],
+      [['--module', 'm1.mjs'], 13],
+    ] as const) {
+      const args = [...from, '--prop', 'Termination'];
+      const found = await runIn(
+        folder,
+        ...args,
+        ...module,
+        '--json',
+        '--itf',
+        't.itf',
+        '--html',
+        't.html',
+        '--trace-tla',
+        'T.tla',
+      );
+      expect([found.code, (JSON.parse(found.out) as JsonReport).deployment?.from]).toEqual([
+        code,
+        'old/s.tla',
+      ]);
+      expect(violations(schema, JSON.parse(found.out))).toEqual([]);
+      writeFileSync(join(folder, 't.json'), found.out);
+      expect((await runIn(folder, 'check', 'T.tla')).code).toBe(0);
+      for (const file of ['t.json', 't.itf']) {
+        expect((await runIn(folder, ...args, ...module, '--replay', file)).code).toBe(code);
+        expect((await runIn(folder, ...args, '--module', 'm0.mjs', '--replay', file)).code).toBe(0);
+      }
+      expect((await runIn(folder, 'check', 's.tla', '--replay', 't.json')).error).toContain(
+        'Replay it with --from',
+      );
+    }
+  });
+
+  it.each([
+    [[...from, '--reduce'], '--from cannot be combined with --reduce'],
+    [['check', 's.tla', '--module', 'm.ts'], '--module needs --from'],
+    [from.slice(0, -2), 'as in --durable A'],
+    [[...from, '--durable', 'B'], 'or archetype B'],
+    [[...from, '--single', 'B'], 'B is not a durable archetype'],
+  ])('refuses %j', async (args, message) => {
+    expect((await runIn(folderWith(steps), ...args)).error).toContain(message);
+  });
+});
