@@ -136,11 +136,11 @@ function resumerOf(
     };
     const iface = { ...scope, self: boundValue(archetype, 'self', fieldOf(value, 'self'), selfType) };
     try {
-      const { isMigrated } = new StateKeeper(home, archetype, iface, {
+      const { isMigrated, doubts } = new StateKeeper(home, archetype, iface, {
         refParams,
         frame: archetype.newFrame(),
       });
-      return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [] };
+      return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [], doubts };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;
       if ('cause' in error) return { outcome: 'fail', reasons: [`migrate failed: ${reasonOf(error.cause)}`] };
