@@ -43,7 +43,11 @@ export function recordMembers(log: string, first: number): void {
   after(Member, 'join', () => (self += 1) > 0 && 'join');
   after(Member.prototype, 'close', () => 'end');
   after(Locks.prototype, 'take', ({ taken }: { taken: number[] }) => taken.includes(shard) && 'take');
-  after(Locks.prototype, 'giveUp', (_: unknown, shards: readonly number[]) => shards.includes(shard) && 'unlock');
+  after(
+    Locks.prototype,
+    'giveUp',
+    (_: unknown, shards: readonly number[]) => shards.includes(shard) && 'unlock',
+  );
   const add = Reflect.get(Writer.prototype, 'add');
   Writer.prototype.add = function (write) {
     if (write.id !== recordedId || write.after === undefined) return add.call(this, write);
