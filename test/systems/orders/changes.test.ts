@@ -151,7 +151,8 @@ async function deployed(from: string, to: string, options: DurableStateOptions):
     for (const id of ids) {
       if (text === from) await orders.start(id, { order: { item: 'tea', cents: 100 } });
       const op = id.startsWith('cancel') ? 'cancel' : 'confirm';
-      if (text === to || !id.startsWith('silent')) orders.call(id, 'api', { op }).catch(() => undefined);
+      if (text === to || !id.startsWith('silent'))
+        orders.call(id, 'api' as never, { op } as never).catch(() => undefined);
     }
     await settle();
     if (text === to) {
