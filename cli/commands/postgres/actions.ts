@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { reasonOf } from '../../../runtime/kernel/errors.ts';
 import { copyDirectory } from '../../../runtime/postgres/copying/copy.ts';
 import type { CopyReport } from '../../../runtime/postgres/copying/copy.ts';
@@ -66,6 +67,8 @@ async function copy(
 ): Promise<string> {
   const directory = resolve(terminal.workingDirectory, given);
   requireDataDirectory(directory, withoutPasswords(given));
+  // V8 would let the heap grow to four times its live data.
+  setFlagsFromString('--heap-growing-percent=50');
   let shownAt = performance.now();
   const report = await copyDirectory(directory, database, {
     name,

@@ -7,7 +7,7 @@ import { corrupt } from '../../resources/durable/durable-record.ts';
 import type { StoredEntry } from '../../resources/durable/durable-record.ts';
 import type { LevelReader } from '../../resources/durable/level-reader.ts';
 
-const [mostItems, mostBytes] = [1000, 2_000_000];
+const [mostItems, mostBytes] = [500, 1_000_000];
 /** The size of a row is known only after reading it. */
 const rowsPerRead = 32;
 /** The session's heartbeat needs the event loop. */

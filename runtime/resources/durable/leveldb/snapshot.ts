@@ -12,6 +12,8 @@ const tagBytes = 8;
 const Kind = { Delete: 0, Put: 1 } as const;
 /** A batch in a log starts with its sequence number and its length. */
 const batchHeaderBytes = 12;
+/** Keeping the index of every table would let the memory grow with the database. */
+const indexesPerLevel = 3;
 
 /** Keys are Latin-1 strings with a character for each byte, so that `<` compares them as LevelDB does. */
 interface Keyed {
@@ -39,6 +41,8 @@ export class Snapshot implements DatabaseVisitor {
   private readonly files: number[] = [];
   private readonly logged = new Map<string, Version>();
   private readonly levels = new Map<number | string, Branch[]>();
+  /** The tables that were read last, the latest at the end. */
+  private readonly indexes = new Map<Table, Tree>();
   private trees: readonly Tree[] = [];
 
   private constructor(directory: string) {
@@ -70,8 +74,7 @@ export class Snapshot implements DatabaseVisitor {
     const name = level === 0 ? file : level;
     const tables = this.levels.get(name) ?? [];
     this.levels.set(name, tables);
-    let blocks: Tree | undefined;
-    tables.push({ key, open: () => (blocks ??= blocksOf(table)) });
+    tables.push({ key, open: () => this.indexOf(table) });
   }
 
   write(batch: Uint8Array): void {
@@ -106,6 +109,16 @@ export class Snapshot implements DatabaseVisitor {
   close(): void {
     this.trees = [];
     for (const descriptor of this.files.splice(0)) closeSync(descriptor);
+  }
+
+  private indexOf(table: Table): Tree {
+    const { indexes } = this;
+    const blocks = indexes.get(table) ?? blocksOf(table);
+    indexes.delete(table);
+    indexes.set(table, blocks);
+    if (indexes.size > indexesPerLevel * this.levels.size)
+      indexes.delete(indexes.keys().next().value as Table);
+    return blocks;
   }
 
   private openFile(file: string): number {
