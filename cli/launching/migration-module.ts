@@ -1,4 +1,5 @@
 /** Loads the module in which a host keeps its `version` and `migrate`, for `check` and `state`. */
+import { Console } from 'node:console';
 import { existsSync } from 'node:fs';
 import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
@@ -21,6 +22,8 @@ export async function loadMigration(
       problem: `cannot read ${name}: no such file. Name the module that exports version and migrate.`,
     };
   register(pathToFileURL(entryPath('hooks')));
+  // The standard output may be JSON.
+  globalThis.console = new Console(process.stderr);
   let loaded: Record<string, unknown>;
   try {
     loaded = (await import(pathToFileURL(path).href)) as typeof loaded;
