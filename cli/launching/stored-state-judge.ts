@@ -1,5 +1,4 @@
 /** Offers stored states to a compiled spec, as a node would on resuming. It runs no section and stores nothing. */
-import { bindableModelOf } from '../../catalogue/resource-models.ts';
 import { boundValue, shortName } from '../../runtime/kernel/binding.ts';
 import { StateKeeper } from '../../runtime/kernel/durable-state/keeper.ts';
 import type { StateHome } from '../../runtime/kernel/durable-state/keeper.ts';
@@ -73,7 +72,7 @@ function standInFor({ name, module }: MPCalArchetype, parameter: string): Resour
     parameter
   ];
   if (mapping === undefined) return new AnyTaskStandIn();
-  if (mapping.macro !== undefined && (bindableModelOf(mapping) ?? 'Task') !== 'Task') return new StandIn();
+  if (mapping.isOwnMacro !== true && (mapping.macro ?? 'Task') !== 'Task') return new StandIn();
   return Array.from({ length: mapping.arity ?? 0 }).reduce<Resource>(
     (inner) => new StandIn(inner),
     new TaskStandIn(),
