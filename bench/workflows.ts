@@ -19,7 +19,7 @@ import { publish, tableHead, tableRow } from './page.ts';
 const { values } = parseArgs({
   options: { turns: { type: 'string' }, callers: { type: 'string' }, only: { type: 'string' } },
 });
-const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 5), 3, 1000];
+const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 3), 3, 1000];
 assert.ok(Number.isInteger(turns) && turns > 0, '--turns takes a whole number');
 /** Its default, and a larger one. The faster one counts. */
 const poolSizes = [10, 40];
@@ -43,7 +43,7 @@ interface Load {
   readonly row: keyof typeof statements;
   readonly isFar: boolean;
   readonly callers: readonly number[];
-  /** DBOS runs with the last of these numbers of processes. */
+  /** Several numbers are compared with each other, and a single one with DBOS. */
   readonly processes: readonly number[];
 }
 
@@ -122,15 +122,14 @@ async function rowsOf(
   };
   try {
     for (const size of processes) await addTeam(size, { role: 'workflows' });
-    if (dbosFolder !== undefined)
+    if (dbosFolder !== undefined && processes.length === 1)
       for (const poolSize of poolSizes)
-        await addTeam(processes.at(-1) ?? 1, { role: 'dbos', dbos: { folder: dbosFolder, poolSize } });
+        await addTeam(processes[0] ?? 1, { role: 'dbos', dbos: { folder: dbosFolder, poolSize } });
     const lines: string[] = [];
     for (const count of values.callers === undefined ? callers : [Number(values.callers)]) {
       const figures = await figuresOf(teams, count);
-      const [best] = figures.splice(processes.length).sort((a, b) => b.rate - a.rate);
+      const [other] = figures.splice(processes.length).sort((a, b) => b.rate - a.rate);
       for (const [index, { rate, cpu }] of figures.entries()) {
-        const other = index === figures.length - 1 ? best : undefined;
         const ratio = other ? (rate / other.rate).toFixed(1) : '-';
         const numbers = [isFar ? 2 : 0, processes[index], count, rate, other?.rate].map(whole);
         lines.push(tableRow([row, ...numbers, ratio, whole(cpu), whole(other?.cpu)]));
@@ -152,8 +151,12 @@ try {
   const far = Object.assign(new URL(server.url), { port: (line.address() as AddressInfo).port }).href;
   const heads = ["host's row", 'added ms', 'processes', 'callers', 'workflows per second', peer ?? 'DBOS'];
   const lines = [...tableHead([...heads, 'ratio', 'µs of CPU each', 'DBOS'])];
-  for (const load of chosen) lines.push(...(await rowsOf(load, start, load.isFar ? far : server.url)));
   console.log(lines.join('\n'));
+  for (const load of chosen) {
+    const rows = await rowsOf(load, start, load.isFar ? far : server.url);
+    console.log(rows.join('\n'));
+    lines.push(...rows);
+  }
   if (peer !== undefined && Object.keys(values).length === 0) publish('workflows', lines);
 } finally {
   line.close();
