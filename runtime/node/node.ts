@@ -566,8 +566,9 @@ export class SystemNode<Self = Plain> {
 
   private own<Kind extends Resource>(resource: Kind): Kind {
     if (isCreating()) return resource;
-    if (this.closing === undefined) this.owned.add(resource);
-    else void resource.close();
+    // A node that has begun to close owns it too, so that it has stopped before the store and the hub do.
+    this.owned.add(resource);
+    if (this.closing !== undefined) void resource.close();
     return resource;
   }
 }

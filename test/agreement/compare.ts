@@ -96,7 +96,9 @@ class Comparison {
     const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
     const failure = logs.flatMap(({ stops }) => stops).find(({ reason }) => reason === 'failure');
     const isCovered =
-      model.extent === 'whole' && !this.admitsGap && !exceedsBounds(trial, logs, (problem ?? failure) !== undefined);
+      model.extent === 'whole' &&
+      !this.admitsGap &&
+      !exceedsBounds(trial, logs, (problem ?? failure) !== undefined);
     if (problem !== undefined)
       return isCovered || problem.code !== 'NODE_FAILED'
         ? { kind: 'fails', text: problem.message }

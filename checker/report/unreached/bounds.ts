@@ -2,11 +2,7 @@
 import type { ModelVariable } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import {
-  except,
-  fieldOf,
-  isFunctionLike,
-} from '../../../runtime/tla/index.ts';
+import { except, fieldOf, isFunctionLike } from '../../../runtime/tla/index.ts';
 import { assemble } from '../../model/assemble.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { Random, State } from '../../model/index.ts';

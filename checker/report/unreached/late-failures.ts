@@ -3,10 +3,7 @@
  * All code has then run. So this lookout looks past that end for a failure.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
-import {
-  TlaAssertionError,
-  TlaEvaluationError,
-} from '../../../runtime/tla/index.ts';
+import { TlaAssertionError, TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
@@ -74,7 +71,11 @@ export class LateFailures implements Lookout {
     // With short delays, an invariant may well count on the number of ticks.
     if (this.largest <= this.end) return undefined;
     const early = (value: Value): Value =>
-      typeof value !== 'number' ? withListedParts(value, early) : Math.abs(value) > largest + end ? end : value;
+      typeof value !== 'number'
+        ? withListedParts(value, early)
+        : Math.abs(value) > largest + end
+          ? end
+          : value;
     const check = this.checks.find(
       (each) => !each.holds(state) && !each.holds(model.stateOf(model.valuesOf(state).map(early))),
     );

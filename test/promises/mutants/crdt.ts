@@ -238,4 +238,14 @@ export const crdtMutants: readonly CodeMutant[] = [
     edit: ['replica.requireReadable(next);', ''],
     caughtBy: [['runtime/resources/crdt/crdt.test.ts', 'fails the write that would make it']],
   },
+  {
+    name: 'opened-while-closing',
+    promise: 'A close that resolves has stored all that a replica shows.',
+    file: 'runtime/node/node.ts',
+    edit: [
+      'this.owned.add(resource);\n    if (this.closing',
+      'if (!this.closing) this.owned.add(resource);\n    if (this.closing',
+    ],
+    caughtBy: [['runtime/node/node.test.ts', 'closes a resource that was still opening']],
+  },
 ];

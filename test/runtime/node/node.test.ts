@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { schema } from '../../../runtime/generated.ts';
 import * as rt from '../../../runtime/index.ts';
 import { ManualClock } from '../../../runtime/testing/index.ts';
@@ -330,4 +330,14 @@ describe('closing a node always ends', () => {
     await node.run(spec.newASender, { params: { net: rt.newHashMap([[1, x]]), to: 1, message: 1 } });
     await expect(node.close()).rejects.toMatchObject({ code: 'MESSAGES_UNDELIVERED' });
   });
+});
+
+it('closes a resource that was still opening before it closes the storage', async () => {
+  const node = await testNode({ self: 'a', directory: temporaryFolder() });
+  const closeStore = vi.spyOn(node.store as rt.DurableStore, 'close');
+  const opening = node.crdt('sum', rt.growOnlyCounter(), { peers: [], durable: true });
+  const closing = node.close();
+  const closeCrdt = vi.spyOn(await opening, 'close');
+  await closing;
+  expect(closeCrdt).toHaveBeenCalledBefore(closeStore);
 });
