@@ -103,7 +103,8 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     const comments = text.comments.filter((comment) => comment.start < moduleEnd);
     const inside = findAlgorithm(source, regions.text, comments, diagnostics);
     const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, ofAlgorithm);
-    const unread = begin === undefined && ofAlgorithm.length === 0 ? unreadAlgorithm(source) : undefined;
+    const unread =
+      begin === undefined && ofAlgorithm.length === 0 ? unreadAlgorithm(source, start) : undefined;
     if (unread !== undefined) ofAlgorithm.push(unread);
     // Without an algorithm, the text between the markers is part of the spec.
     if (begin === undefined && translation !== undefined) {

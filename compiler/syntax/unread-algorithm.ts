@@ -12,11 +12,13 @@ const misspelt =
 
 /**
  * In a module without an algorithm, reports a comment that looks like one. Editors often turn the two hyphens into a
- * long dash. Text after the module is ignored.
+ * long dash. Other modules of the file are ignored.
  */
-export function unreadAlgorithm(source: Source): Diagnostic | undefined {
-  const end = /^={4,}/m.exec(source.text)?.index;
-  const text = source.text.slice(0, end);
+export function unreadAlgorithm(source: Source, moduleStart: number): Diagnostic | undefined {
+  // The first module's algorithm may stand before its header.
+  const offset = source.text.lastIndexOf('\n====', moduleStart) < 0 ? 0 : moduleStart;
+  const rest = source.text.slice(offset);
+  const text = rest.slice(0, /^={4,}/m.exec(rest)?.index);
   // The plain search is ten times as fast, and rules out most modules.
   const found =
     (/algor|pluscal|mpcal/iu.test(text) ? lookalike.exec(text) : undefined) ??
@@ -24,7 +26,7 @@ export function unreadAlgorithm(source: Source): Diagnostic | undefined {
       ([, , word = '']) => closest(word.toLowerCase(), ['algorithm', 'mpcal']) !== undefined,
     );
   if (found === undefined) return undefined;
-  const start = found.index;
+  const start = offset + found.index;
   const span = { source, start, end: start + (found[1] ?? '').length };
   return warningAt('MP103', span, 'This algorithm is not recognised.', {
     hint: 'Write it in a comment (* ... *), and begin it with `--algorithm` or `--mpcal`: two hyphens, no space.',

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Source, spanText } from '../../../compiler/source/index.ts';
 import { parseModule } from '../../../compiler/syntax/index.ts';
 import { brief, module, moduleProblems, unit } from './helpers.ts';
+import { problemsOf } from '../analyze/helpers.ts';
 import { printed } from './print.ts';
 
 const shape = (text: string): string => printed(unit(text), Infinity);
@@ -270,4 +271,9 @@ N == LET a == 1 b == 2 a + b`;
       [],
     );
   });
+});
+
+it('does not take the algorithm of the first module for an unread one of the second', () => {
+  const first = '---- MODULE M ----\nEXTENDS N\n(* --algorithm M { { a: skip } } *)\n====';
+  expect(problemsOf(`${first}\n---- MODULE N ----\n====`).map(({ code }) => code)).not.toContain('MP103');
 });
