@@ -67,7 +67,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 98,
+  memoSize: 99,
   system: () => spec$system,
 };
 
@@ -3875,6 +3875,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       CompactUpTo: [compactUpTo, [], schema.integer],
       RequestsMayFail: [requestsMayFail, [], schema.boolean],
       EmptiedServers: [emptiedServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      AreTrusted: [areTrusted, [], schema.boolean],
       IdempotencyKeys: [idempotencyKeys, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       OperatorSet: [operatorSet, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       OutdatedServers: [outdatedServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
@@ -3939,6 +3940,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       FoundedTerm: [foundedTerm, [], schema.integer],
       FoundedLogs: [foundedLogs, []],
       LogsAfterLoss: [logsAfterLoss, []],
+      LogsAfterCopy: [logsAfterCopy, []],
       LogsAfterGrowth: [logsAfterGrowth, []],
       RevisionsOf: [revisionsOf, ['key', 'xsm']],
       ValueOf: [valueOf, ['key', 'xsm', 'xsmDomain']],
@@ -4079,7 +4081,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(perServer(iface, compactUpTo(iface)));
       },
       get isVouchedFor(): Plain {
-        return fromValue(perServer(iface, false));
+        return fromValue(perServer(iface, areTrusted(iface)));
       },
       get isFull(): Plain {
         return fromValue(perServer(iface, requestsMayFail(iface)));
@@ -4140,9 +4142,9 @@ const line$ = {
   MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, LatestSpans: 82, WithSpan: 86, FirstInDoubt: 94, CaughtUp: 99, RequestsOf: 103,
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
-  PerServer: 17, InitialPersistentLogs: 68, InitialConfigurations: 69, InitialIncarnations: 70, InitialLevels: 71, KeySet: 80, ModelRequest: 84, Keyed: 97, AsGuest: 102, Sent: 107, Received: 109, Persisted: 112, ModelFitting: 121, ModelPart: 124, ModelListing: 132, ModelRank: 139, ModelKeyAt: 142, DivergedLogs: 149, FoundedLogs: 160, LogsAfterLoss: 165, LogsAfterGrowth: 175,
-  isLearner: 81, network: 86, requests: 90, debug: 95, StopIfCrashed: 97, Send: 100, SendToPeer: 106, Release: 125, ReleaseClients: 132, UpdateTerm: 141, AcceptLeader: 161, StepDown: 170, CheckQuorum: 178, SeekSuccessor: 190, Nominate: 199, OnTimeoutNow: 211, AwaitEligible: 213, serverRequestVoteLoop: 237, requestVoteLoop: 277, OnRequestVoteRequest: 293, RecordLearnerVote: 305, OnRequestVoteResponse: 312, OnPreVoteRequest: 326, OnPreVoteResponse: 335, AppendFirstEntry: 344, serverBecomeLeaderLoop: 364, AppendCommand: 389, Replicate: 406, serverAppendEntriesLoop: 447, appendEntriesLoop: 458, OnAppendEntriesRequest: 483, OnAppendEntriesResponse: 520, SetApplied: 554, serverAdvanceCommitIndexLoop: 565, applyLoop: 584, ApplyCommitted: 611, AppendAtLevel: 625, StartObserving: 634, Advance: 642, Observe: 655, AwaitTurn: 674, OnWatch: 681, AnswerWatcher: 700, ServeWatchers: 714, ServeBacklog: 721, OnClientRequest: 744, Redirect: 782, Settle: 795, clientLoop: 820, sendRequest: 825, receiveResponse: 845, serverExpireLeasesLoop: 889, serverTakeSnapshotLoop: 936, Restore: 960, OnInstallSnapshotRequest: 969, OnInstallSnapshotResponse: 990, AwaitNoPendingChange: 1007, AppendMembers: 1013, AppendLevel: 1024, ReviewLevel: 1031, serverReconfigureLoop: 1052, TrackLearner: 1116, RecordOrigin: 1130, RecordCluster: 1138, RecordOldCandidate: 1141, OnJoinResponse: 1147, SendJoin: 1154, Trust: 1167, ContinueAlone: 1171, restore: 1184, serverJoinLoop: 1197, OnLeaderRequest: 1245, OnFollowerResponse: 1259, OnPeerMessage: 1272, serverLoop: 1317, askLoop: 1345, answerLoop: 1358, serverCrash: 1466, detectCrash: 1467, server: 1472, serverRequestVote: 1486, serverAppendEntries: 1497, serverAdvanceCommitIndex: 1507, serverBecomeLeader: 1514, serverReconfigure: 1524, serverJoin: 1531, serverTakeSnapshot: 1540, serverExpireLeases: 1547, crasher: 1552, operator: 1555, client: 1559, guest: 1565,
-  RevisionsOf: 122, ValueOf: 177,
+  PerServer: 17, InitialPersistentLogs: 71, InitialConfigurations: 72, InitialIncarnations: 73, InitialLevels: 74, KeySet: 83, ModelRequest: 87, Keyed: 100, AsGuest: 105, Sent: 110, Received: 112, Persisted: 115, ModelFitting: 124, ModelPart: 127, ModelListing: 135, ModelRank: 142, ModelKeyAt: 145, DivergedLogs: 152, FoundedLogs: 163, LogsAfterLoss: 168, LogsAfterCopy: 178, LogsAfterGrowth: 184,
+  isLearner: 81, network: 86, requests: 91, debug: 96, StopIfCrashed: 98, Send: 101, SendToPeer: 107, Release: 126, ReleaseClients: 133, UpdateTerm: 142, AcceptLeader: 162, StepDown: 171, CheckQuorum: 179, SeekSuccessor: 191, Nominate: 200, OnTimeoutNow: 212, AwaitEligible: 214, serverRequestVoteLoop: 238, requestVoteLoop: 278, OnRequestVoteRequest: 294, RecordLearnerVote: 306, OnRequestVoteResponse: 313, OnPreVoteRequest: 327, OnPreVoteResponse: 336, AppendFirstEntry: 345, serverBecomeLeaderLoop: 365, AppendCommand: 390, Replicate: 407, serverAppendEntriesLoop: 448, appendEntriesLoop: 459, OnAppendEntriesRequest: 484, OnAppendEntriesResponse: 521, SetApplied: 555, serverAdvanceCommitIndexLoop: 566, applyLoop: 585, ApplyCommitted: 612, AppendAtLevel: 626, StartObserving: 635, Advance: 643, Observe: 656, AwaitTurn: 675, OnWatch: 682, AnswerWatcher: 701, ServeWatchers: 715, ServeBacklog: 722, OnClientRequest: 745, Redirect: 783, Settle: 796, clientLoop: 821, sendRequest: 826, receiveResponse: 846, serverExpireLeasesLoop: 890, serverTakeSnapshotLoop: 937, Restore: 961, OnInstallSnapshotRequest: 970, OnInstallSnapshotResponse: 991, AwaitNoPendingChange: 1008, AppendMembers: 1014, AppendLevel: 1025, ReviewLevel: 1032, serverReconfigureLoop: 1053, TrackLearner: 1117, RecordOrigin: 1131, RecordCluster: 1139, RecordOldCandidate: 1142, OnJoinResponse: 1148, SendJoin: 1155, Trust: 1168, ContinueAlone: 1172, restore: 1185, serverJoinLoop: 1198, OnLeaderRequest: 1246, OnFollowerResponse: 1260, OnPeerMessage: 1273, serverLoop: 1318, askLoop: 1346, answerLoop: 1359, serverCrash: 1467, detectCrash: 1468, server: 1473, serverRequestVote: 1487, serverAppendEntries: 1498, serverAdvanceCommitIndex: 1508, serverBecomeLeader: 1515, serverReconfigure: 1525, serverJoin: 1532, serverTakeSnapshot: 1541, serverExpireLeases: 1548, crasher: 1553, operator: 1556, client: 1560, guest: 1566,
+  RevisionsOf: 122, ValueOf: 183,
 };
 
 const shape$4199 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -13018,10 +13020,18 @@ export function requestsMayFail(_iface: ArchetypeInterface): boolean {
 
 /**
  * EmptiedServers, ModelEnvironment.tla
- * The servers that start with a new data directory.
+ * The servers that start with a new or copied data directory.
  */
 export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
+}
+
+/**
+ * AreTrusted, ModelEnvironment.tla
+ * TRUE: an operator trusts those directories.
+ */
+export function areTrusted(_iface: ArchetypeInterface): boolean {
+  return false;
 }
 
 /**
@@ -13566,11 +13576,42 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
 }
 
 /**
+ * LogsAfterCopy, ModelEnvironment.tla
+ * The same in a store with revisions, where server 2 returns with a copy from before that write.
+ */
+export function logsAfterCopy(iface: ArchetypeInterface): Value {
+  return (iface.memo[97] ??= makeFunction(
+    serverSet(iface),
+    (i) => {
+      const copy = appendToLog$lazy(
+        iface,
+        applyFunction(foundedLogs(iface), i, $LogsAfterCopy_5),
+        lazy(() => internalEntry(iface, 1, command(iface, revisions(iface))))
+      );
+      return equals(i, 1, $LogsAfterCopy_1)
+        ? appendToLog$lazy(
+          iface,
+          copy,
+          lazy(
+            () => applyFunction(
+              fieldOf(applyFunction(logsAfterLoss(iface), 1, $LogsAfterCopy_2), 'entries', $LogsAfterCopy_3),
+              2,
+              $LogsAfterCopy_4
+            )
+          )
+        )
+        : copy;
+    },
+    $LogsAfterCopy_6
+  ));
+}
+
+/**
  * LogsAfterGrowth, ModelEnvironment.tla
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[97] !== undefined) return iface.memo[97];
+  if (iface.memo[98] !== undefined) return iface.memo[98];
   const grown = lazy(
     () => record$f9c8(
       /* index: */ 1,
@@ -13581,7 +13622,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[97] ??= makeFunction(
+  return (iface.memo[98] ??= makeFunction(
     serverSet(iface),
     (i) => equals(i, 1, $LogsAfterGrowth_1)
       ? emptyLog(iface)
@@ -23523,7 +23564,7 @@ const spec$system: MPCalSystem = {
         origins: { ...variable$origins, place: `raftkvs.tla:${line$.serverJoin + 3}`, uses: 'rw' },
         isVouchedFor: {
           place: `raftkvs.tla:${line$.serverJoin + 3}`, variable: 'isVouchedFor', arity: 1, uses: 'r', constants: ['NumServers'],
-          initial: (iface) => perServer(iface, false)
+          initial: (iface) => perServer(iface, areTrusted(iface))
         },
         plog: {
           place: `raftkvs.tla:${line$.serverJoin + 6}`, macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
@@ -26518,6 +26559,12 @@ const $LogsAfterLoss_6 = site('ModelEnvironment.tla', line$.LogsAfterLoss + 7, 4
 const $LogsAfterLoss_7 = site('ModelEnvironment.tla', line$.LogsAfterLoss + 3, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
 const $LogsAfterLoss_8 = site('ModelEnvironment.tla', line$.LogsAfterLoss + 2, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
 const $LogsAfterLoss_9 = site('ModelEnvironment.tla', line$.LogsAfterLoss + 1, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $LogsAfterCopy_1 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3, 12, 'i = 1');
+const $LogsAfterCopy_2 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3, 41, 'LogsAfterLoss[1]');
+const $LogsAfterCopy_3 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3, 41, 'LogsAfterLoss[1].entries');
+const $LogsAfterCopy_4 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3, 41, 'LogsAfterLoss[1].entries[2]');
+const $LogsAfterCopy_5 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 2, 30, 'FoundedLogs[i]');
+const $LogsAfterCopy_6 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 1, 3, '[i \\in ServerSet |-> LET copy == AppendToLog(FoundedLogs[i], Internal...');
 const $LogsAfterGrowth_1 = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 4, 12, 'i = 1');
 const $LogsAfterGrowth_2 = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 4, 76, 'Command(Members) @@ [members |-> grown]');
 const $LogsAfterGrowth_3 = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 3, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');

@@ -21,6 +21,8 @@ LimitNodeFailure == Cardinality({i \in ServerSet : ~network[i].enabled}) <= MaxN
 
 LimitNetwork == \A n \in NodeSet : BagCardinality(network[n].bag) <= BufferSize
 
+UntilElected == \A i \in ServerSet : state[i] # Leader
+
 (* Pruning. These constraints exclude possible behaviours, so that a search reaches longer ones. *)
 
 \* At most one archetype is in an inner loop.

@@ -27,8 +27,11 @@ CompactUpTo == 0
 \* TRUE: the store may be full at any time, and users may abandon any request.
 RequestsMayFail == FALSE
 
-\* The servers that start with a new data directory.
+\* The servers that start with a new or copied data directory.
 EmptiedServers == {}
+
+\* TRUE: an operator trusts those directories.
+AreTrusted == FALSE
 
 \* Guests give each request one of these idempotency keys, if there are any.
 IdempotencyKeys == {}
@@ -170,6 +173,12 @@ LogsAfterLoss ==
                   cmd |-> [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "acknowledged",
                            once |-> [key |-> "a", digest |-> Put]]]>>,
                1, IF i = 1 THEN 2 ELSE IF i = 2 THEN 0 ELSE 1)]]
+
+\* The same in a store with revisions, where server 2 returns with a copy from before that write.
+LogsAfterCopy ==
+  [i \in ServerSet |->
+     LET copy == AppendToLog(FoundedLogs[i], InternalEntry(1, Command(Revisions)))
+     IN IF i = 1 THEN AppendToLog(copy, LogsAfterLoss[1].entries[2]) ELSE copy]
 
 \* Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
 LogsAfterGrowth ==

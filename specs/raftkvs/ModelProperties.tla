@@ -5,7 +5,7 @@
    instantiates this module. That binds each constant and variable below to the one of the same name. *)
 EXTENDS Integers, Sequences, FiniteSets, Bags
 
-CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedServers, LogsAfterLoss,
+CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedServers, LogsAfterLoss, Skip,
           Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded, KeyReused, MaxReceipts, IsKeyed(_),
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
@@ -170,6 +170,12 @@ OneCluster ==
 KeptOK ==
   \A i \in ServerSet : (state[i] = Leader \/ (i \in EmptiedServers /\ ~isLearner[i])) =>
     LastIndex(log[i]) >= 2 /\ (log[i].index < 2 => EntryAt(log[i], 2) = LogsAfterLoss[1].entries[2])
+
+\* After LogsAfterCopy, a leader has the acknowledged write, or has stored that it skips its revision.
+LossIsMarked ==
+  \A i \in ServerSet : state[i] = Leader =>
+    \E k \in DOMAIN plog[i].entries :
+      LET entry == plog[i].entries[k] IN entry = LogsAfterLoss[1].entries[2] \/ entry.cmd.type = Skip
 
 (* Answers. These properties need the whole log, so they are for models without snapshots. *)
 

@@ -85,7 +85,8 @@ variables
   \* The environment (part 10). The archetypes call `elections` leaderTimeout.
   network = [n \in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]];  fd = [n \in NodeSet |-> FALSE];
   elections = 0;  leaseTimeout = TRUE;  quorumTimeout = TRUE;  bulkTimeout = TRUE;  joinTimeout = TRUE;
-  askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isVouchedFor = PerServer(FALSE);
+  askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);
+  isVouchedFor = PerServer(AreTrusted);
   isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;  quota = 3 * MaxHistory;
   timeOfDay = 0;

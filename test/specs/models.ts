@@ -69,6 +69,7 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'raftkvs', config: 'MC_watches.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_snapshot.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'MC_lost.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_trusted.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_members.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_founding.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_late.cfg', result: 'ok', isReduced: true, isQuick: false },

@@ -299,6 +299,20 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     under: 'lost disks of three servers',
   },
   {
+    name: 'trust_hidden',
+    defect: 'the vote of a trusted learner looks like any other',
+    edits: [['IF reveals THEN Trusted ELSE Unknown', 'IF reveals THEN Unknown ELSE Unknown']],
+    model: 'MC_trusted.cfg',
+    caughtBy: ['LossIsMarked'],
+  },
+  {
+    name: 'own_trust_ignored',
+    defect: 'a trusted candidate has no doubt about its own log',
+    edits: [['IF isTrusted THEN {-server}', 'IF isTrusted THEN {}']],
+    model: 'MC_trusted.cfg',
+    caughtBy: ['LossIsMarked'],
+  },
+  {
     name: 'never_unanimous',
     defect: 'votes of learners never count',
     edits: [[' \\/ Electorate(members) \\subseteq granted', '']],
