@@ -21,7 +21,7 @@ const keepAliveMilliseconds = 10_000;
 const lingerMilliseconds = 2_000;
 
 /** The shared read buffer of dialled sockets. Copying from it is cheaper than Node's stream and per-read allocation. */
-const readMemory = new ArrayBuffer(64 * 1024);
+const readMemory = new ArrayBuffer(256 * 1024);
 
 /** Plain TCP. */
 export const tcpTransport: Transport = {
@@ -156,16 +156,20 @@ export class TcpConnection implements Connection {
   }
 
   write(bytes: Uint8Array): boolean {
-    if (bytes.length > 2 * partBytes || this.parts.length > 0) {
+    if (bytes.length > 2 * partBytes || this.parts.length > 0) return this.writeParts([bytes]);
+    // A partial write makes the socket return false long before our limit. The drain event fires either way.
+    return this.socket.write(bytes) || this.socket.writableLength < highWaterBytes;
+  }
+
+  writeParts(parts: readonly Uint8Array[]): boolean {
+    for (const bytes of parts) {
       for (let start = 0; start < bytes.length; start += partBytes) {
         this.parts.push(bytes.subarray(start, start + partBytes));
       }
       this.partsBytes += bytes.length;
-      this.feed();
-      return this.waitingBytes < highWaterBytes && this.parts.length === 0;
     }
-    // A partial write makes the socket return false long before our limit. The drain event fires either way.
-    return this.socket.write(bytes) || this.socket.writableLength < highWaterBytes;
+    this.feed();
+    return this.waitingBytes < highWaterBytes && this.parts.length === 0;
   }
 
   get remoteHost(): string | undefined {
@@ -178,10 +182,16 @@ export class TcpConnection implements Connection {
 
   /** Keeps the socket's own queue short, so that progress stays measurable. */
   private feed(limitBytes = 2 * partBytes): void {
-    while (this.parts.length > 0 && this.socket.writableLength < limitBytes) {
-      const part = this.parts.shift() as Uint8Array;
-      this.partsBytes -= part.length;
-      this.socket.write(part, this.fed);
+    const mayFeed = (): boolean => this.parts.length > 0 && this.socket.writableLength < limitBytes;
+    while (mayFeed()) {
+      // Each separate write would wake the receiver.
+      this.socket.cork();
+      while (mayFeed()) {
+        const part = this.parts.shift() as Uint8Array;
+        this.partsBytes -= part.length;
+        this.socket.write(part, this.fed);
+      }
+      this.socket.uncork();
     }
   }
 

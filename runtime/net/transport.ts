@@ -47,6 +47,8 @@ export interface Connection {
   start(handler: ConnectionHandler): void;
   /** Queues bytes, which must not be modified afterwards. Returns false to ask the caller to wait for `onDrain`. */
   write(bytes: Uint8Array): boolean;
+  /** Like `write` for each part, but the parts may share a system call. */
+  writeParts?(parts: readonly Uint8Array[]): boolean;
   /** The peer's IP address (`10.0.0.7`, `::1`), if known. */
   readonly remoteHost?: string | undefined;
   /** The number of bytes queued but not yet sent, if known. */

@@ -57,7 +57,7 @@ export class FrameDecoder {
       if (isFresh && chunk.length >= frameLength) {
         chunk = chunk.length === frameLength ? nothing : chunk.subarray(frameLength);
       } else {
-        chunk = this.fill(chunk, isFresh ? chunk.length : frameLength);
+        chunk = this.fill(chunk, frameLength);
         if (this.pendingLength < frameLength) return undefined;
         frame = this.pending;
         this.pending = nothing;
@@ -76,7 +76,7 @@ export class FrameDecoder {
     const needed = this.pendingLength + count;
     if (needed > this.pending.length) {
       // Doubling keeps copying linear. Allocating the declared length up front would let a peer exhaust our memory.
-      const grown = Buffer.allocUnsafe(Math.max(needed, Math.min(wanted, this.pending.length * 2), 64));
+      const grown = Buffer.allocUnsafe(Math.max(Math.min(wanted, 2 * needed), 64));
       this.pending.copy(grown, 0, 0, this.pendingLength);
       this.pending = grown;
     }

@@ -191,7 +191,13 @@ export class Wire {
     if (this.closed) return;
     const { counters } = this.context;
     counters.framesOut += 1;
-    for (const part of this.frame.finish()) this.write(part);
+    const parts = this.frame.finish();
+    if (parts.length === 1 || this.connection.writeParts === undefined) {
+      for (const part of parts) this.write(part);
+      return;
+    }
+    for (const part of parts) this.count(part);
+    this.room = this.connection.writeParts(parts);
   }
 
   /** Closes immediately, without calling `onClosed`. */
@@ -236,9 +242,13 @@ export class Wire {
   }
 
   private write(bytes: Uint8Array): void {
+    this.count(bytes);
+    this.room = this.connection.write(bytes);
+  }
+
+  private count(bytes: Uint8Array): void {
     this.context.counters.bytesOut += bytes.length;
     this.bytesOut += bytes.length;
-    this.room = this.connection.write(bytes);
   }
 
   private onData(bytes: Uint8Array): void {

@@ -231,7 +231,8 @@ class Encoder {
     const length = Buffer.byteLength(s);
     this.#varint(length);
     this.#reserve(length);
-    this.#position += this.#buffer.write(s, this.#position, 'utf8');
+    // For ASCII, Latin-1 gives the same bytes by a plain copy.
+    this.#position += this.#buffer.write(s, this.#position, length === s.length ? 'latin1' : 'utf8');
   }
 
   #object(v: TlaObject): void {
