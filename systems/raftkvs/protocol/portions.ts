@@ -30,14 +30,16 @@ const overheadBytes = 64;
 
 /** Short strings are measured in characters, which is faster than counting bytes. */
 const shortTextLength = 256;
+const weighedTextLength = 1024;
 
 /** Estimates a value's encoded size. Numbers and names are part of the overhead. */
-function sizeOf(value: Value | undefined): number {
-  if (typeof value === 'string') return sizeOfText(value);
+function sizeOf(value: Value | undefined, measureText = sizeOfText): number {
+  if (typeof value === 'string') return measureText(value);
   if (typeof value !== 'object') return 0;
   let bytes = overheadBytes;
   const fields = asFunction(value);
-  for (let position = 0; position < fields.size; position += 1) bytes += sizeOf(fields.valueAt(position));
+  for (let position = 0; position < fields.size; position += 1)
+    bytes += sizeOf(fields.valueAt(position), measureText);
   return bytes;
 }
 
@@ -46,11 +48,20 @@ function sizeOfText(text: string): number {
 }
 
 /** Estimates a log entry's encoded size. */
-export function sizeOfEntry(entry: Value): number {
+export function sizeOfEntry(entry: Value, measureText = sizeOfText): number {
   const command = asFunction(fieldOf(entry, 'cmd'));
   const [key, value] = [command.get('key') as string, command.get('value') as string];
   const rest = command.get('ops') ?? command.get('expected') ?? command.get('stamps');
-  return 2 * overheadBytes + sizeOfText(key) + sizeOfText(value) + sizeOf(rest);
+  return 2 * overheadBytes + measureText(key) + measureText(value) + sizeOf(rest, measureText);
+}
+
+/** An entry's size with only the start of each long string. The rest adds no objects, and little to the time of applying it. */
+export function weightOfEntry(entry: Value): number {
+  return sizeOfEntry(entry, weightOfText);
+}
+
+function weightOfText(text: string): number {
+  return Math.min(text.length, weighedTextLength);
 }
 
 /** `Fitting(entries)` returns the number of leading entries that fit in one message, at least one. */

@@ -2,7 +2,7 @@ import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { Clock, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { maxSessions } from '../protocol/constants.ts';
-import { sizeOfEntry } from '../protocol/portions.ts';
+import { sizeOfEntry, weightOfEntry } from '../protocol/portions.ts';
 import type { MemoryBudget } from './memory.ts';
 
 /** The share of the maximum log kept for followers that lag slightly. */
@@ -22,7 +22,8 @@ const manyKeys = 100_000;
 
 /** A large snapshot takes up to half of a server's time. With different limits, a majority is seldom slow at once. */
 export function staggered(budget: MemoryBudget, server: number): MemoryBudget {
-  return { ...budget, logBytes: budget.logBytes * (1 - ((server - 1) % 5) / 16) };
+  const share = 1 - ((server - 1) % 5) / 16;
+  return { ...budget, logBytes: share * budget.logBytes, bulkyLogBytes: share * budget.bulkyLogBytes };
 }
 
 interface Progress {
@@ -43,6 +44,8 @@ export class CompactionPolicy extends Gauge {
   private start = 0;
   /** Prefix sums of entry sizes from index `start`, with an arbitrary origin. */
   private sums = [0];
+  /** The same for `weightOfEntry`. */
+  private weights = [0];
   /** The length of the log after the last snapshot. */
   private keptEntries = 0;
   private sessions = 0;
@@ -62,15 +65,20 @@ export class CompactionPolicy extends Gauge {
     const start = fieldOf(log, 'index') as number;
     const entries = asTuple(fieldOf(log, 'entries'));
     if (start !== this.start || entries.length < this.sums.length - 1) {
-      const kept = this.sums.slice(start - this.start, start - this.start + entries.length + 1);
-      this.sums = kept.length === 0 ? [0] : kept;
+      const cut = (sums: readonly number[]): number[] => {
+        const kept = sums.slice(start - this.start, start - this.start + entries.length + 1);
+        return kept.length === 0 ? [0] : kept;
+      };
+      [this.sums, this.weights] = [cut(this.sums), cut(this.weights)];
       if (start !== this.start) [this.fewestKeys, this.keptEntries] = [Infinity, entries.length];
       this.start = start;
       this.show(undefined);
     }
-    const { sums } = this;
+    const { sums, weights } = this;
     while (sums.length <= entries.length) {
-      sums.push((sums.at(-1) as number) + sizeOfEntry(entries.at(sums.length - 1) as Value));
+      const entry = entries.at(sums.length - 1) as Value;
+      sums.push((sums.at(-1) as number) + sizeOfEntry(entry));
+      weights.push((weights.at(-1) as number) + weightOfEntry(entry));
     }
     // The log grows while a snapshot is written.
     this.decide();
@@ -128,7 +136,9 @@ export class CompactionPolicy extends Gauge {
       this.bytesBehind(Math.min(this.keptEntries, length)) >= replayedShare * this.budget.logBytes;
     // Surplus sessions end if they are idle between two snapshots.
     const isEarly = (hasGrown || isStale || isHeavy) && this.sessions <= maxSessions;
-    if (length < this.longestLogEntries && bytes < this.budget.logBytes && !isEarly) return;
+    const weight = (this.weights.at(-1) as number) - (this.weights[0] as number);
+    const hasRoom = weight < this.budget.logBytes && bytes < this.budget.bulkyLogBytes;
+    if (length < this.longestLogEntries && hasRoom && !isEarly) return;
     const free = bytes < this.budget.heldLogBytes ? this.firstNeeded() - this.start : length;
     // A snapshot that frees little would soon be followed by the next.
     if (free < length / 2) return;

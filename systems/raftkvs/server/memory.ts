@@ -9,6 +9,8 @@ export interface MemoryBudget {
   readonly quotaBytes: number;
   /** A snapshot is due when the log reaches this size. The snapshot may hold as much in overwritten values. */
   readonly logBytes: number;
+  /** Long values may fill the log up to this size. With less, each snapshot would store them all again in the history. */
+  readonly bulkyLogBytes: number;
   /** The log may grow to this size for a follower that is catching up. */
   readonly heldLogBytes: number;
   /** Messages that were received and not yet handled. */
@@ -21,6 +23,7 @@ export function memoryBudget(heapBytes: number = usableHeapBytes()): MemoryBudge
   return {
     quotaBytes: share(5, Infinity),
     logBytes: share(32, 32),
+    bulkyLogBytes: share(32, 128),
     heldLogBytes: share(16, 256),
     mailboxBytes: share(16, 160),
   };

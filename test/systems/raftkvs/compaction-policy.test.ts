@@ -27,15 +27,24 @@ it('compaction repeatedly cuts a long log to a quarter', () => {
 });
 
 it('compaction cuts a log of a few large entries by size', () => {
-  const policy = new Policy(1_000, memoryBudget(2 ** 32), new ManualClock());
+  const policy = new Policy(1_000, memoryBudget(2 ** 30), new ManualClock());
   const value = 'x'.repeat(1024 * 1024);
   expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);
+});
+
+it('on a large heap, only long values let the log grow beyond 32 MB', () => {
+  const upTo = (valueBytes: number, lengths: readonly number[]): readonly (Value | undefined)[] => {
+    const policy = new Policy(1_000_000, memoryBudget(2 ** 33), new ManualClock());
+    return lengths.map((length) => policy.upTo(0, length, 'x'.repeat(valueBytes)));
+  };
+  expect(upTo(2 ** 20, [127, 128])).toEqual([undefined, 121]);
+  expect(upTo(896, [32_767, 32_768])).toEqual([undefined, 24_576]);
 });
 
 it('five servers take their large snapshots at different lengths of the log', () => {
   const value = 'x'.repeat(1024 * 1024);
   const lengths = [1, 2, 3, 4, 5].map((server) => {
-    const policy = new Policy(1_000, staggered(memoryBudget(2 ** 32), server), new ManualClock());
+    const policy = new Policy(1_000, staggered(memoryBudget(2 ** 30), server), new ManualClock());
     return Array.from({ length: 40 }).findIndex((_, length) => policy.upTo(0, length, value) !== undefined);
   });
   expect(lengths).toEqual([32, 30, 28, 26, 24]);
