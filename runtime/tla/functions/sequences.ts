@@ -11,6 +11,15 @@ function characters(s: string): string | string[] {
   return SURROGATES.test(s) ? Array.from(s) : s;
 }
 
+const SURROGATE_PAIRS = /[\ud800-\udbff][\udc00-\udfff]/g;
+
+function characterCount(s: string): number {
+  let count = s.length;
+  // The last, failing test resets the pattern's position.
+  while (SURROGATE_PAIRS.test(s)) count--;
+  return count;
+}
+
 function sequence(v: Value, operator: string, at?: Site): TlaTuple {
   const tuple = v instanceof TlaTuple ? v : tupleOf(v);
   if (tuple !== undefined) return tuple;
@@ -51,7 +60,7 @@ function failEmptyTail(s: Value, at?: Site): never {
 
 /** `Len(s)`. */
 export function len(s: Value, at?: Site): number {
-  return typeof s === 'string' ? characters(s).length : sequence(s, 'Len', at).length;
+  return typeof s === 'string' ? characterCount(s) : sequence(s, 'Len', at).length;
 }
 
 /** `SubSeq(s, from, to)`: empty if from > to; otherwise both must be positions of s. */

@@ -66,14 +66,22 @@ function textLength(bytes: Buffer): number {
 
 /** The last character whose bytes sort before `rest`, which begins with no character. */
 function characterBefore(rest: Buffer): string {
-  const nth = (n: number): string => String.fromCodePoint(n < firstSurrogate ? n : n + surrogateCount);
+  const nth = (n: number): number => (n < firstSurrogate ? n : n + surrogateCount);
+  const bound = (rest[0] as number) * 2 ** 24 + (((rest[1] ?? 0) << 16) | ((rest[2] ?? 0) << 8) | (rest[3] ?? 0));
   let [low, high] = [0x7f, lastCodePoint - surrogateCount];
   while (low < high) {
     const middle = (low + high + 1) >>> 1;
-    if (Buffer.from(nth(middle)).compare(rest) < 0) low = middle;
+    if (paddedUtf8(nth(middle)) < bound) low = middle;
     else high = middle - 1;
   }
-  return nth(low);
+  return String.fromCodePoint(nth(low));
+}
+
+/** The bytes of a code point beyond ASCII, filled up to four with zeros, as a big-endian number. */
+function paddedUtf8(point: number): number {
+  const bits = (point & 0x3f) | ((point & 0xfc0) << 2) | ((point & 0x3_f000) << 4) | ((point >> 18) << 24);
+  if (point < 0x800) return (0xc080 + bits) * 2 ** 16;
+  return point < 0x1_0000 ? (0xe0_8080 + bits) * 2 ** 8 : 0xf080_8080 + bits;
 }
 
 /** Quotes the start of a stored key or value for a message. Bytes that are not text appear in hexadecimal. */
