@@ -168,6 +168,10 @@ export class TcpConnection implements Connection {
       }
       this.partsBytes += bytes.length;
     }
+    // Each separate write would wake the receiver.
+    this.socket.cork();
+    this.feed();
+    this.socket.uncork();
     this.feed();
     return this.waitingBytes < highWaterBytes && this.parts.length === 0;
   }
@@ -182,16 +186,10 @@ export class TcpConnection implements Connection {
 
   /** Keeps the socket's own queue short, so that progress stays measurable. */
   private feed(limitBytes = 2 * partBytes): void {
-    const mayFeed = (): boolean => this.parts.length > 0 && this.socket.writableLength < limitBytes;
-    while (mayFeed()) {
-      // Each separate write would wake the receiver.
-      this.socket.cork();
-      while (mayFeed()) {
-        const part = this.parts.shift() as Uint8Array;
-        this.partsBytes -= part.length;
-        this.socket.write(part, this.fed);
-      }
-      this.socket.uncork();
+    while (this.parts.length > 0 && this.socket.writableLength < limitBytes) {
+      const part = this.parts.shift() as Uint8Array;
+      this.partsBytes -= part.length;
+      this.socket.write(part, this.fed);
     }
   }
 

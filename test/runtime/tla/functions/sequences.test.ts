@@ -70,6 +70,7 @@ describe('sequence operators agree with the oracle', () => {
 describe('strings as sequences', () => {
   it('count code points, not UTF-16 units', () => {
     expect(len('a😀b')).toBe(3);
+    expect(len('\udfff😀😀\ud800a')).toBe(5);
     expect(subSeq('a😀b', 2, 2)).toBe('😀');
     expect(tail('😀b')).toBe('b');
     expect(head('😀b')).toBe('😀');
