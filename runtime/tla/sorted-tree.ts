@@ -62,7 +62,7 @@ function withChild(parent: TreeNode, position: number, child: TreeNode, growth: 
   const least = child.keys[0] as Value;
   const items = parent.items.slice();
   items[position] = child;
-  const keys = least === parent.keys[position] ? parent.keys : parent.keys.with(position, least);
+  const keys = Object.is(least, parent.keys[position]) ? parent.keys : parent.keys.with(position, least);
   return { keys, items, size: parent.size + growth, height: parent.height };
 }
 
@@ -95,11 +95,36 @@ function isAt(leaf: TreeNode, position: number, key: Value): boolean {
   return key === other || (typeof key === 'object' && compare(key, other) === 0);
 }
 
-/** The value at a key, or undefined. */
-export function lookUp(tree: Tree, key: Value): Value | undefined {
+/**
+ * The result of a search: the key's place in its leaf in six bits, and in five more for each level above, the child that
+ * leads there. Further operations on that key and tree follow it without comparisons.
+ */
+export type Route = number;
+/** Higher levels do not fit a small integer, and are searched again. */
+const ROUTED_HEIGHT = 5;
+
+export function routeTo(tree: Tree, key: Value): Route {
+  if (tree === null) return 0;
   const isPlain = isPlainString(key);
+  for (let at = tree, route = 0; ;) {
+    const floor = floorOf(at, key, isPlain);
+    if (floor < 0 || at.height === 0) return route | (floor + 1);
+    if (at.height <= ROUTED_HEIGHT) route |= floor << (1 + 5 * at.height);
+    at = at.items[floor] as TreeNode;
+  }
+}
+
+/** Like `floorOf`, but above the leaves, a key before all others belongs to the first child. */
+function positionOn(route: Route, at: TreeNode, key: Value): number {
+  const { height } = at;
+  if (height === 0) return (route & 63) - 1;
+  return height <= ROUTED_HEIGHT ? (route >> (1 + 5 * height)) & 31 : Math.max(floorOf(at, key), 0);
+}
+
+/** The value at a key, or undefined. */
+export function lookUp(tree: Tree, key: Value, route = routeTo(tree, key)): Value | undefined {
   for (let at = tree; at !== null;) {
-    const position = floorOf(at, key, isPlain);
+    const position = positionOn(route, at, key);
     if (position < 0) break;
     if (at.height === 0) return isAt(at, position, key) ? (at.items[position] as Value) : undefined;
     at = at.items[position] as TreeNode;
@@ -111,11 +136,10 @@ export function lookUp(tree: Tree, key: Value): Value | undefined {
  * Throws if an absent key is incomparable with its neighbours. Incomparable keys are adjacent in the canonical order if
  * there are any.
  */
-export function checkComparable(tree: Tree, key: Value, site?: Site): void {
-  const isPlain = isPlainString(key);
+export function checkComparable(tree: Tree, key: Value, site?: Site, route = routeTo(tree, key)): void {
   let next: Value | undefined;
   for (let at = tree; at !== null;) {
-    const position = floorOf(at, key, isPlain);
+    const position = positionOn(route, at, key);
     next = at.keys[position + 1] ?? next;
     if (position < 0) break;
     if (at.height === 0) equals(key, at.keys[position] as Value, site);
@@ -125,34 +149,35 @@ export function checkComparable(tree: Tree, key: Value, site?: Site): void {
 }
 
 /** The tree with a key that it did not have. */
-export function insertKey(tree: Tree, key: Value, value: Value): TreeNode {
+export function insertKey(tree: Tree, key: Value, value: Value, route = routeTo(tree, key)): TreeNode {
   if (tree === null) return node([key], [value], 0);
-  const root = inserted(tree, key, value, isPlainString(key));
+  const root = inserted(tree, key, value, route);
   return root.keys.length > MOST_ITEMS ? branch(split(root)) : root;
 }
 
 /** The result may have one item too many. */
-function inserted(at: TreeNode, key: Value, value: Value, isPlain: boolean): TreeNode {
-  const floor = floorOf(at, key, isPlain);
+function inserted(at: TreeNode, key: Value, value: Value, route: Route): TreeNode {
+  const position = positionOn(route, at, key);
   if (at.height === 0) {
-    const keys = at.keys.toSpliced(floor + 1, 0, key);
+    const keys = at.keys.toSpliced(position + 1, 0, key);
     const isSet = at.items === at.keys && value === key;
-    return node(keys, isSet ? keys : at.items.toSpliced(floor + 1, 0, value), 0);
+    return node(keys, isSet ? keys : at.items.toSpliced(position + 1, 0, value), 0);
   }
-  const position = Math.max(floor, 0);
   const children = at.items as readonly TreeNode[];
-  const child = inserted(children[position] as TreeNode, key, value, isPlain);
-  return child.keys.length > MOST_ITEMS
-    ? branch(children.toSpliced(position, 1, ...split(child)))
-    : withChild(at, position, child, 1);
+  const child = inserted(children[position] as TreeNode, key, value, route);
+  if (child.keys.length <= MOST_ITEMS) return withChild(at, position, child, 1);
+  // `branch` would visit all the other children, and miss the cache for each.
+  const [left, right] = split(child) as [TreeNode, TreeNode];
+  const keys = at.keys.toSpliced(position, 1, left.keys[0] as Value, right.keys[0] as Value);
+  return { keys, items: children.toSpliced(position, 1, left, right), size: at.size + 1, height: at.height };
 }
 
 /** The tree with another value at a key, or null if the key is absent. */
-export function replaceValue(tree: TreeNode, key: Value, value: Value, isPlain = isPlainString(key)): Tree {
+export function replaceValue(tree: TreeNode, key: Value, value: Value, route = routeTo(tree, key)): Tree {
   const { keys, size, height } = tree;
-  const position = floorOf(tree, key, isPlain);
+  const position = positionOn(route, tree, key);
   if (position < 0 || (height === 0 && !isAt(tree, position, key))) return null;
-  const item = height === 0 ? value : replaceValue(tree.items[position] as TreeNode, key, value, isPlain);
+  const item = height === 0 ? value : replaceValue(tree.items[position] as TreeNode, key, value, route);
   if (item === null) return null;
   const items = tree.items.slice();
   items[position] = item;
@@ -160,21 +185,21 @@ export function replaceValue(tree: TreeNode, key: Value, value: Value, isPlain =
 }
 
 /** The tree without a key that it has. */
-export function removeKey(tree: TreeNode, key: Value): Tree {
+export function removeKey(tree: TreeNode, key: Value, route = routeTo(tree, key)): Tree {
   if (tree.size === 1) return null;
-  const root = removed(tree, key, isPlainString(key));
+  const root = removed(tree, key, route);
   return root.height > 0 && root.items.length === 1 ? (root.items[0] as TreeNode) : root;
 }
 
 /** The result may have one item too few. */
-function removed(at: TreeNode, key: Value, isPlain: boolean): TreeNode {
-  const position = floorOf(at, key, isPlain);
+function removed(at: TreeNode, key: Value, route: Route): TreeNode {
+  const position = positionOn(route, at, key);
   if (at.height === 0) {
     const keys = at.keys.toSpliced(position, 1);
     return node(keys, at.items === at.keys ? keys : at.items.toSpliced(position, 1), 0);
   }
   const children = at.items as readonly TreeNode[];
-  const child = removed(children[position] as TreeNode, key, isPlain);
+  const child = removed(children[position] as TreeNode, key, route);
   if (child.keys.length >= LEAST_ITEMS) return withChild(at, position, child, -1);
   const pair =
     position === 0

@@ -135,32 +135,49 @@ class TreeCursor implements Cursor {
  */
 function skipShared(a: TreeCursor, b: TreeCursor, most: number): number {
   for (let rest = most; rest > 0; rest -= 1) {
-    if (a.isInLeaf && a.keys === b.keys && a.position === b.position) {
-      let at = a.position;
-      while (at < a.keys.length && Object.is(a.values[at], b.values[at])) at += 1;
-      rest -= at - a.position;
-      a.position = b.position = at;
-      if (at < a.keys.length) return rest;
-    }
     if (a.isInLeaf || b.isInLeaf) {
-      const key = a.key();
-      // `===` reads the objects even if they are the same, which misses the cache for each element of a large tree.
-      if (key === undefined || !Object.is(key, b.key())) return rest;
-      if (!Object.is(a.values[a.position], b.values[b.position])) return rest;
-      a.position += 1;
-      b.position += 1;
+      if (a.key() === undefined || b.key() === undefined) return rest;
+      rest -= skipInLeaves(a, b);
+      if (a.isInLeaf && b.isInLeaf) return rest;
       continue;
     }
     const left = a.later.at(-1);
     const right = b.later.at(-1);
     if (left === undefined || right === undefined) return rest;
-    if (left === right) {
+    if (
+      left === right ||
+      (left.height > 0 && left.height === right.height && left.items.length === right.items.length)
+    ) {
       a.later.pop();
       b.later.pop();
+      for (let index = left === right ? -1 : left.items.length - 1; index >= 0; index--) {
+        if (Object.is(left.items[index], right.items[index])) continue;
+        a.later.push(left.items[index] as TreeNode);
+        b.later.push(right.items[index] as TreeNode);
+      }
       continue;
     }
     if (left.height >= right.height) a.open();
     if (right.height >= left.height) b.open();
   }
   return 0;
+}
+
+/** Skips to the first difference or the end of a leaf, and returns the number of skipped elements. */
+function skipInLeaves(a: TreeCursor, b: TreeCursor): number {
+  const shift = b.position - a.position;
+  const end = Math.min(a.keys.length, b.keys.length - shift);
+  const haveSameKeys = a.keys === b.keys && shift === 0;
+  let at = a.position;
+  // `===` reads the objects even if they are the same, which misses the cache for each element of a large tree.
+  while (
+    at < end &&
+    (haveSameKeys || Object.is(a.keys[at], b.keys[at + shift])) &&
+    Object.is(a.values[at], b.values[at + shift])
+  )
+    at += 1;
+  const skipped = at - a.position;
+  a.position = at;
+  b.position = at + shift;
+  return skipped;
 }

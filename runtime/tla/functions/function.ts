@@ -5,7 +5,7 @@ import { MAX_RECORD_FIELDS, TlaRecord, shapeOfOne, shapeOfSorted, showFunction }
 import { EnumeratedSet } from '../sets/enumerated-set.ts';
 import type { Site } from '../site.ts';
 import { checkNeighbours, searchSorted } from '../sorted-array.ts';
-import type { Tree, TreeNode } from '../sorted-tree.ts';
+import type { Route, Tree, TreeNode } from '../sorted-tree.ts';
 import {
   appendSorted,
   checkComparable,
@@ -14,6 +14,7 @@ import {
   lookUp,
   removeKey,
   replaceValue,
+  routeTo,
   treeAt,
   treeFromSorted,
 } from '../sorted-tree.ts';
@@ -43,10 +44,9 @@ export class TlaFunction extends TlaFunctionLike {
   #values: readonly Value[] | null;
   /** Large functions only. Built from the arrays on the first update. */
   #tree: Tree;
-  /** The last key that a search of the tree found. Specs often test `x \in DOMAIN f`, and then take `f[x]`. */
-  #foundKey: Value | undefined = undefined;
-  /** The value at that key, or undefined if the search did not look at it. */
-  #found: Value | undefined = undefined;
+  /** The last search of the tree. Specs often test `x \in DOMAIN f`, take `f[x]`, and then change it. */
+  #soughtKey: Value | undefined = undefined;
+  #route: Route = 0;
 
   private constructor(
     size: number,
@@ -100,28 +100,26 @@ export class TlaFunction extends TlaFunctionLike {
   }
 
   override get(key: Value): Value | undefined {
-    if (this.#tree !== null) {
-      if (key === this.#foundKey && this.#found !== undefined) return this.#found;
-      const value = lookUp(this.#tree, key);
-      if (value !== undefined) this.#note(key, value);
-      return value;
-    }
+    if (this.#tree !== null) return lookUp(this.#tree, key, this.#routeTo(key));
     const position = searchSorted(this.keys(), key);
     return position < 0 ? undefined : this.valueAt(position);
   }
 
   has(key: Value): boolean {
-    return key === this.#foundKey || this.get(key) !== undefined;
+    return this.get(key) !== undefined;
   }
 
-  #note(key: Value, value: Value | undefined): void {
-    this.#foundKey = key;
-    this.#found = value;
+  #routeTo(key: Value): Route {
+    if (key !== this.#soughtKey) {
+      this.#route = routeTo(this.tree, key);
+      this.#soughtKey = key;
+    }
+    return this.#route;
   }
 
   /** Throws if an absent key is incomparable with the elements of the domain. */
   checkKey(key: Value, at?: Site): void {
-    if (this.#tree !== null) checkComparable(this.#tree, key, at);
+    if (this.#tree !== null) checkComparable(this.#tree, key, at, this.#routeTo(key));
     else checkNeighbours(this.keys(), ~searchSorted(this.keys(), key), key, at);
   }
 
@@ -137,28 +135,28 @@ export class TlaFunction extends TlaFunctionLike {
       result = new TlaFunction(this.#size, this.keys(), values, null);
     } else {
       old = this.get(key) as Value;
-      result = new TlaFunction(this.#size, this.#keys, null, replaceValue(this.tree, key, value));
+      const tree = replaceValue(this.tree, key, value, this.#routeTo(key));
+      result = new TlaFunction(this.#size, this.#keys, null, tree);
     }
     if (this.lane0 !== 0) result.lane0 = (this.lane0 + hashChange(key, old, value, 0)) | 0;
     if (this.lane1 !== 0) result.lane1 = (this.lane1 + hashChange(key, old, value, 1)) | 0;
     return result;
   }
 
-  /** Like `with`, but returns undefined if the key is not in the domain. Searches a large, unhashed function only once. */
+  /** Like `with`, but returns undefined if the key is not in the domain. */
   replaced(key: Value, value: Value): TlaFunction | undefined {
     if (this.#size <= ARRAY_LIMIT || this.lane0 !== 0 || this.lane1 !== 0) {
       return this.get(key) === undefined ? undefined : this.with(key, value);
     }
-    const tree = replaceValue(this.tree, key, value);
-    if (tree === null) return undefined;
-    this.#note(key, undefined);
-    return new TlaFunction(this.#size, this.#keys, null, tree);
+    const tree = replaceValue(this.tree, key, value, this.#routeTo(key));
+    return tree === null ? undefined : new TlaFunction(this.#size, this.#keys, null, tree);
   }
 
   /** The function with a key that it did not have; a tuple if that makes its domain 1..n. */
   extended(key: Value, value: Value, at?: Site): TlaFunctionLike {
-    checkComparable(this.tree, key, at);
-    const tree = insertKey(this.tree, key, value);
+    const route = this.#routeTo(key);
+    checkComparable(this.tree, key, at, route);
+    const tree = insertKey(this.tree, key, value, route);
     return hasTupleDomain(tree)
       ? TlaTuple.of(listTree(tree, 'items'))
       : new TlaFunction(tree.size, null, null, tree);
@@ -170,7 +168,7 @@ export class TlaFunction extends TlaFunctionLike {
       const position = searchSorted(this.keys(), key);
       return canonicalFunction(this.keys().toSpliced(position, 1), this.values().toSpliced(position, 1));
     }
-    return TlaFunction.ofTree(removeKey(this.tree, key) as TreeNode);
+    return TlaFunction.ofTree(removeKey(this.tree, key, this.#routeTo(key)) as TreeNode);
   }
 
   /** The function without its least keys, in its canonical class. At least one must remain. */

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Tree, TreeNode } from '../../../runtime/tla/sorted-tree.ts';
 import {
   appendSorted,
+  branch,
   checkComparable,
   insertKey,
   listTree,
@@ -42,6 +43,17 @@ function isWellFormed(node: TreeNode, isRoot: boolean): boolean {
 const evens = (length: number): number[] => Array.from({ length }, (_, i) => 2 * i);
 
 describe('a persistent tree', () => {
+  it('is searched and changed above the height that a route covers', () => {
+    const built = (height: number, first: number): TreeNode =>
+      height === 0
+        ? treeFromSorted([first], [first])
+        : branch([built(height - 1, first), built(height - 1, first + 2 ** height)]);
+    const [tree, keys] = [built(7, 0), evens(128)];
+    expect(keys.map((key) => lookUp(tree, key))).toEqual(keys);
+    const grown = keys.reduce((before, key) => insertKey(before, key - 1, 0), tree);
+    expect(listTree(grown, 'keys')).toEqual(keys.flatMap((key) => [key - 1, key]));
+  });
+
   it.each<[string, (n: number) => Value]>([
     ['integers', (n) => n],
     ['strings', (n) => `${['a', '\u{1f600}', '\ufffd'][n % 3]}${n}`],
