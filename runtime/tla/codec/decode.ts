@@ -23,8 +23,8 @@ import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { compare } from '../value.ts';
 
-/** Up to this length, a loop is faster than calling isAscii. */
-const SCANNED_LENGTH = 256;
+/** Up to this length, decoding as UTF-8 is faster than first asking whether the text is ASCII. */
+const UNCHECKED_LENGTH = 256;
 
 /** V8 stores a longer concatenation as a rope, which costs more to flatten later. */
 const JOINED_LENGTH = 12;
@@ -61,13 +61,17 @@ function asciiString(b: Buffer, start: number, length: number): string {
 
 /** The last string of each length that was too long for `asciiString`. */
 const lastStrings = new Array<string>(SHORT_LENGTH).fill('');
+const unitsByLength = lastStrings.map((_, length) => Array.from({ length }, () => 0));
 
-/** Messages often repeat a name or an id. Comparing it with the last one costs less than a native call. */
+/** Messages often repeat a name or an id. Comparing it with the last one costs less than building it. */
 function repeatedString(b: Buffer, start: number, length: number): string {
   const last = lastStrings[length] as string;
   let i = last.length;
   while (i > 0 && last.charCodeAt(i - 1) === b[start + i - 1]) i--;
-  return i === 0 && last !== '' ? last : (lastStrings[length] = b.toString('latin1', start, start + length));
+  if (i === 0 && last !== '') return last;
+  const units = unitsByLength[length] as number[];
+  for (let at = 0; at < length; at++) units[at] = b[start + at] as number;
+  return (lastStrings[length] = fromUnits(...units));
 }
 
 /** The longest varint of a safe integer, and of any finite number. */
@@ -179,14 +183,16 @@ class Decoder {
   #text(length: number): string {
     const start = this.#position;
     const end = start + length;
-    const ascii = this.#isAscii(start, end);
-    if (!ascii && !isUtf8(this.#bytes.subarray(start, end))) return this.#fail('text that is not UTF-8');
+    const ascii = length > UNCHECKED_LENGTH && isAscii(this.#bytes.subarray(start, end));
+    const text = this.#bytes.toString(ascii ? 'latin1' : undefined, start, end);
+    // Invalid bytes become replacement characters.
+    if (!ascii && text.includes('\ufffd') && !isUtf8(this.#bytes.subarray(start, end)))
+      return this.#fail('text that is not UTF-8');
     this.#position = end;
-    return this.#bytes.toString(ascii ? 'latin1' : 'utf8', start, end);
+    return text;
   }
 
   #isAscii(start: number, end: number): boolean {
-    if (end - start > SCANNED_LENGTH) return isAscii(this.#bytes.subarray(start, end));
     let units = 0;
     for (let i = start; i < end; i++) units |= this.#bytes[i] as number;
     return units < 0x80;

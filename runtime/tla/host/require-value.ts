@@ -69,8 +69,8 @@ class Inspection {
 
   #elements(elements: readonly Value[]): number {
     let height = 0;
-    for (const [position, element] of elements.entries())
-      height = Math.max(height, this.#part(element, position + 1));
+    for (let position = 0; position < elements.length; position += 1)
+      height = Math.max(height, this.#part(elements[position], position + 1));
     return height;
   }
 
