@@ -1,4 +1,4 @@
-import type { Environment } from 'mpcal-ts/runtime';
+import type { Environment, Timer } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import { sizeOfOperation } from '../protocol/operation-checks.ts';
 import type { Interest, Operation, Result } from '../protocol/operations.ts';
@@ -11,10 +11,14 @@ import { longestQueue } from './request-pool.ts';
 const mostOperations = 64;
 /** A longer request gains nothing from packing. */
 const mostCharacters = 64 * 1024;
+/** Behind so many unanswered requests, writes gather. Sent one by one, they would slow a busy leader further. */
+const mostWritesUnderWay = 2;
+/** Those requests may be lost. */
+const longestGatheringMilliseconds = 100;
 
 export interface PackerOptions {
   readonly environment: Environment;
-  /** Multiplies the size of a pack. */
+  /** Multiplies the size of a pack, and the writes under way. */
   readonly scale?: number | undefined;
   /** @param sinceMilliseconds When the request was first sent, if this is a repeat. */
   readonly send: (request: Request, sinceMilliseconds?: number) => Promise<Answer | Failure>;
@@ -33,6 +37,8 @@ interface Pack {
   readonly type: 'batch' | 'query';
   callers: Caller[];
   characters: number;
+  /** The answer for the last of the callers. */
+  lastAnswer?: Promise<Answer | Failure> | undefined;
 }
 
 class JointInterest implements Interest {
@@ -50,8 +56,8 @@ class JointInterest implements Interest {
 }
 
 /**
- * Packs the requests of one turn of the event loop into batches and queries. No request waits for others beyond that
- * turn, and each gets the answer that it would have got alone.
+ * Packs the requests of one turn of the event loop into batches and queries. Only writes to a busy leader wait
+ * beyond that turn. Each request gets the answer that it would have got alone.
  */
 export class Packer {
   private readonly options: PackerOptions;
@@ -62,6 +68,8 @@ export class Packer {
   private isScheduled = false;
   /** The callers of the packs that await an answer. The pool counts each pack as one request. */
   private unanswered = 0;
+  private writesUnderWay = 0;
+  private gathering: Timer | undefined = undefined;
 
   constructor(options: PackerOptions) {
     this.options = options;
@@ -81,10 +89,12 @@ export class Packer {
     const { scale = 1 } = this.options;
     if (pack.callers.length >= scale * mostOperations || pack.characters >= scale * mostCharacters)
       this.seal(pack);
-    if (!this.isScheduled) this.options.environment.defer(this.sealAll);
-    this.isScheduled = true;
+    this.schedule();
     pack.characters += characters;
-    return new Promise((resolve, reject) => pack.callers.push({ request, operation, resolve, reject }));
+    pack.lastAnswer = new Promise((resolve, reject) =>
+      pack.callers.push({ request, operation, resolve, reject }),
+    );
+    return pack.lastAnswer;
   }
 
   /** Undefined if the request must go alone. */
@@ -98,18 +108,41 @@ export class Packer {
     return type === 'put' || type === 'get' || type === 'delete' ? operationOf(request) : undefined;
   }
 
+  private schedule(): void {
+    if (!this.isScheduled) this.options.environment.defer(this.sealAll);
+    this.isScheduled = true;
+  }
+
   private readonly sealAll = (): void => {
+    const { environment, scale = 1 } = this.options;
     this.isScheduled = false;
     this.seal(this.renewals);
-    this.seal(this.writes);
+    if (this.writesUnderWay < scale * mostWritesUnderWay) this.seal(this.writes);
+    else if (this.writes.callers.length > 0)
+      this.gathering ??= environment.clock.setTimer(longestGatheringMilliseconds, () =>
+        this.seal(this.writes),
+      );
     this.seal(this.reads);
   };
 
   private seal(pack: Pack): void {
     const { type, callers } = pack;
+    if (callers.length === 0) return;
     [pack.callers, pack.characters] = [[], 0];
-    if (callers.length > 0) this.send(type, callers, this.options.environment.clock.nowMilliseconds());
+    if (pack === this.writes) {
+      this.gathering?.cancel();
+      this.gathering = undefined;
+      this.writesUnderWay += 1;
+      pack.lastAnswer?.then(this.endWrite, this.endWrite);
+    }
+    pack.lastAnswer = undefined;
+    this.send(type, callers, this.options.environment.clock.nowMilliseconds());
   }
+
+  private readonly endWrite = (): void => {
+    this.writesUnderWay -= 1;
+    if (this.gathering !== undefined) this.schedule();
+  };
 
   private send(type: Pack['type'], callers: readonly Caller[], sinceMilliseconds: number): void {
     if (callers.length <= 1) return this.sendEach(callers, sinceMilliseconds);

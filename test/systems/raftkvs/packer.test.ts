@@ -1,5 +1,7 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/index.ts';
+import { ManualClock } from '../../../runtime/testing/index.ts';
 import { Packer } from '../../../systems/raftkvs/client/packer.ts';
 import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Transaction } from '../../../systems/raftkvs/protocol/operations.ts';
@@ -65,6 +67,33 @@ describe('a packer', () => {
       ops: [{ op: 'delete', key: '', end: [''], withPairs: false }],
     } as const;
     expect((await packed([...three, sweep])).sent.join()).toBe('batch1,batch3');
+  });
+
+  it('gathers writes behind two unanswered packs, until one ends or 100 ms pass', async () => {
+    const clock = new ManualClock();
+    const sent: string[] = [];
+    const ends: ((error: Error) => void)[] = [];
+    const packer = new Packer({
+      environment: { ...nodeEnvironment(), clock, defer: queueMicrotask.bind(undefined) },
+      hasRevisions: () => true,
+      send: (request) => {
+        sent.push(`${request.type}${countOf(request) || ''}`);
+        return new Promise((_, reject) => ends.push(reject));
+      },
+    });
+    const inTurns = async (...requests: Request[]): Promise<string> => {
+      await setImmediate();
+      for (const request of requests) {
+        packer.submit(request).catch(() => undefined);
+        await setImmediate();
+      }
+      return sent.splice(0).join();
+    };
+    expect(await inTurns(...three, ...three, { type: 'get', key: 'a' })).toBe('put,put,get');
+    ends[0]?.(new Error('no answer'));
+    expect(await inTurns(...three)).toBe('batch4');
+    clock.advance(100);
+    expect(sent).toEqual(['batch3']);
   });
 
   it('does not start the revisions of an upgraded cluster', async () => {
