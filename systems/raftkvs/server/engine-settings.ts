@@ -15,6 +15,8 @@ const reviewMilliseconds = 250;
 export function tuneEngine(): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--interrupt-budget=15000');
+  // When the kind of load changes, V8 compiles much of that again. Less inlining halves the work, which delays requests.
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
   // The kernel's loops see a dozen classes of resources. Beyond this count, each access searches a global cache.
   setFlagsFromString('--max-valid-polymorphic-map-count=16');
   // Few young objects survive, so waking other threads to collect them costs more than it saves.
