@@ -1,4 +1,5 @@
 import {
+  fieldOf,
   mailboxLength,
   newChannel,
   newClock,
@@ -24,6 +25,7 @@ import { interposed } from '../protocol/interpose.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { spareMilliseconds } from './bulk-timer.ts';
+import { newLeaderTimeout } from './election-timer.ts';
 import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import type { ServerNetwork } from './network.ts';
@@ -54,7 +56,8 @@ export async function runArchetypes(
 ): Promise<void> {
   const { spec, constants, variables, network, storage, circumstances, interpose } = parts;
   const { self: srvId, environment } = node;
-  const { timeout, timeoutOffset } = config.leaderElection;
+  const { timeout } = config.leaderElection;
+  const hasPreVote = fieldOf(variables.members.value, 'index') !== 0;
   const heartbeat = config.appendEntriesSendInterval;
   const signals = newChannel(signalCapacity);
   const resources = {
@@ -81,7 +84,7 @@ export async function runArchetypes(
     fd: network.fd,
     versions: network.versions,
     bulkTimeout: parts.bulkTimeout,
-    leaderTimeout: node.timer(timeout, timeoutOffset),
+    leaderTimeout: newLeaderTimeout(config, hasPreVote ? storage.loadingMilliseconds : 0, environment),
     // Longer than the gap between heartbeats, and over before the first follower stands for election.
     leaseTimeout: node.timer(timeout - (timeout - heartbeat) / 4),
     quorumTimeout: node.timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),

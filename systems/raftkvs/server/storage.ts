@@ -57,6 +57,8 @@ export interface ServerStorage {
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
   readonly revisionsMark: RevisionsMark;
+  /** The time that it took to open all this. */
+  readonly loadingMilliseconds: number;
 }
 
 export function dataDirectory(config: RaftkvsConfig, server: number): string {
@@ -76,6 +78,7 @@ export async function openServerNode(
 ): Promise<{ readonly node: SystemNode<number>; readonly storage: ServerStorage }> {
   const directory = config.persist ? dataDirectory(config, server) : undefined;
   const identity = `raftkvs server ${server} of ${config.numServers}`;
+  const begin = environment.clock.nowMilliseconds();
   let node: SystemNode<number> | undefined;
   try {
     const disk: OpenStorage =
@@ -93,7 +96,8 @@ export async function openServerNode(
       allowsPages: (value) => allowPages(value, revisionsMark),
     });
     const recovered = await recover(disk, exchanges, store, snapshot);
-    return { node, storage: { directory, memberNote, revisionsMark, ...recovered } };
+    const loadingMilliseconds = environment.clock.nowMilliseconds() - begin;
+    return { node, storage: { directory, memberNote, revisionsMark, loadingMilliseconds, ...recovered } };
   } catch (error) {
     await node?.close();
     if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
@@ -122,7 +126,7 @@ async function recover(
   exchanges: number | undefined,
   store: DurableStore,
   openingSnapshot: Promise<PersistentStructure>,
-): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'revisionsMark'>> {
+): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'revisionsMark' | 'loadingMilliseconds'>> {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;

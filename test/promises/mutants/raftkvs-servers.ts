@@ -26,6 +26,30 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'loading-shortens-every-timeout',
+    promise: 'The time for loading counts only towards the first election timeout.',
+    file: 'systems/raftkvs/server/election-timer.ts',
+    edit: ['credit = 0;', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/election-timer.test.ts',
+        'loading shortens the first election timeout, down to a heartbeat',
+      ],
+    ],
+  },
+  {
+    name: 'writes-gather-forever',
+    promise: 'Writes gather for at most 100 ms.',
+    file: 'systems/raftkvs/client/packer.ts',
+    edit: ['this.writes.callers.length > 0', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/packer.test.ts',
+        'gathers writes behind two unanswered packs, until one ends or 100 ms pass',
+      ],
+    ],
+  },
+  {
     name: 'history-beyond-heap',
     promise: 'A server refuses a history for which its heap has no room.',
     file: 'systems/raftkvs/server/history-room.ts',
