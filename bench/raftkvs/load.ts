@@ -117,7 +117,7 @@ export async function fill(
     while (next < keyCount) {
       const key = next;
       next += 1;
-      await store.put(client, keyName(key), valueOf(key, valueBytes));
+      await store.put(client, keyName(key), newValue(key, valueBytes));
     }
   };
   await Promise.all(Array.from({ length: clients }, (_, client) => worker(client)));
@@ -130,27 +130,33 @@ export async function runStep(
   { kind, key, count }: Step,
   valueBytes: number,
 ): Promise<void> {
-  const [name, expected] = [keyName(key), valueOf(key, valueBytes)];
+  const name = keyName(key);
   if (kind === 'list') {
     const pairs = await store.list(client, name, count);
     const isRight = pairs.every(
-      ([found, value], index) => found === keyName(key + index) && value === valueOf(key + index, valueBytes),
+      ([found, value], index) => found === keyName(key + index) && isValueOf(key + index, valueBytes, value),
     );
     if (!isRight || pairs.length !== count) throw new Error(`wrong answer for ${count} keys from ${name} on`);
     return;
   }
   if (kind !== 'put') {
     const value = await store.get(client, name);
-    if (value !== expected) throw new Error(`wrong answer for ${name}: ${value}`);
+    if (!isValueOf(key, valueBytes, value)) throw new Error(`wrong answer for ${name}: ${value}`);
   }
-  if (kind !== 'get') await store.put(client, name, expected);
+  if (kind !== 'get') await store.put(client, name, newValue(key, valueBytes));
 }
 
 function keyName(key: number): string {
   return `key-${String(key).padStart(8, '0')}`;
 }
 
-/** The value of a key is a function of the key, so that every get can be checked. */
-function valueOf(key: number, bytes: number): string {
-  return `${key}-`.padEnd(bytes, 'abcdefghijklmnopqrstuvwxyz');
+let writes = 0;
+
+/** A value names its key, so that every get can be checked. It is new, because snapshots skip an unchanged one. */
+function newValue(key: number, bytes: number): string {
+  return `${key}-${writes++}`.padEnd(bytes, 'abcdefghijklmnopqrstuvwxyz');
+}
+
+function isValueOf(key: number, bytes: number, value = ''): boolean {
+  return value.length >= bytes && value.startsWith(`${key}-`);
 }
