@@ -1,5 +1,6 @@
+import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { isReadOnly, noLease } from '../protocol/operations.ts';
-import type { Comparison, KeyOperation, OperationOf, Result, Transaction } from '../protocol/operations.ts';
+import type { Comparison, KeyOperation, Operation, OperationOf, Result, Transaction } from '../protocol/operations.ts';
 import { compareResults, compareTargets } from './messages.ts';
 import type {
   Compare,
@@ -13,29 +14,33 @@ import type {
   TxnRequest,
   TxnResponse,
 } from './messages.ts';
+import { Pacer } from './pacer.ts';
 import { readRange } from './paging.ts';
 import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
-import type { Backend, Service } from './service.ts';
+import type { Backend, Call, Service } from './service.ts';
 import { checked, etcdError } from './statuses.ts';
 
 type Header = Draft<ResponseHeader>;
 
 export function kvService(backend: Backend): Service {
+  const pacer = new Pacer(nodeEnvironment().clock);
+  const write = (operation: Operation, call: Call): Promise<Result> =>
+    pacer.run(call.exchange.connection, () => backend.execute(operation, call));
   return {
     Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
     Put: {
       role: 'write',
       unary: async (request, call) => {
-        const result = await backend.execute(checked(putOperation(request)), call);
+        const result = await write(checked(putOperation(request)), call);
         return putResponse(result, backend.header(result.revision));
       },
     },
     DeleteRange: {
       role: 'write',
       unary: async (request, call) => {
-        const result = await backend.execute(checked(deleteOperation(request)), call);
+        const result = await write(checked(deleteOperation(request)), call);
         return deleteResponse(result, backend.header(result.revision));
       },
     },
@@ -43,8 +48,10 @@ export function kvService(backend: Backend): Service {
       role: 'read',
       unary: async (request, call) => {
         const transaction = transactionOf(request);
-        if (!isReadOnly(transaction)) call.requireWriter();
-        const result = await backend.execute(checked(transaction), call);
+        const isWrite = !isReadOnly(transaction);
+        if (isWrite) call.requireWriter();
+        const operation = checked(transaction);
+        const result = await (isWrite ? write(operation, call) : backend.execute(operation, call));
         return txnResponse(request, result, backend.header(result.revision));
       },
     },

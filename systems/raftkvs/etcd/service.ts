@@ -22,6 +22,7 @@ export interface Backend {
 export type Reply<Response> = Draft<Response> | readonly Buffer[];
 
 export interface Call {
+  readonly exchange: { readonly connection: object };
   /** True once the client has cancelled, the deadline has passed, or the server has ended the call. */
   readonly isOver: boolean;
   /** Throws unless the caller has the role `write`. */
