@@ -1,6 +1,13 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { isReadOnly, noLease } from '../protocol/operations.ts';
-import type { Comparison, KeyOperation, Operation, OperationOf, Result, Transaction } from '../protocol/operations.ts';
+import type {
+  Comparison,
+  KeyOperation,
+  Operation,
+  OperationOf,
+  Result,
+  Transaction,
+} from '../protocol/operations.ts';
 import { compareResults, compareTargets } from './messages.ts';
 import type {
   Compare,

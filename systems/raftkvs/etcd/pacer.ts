@@ -58,7 +58,8 @@ export class Pacer {
     const delay = beatMilliseconds - ((time + 1) % beatMilliseconds) + 1;
     this.timer = clock.setTimer(delay, () => {
       this.timer = undefined;
-      if (held.length > 0 && this.pending > held.length && count < mostBeats) return this.awaitBeat(count + 1);
+      if (held.length > 0 && this.pending > held.length && count < mostBeats)
+        return this.awaitBeat(count + 1);
       if (held.length > 1) this.awaitBeat(1);
       this.release();
     });

@@ -67,7 +67,8 @@ function textLength(bytes: Buffer): number {
 /** The last character whose bytes sort before `rest`, which begins with no character. */
 function characterBefore(rest: Buffer): string {
   const nth = (n: number): number => (n < firstSurrogate ? n : n + surrogateCount);
-  const bound = (rest[0] as number) * 2 ** 24 + (((rest[1] ?? 0) << 16) | ((rest[2] ?? 0) << 8) | (rest[3] ?? 0));
+  const bound =
+    (rest[0] as number) * 2 ** 24 + (((rest[1] ?? 0) << 16) | ((rest[2] ?? 0) << 8) | (rest[3] ?? 0));
   let [low, high] = [0x7f, lastCodePoint - surrogateCount];
   while (low < high) {
     const middle = (low + high + 1) >>> 1;

@@ -11,6 +11,18 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'etcd-frequent-writer-paced',
+    promise: 'Only the writes of occasional writers wait for each other.',
+    file: 'systems/raftkvs/etcd/pacer.ts',
+    edit: ['now - last >= occasionalMilliseconds', 'true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-pacer.test.ts',
+        'a frequent writer never waits for the beat, and takes the others along',
+      ],
+    ],
+  },
+  {
     name: 'etcd-progress-below-start',
     promise: 'A watch gets no progress below its start.',
     file: 'systems/raftkvs/etcd/watch-stream.ts',
