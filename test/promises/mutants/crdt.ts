@@ -246,6 +246,8 @@ export const crdtMutants: readonly CodeMutant[] = [
       'this.owned.add(resource);\n    if (this.closing',
       'if (!this.closing) this.owned.add(resource);\n    if (this.closing',
     ],
-    caughtBy: [['runtime/node/node.test.ts', 'closes a resource that was still opening']],
+    caughtBy: [
+      ['runtime/node/node.test.ts', 'closes a resource that was still opening before it closes the storage'],
+    ],
   },
 ];
