@@ -91,6 +91,14 @@ it('resets a stream whose response has ended before its request', async () => {
   expect(stream.rstCode).toBe(errors.none);
 });
 
+it('lets an upload of a known length finish before an early response, as curl needs', async () => {
+  const session = dial();
+  const stream = session.request({ ':method': 'POST', ':path': '/headers', 'content-length': 500_000 });
+  await once(stream.end(Buffer.alloc(500_000)), 'response');
+  expect(session.socket.bytesWritten).toBeGreaterThan(500_000);
+  expect(await text(stream)).toContain('/headers');
+});
+
 it('keeps no headers of a request whose answer stays unread', async () => {
   const session = dial({ initialWindowSize: 0 });
   await once(session.request({ ':path': '/headers' }), 'response');

@@ -8,6 +8,9 @@ import type { FrameWriter } from './wire.ts';
 /** A window opens this much wider than needed, so that small messages do not each cost a frame. */
 const slackBytes = 32 * 1024;
 
+/** curl 7.88 drops a response whose stream is reset during the upload. So we discard a request up to this length first. */
+const mostDrainedBytes = 16 * 1024 * 1024;
+
 const noHeaders: RequestHeaders = new Map();
 
 export interface StreamHost extends Connection {
@@ -23,7 +26,7 @@ export class Http2Stream implements Exchange, Source {
   headers: RequestHeaders;
   readonly headerBytes: number;
   receiver: Receiver | undefined = undefined;
-  private state: 'open' | 'ending' | 'closed' = 'open';
+  private state: 'open' | 'draining' | 'ending' | 'closed' = 'open';
   private hasWholeRequest = false;
   private allowedBytes = firstWindowBytes;
   /** The peer's updates of the window, less the data that it has got. */
@@ -65,7 +68,11 @@ export class Http2Stream implements Exchange, Source {
 
   end(trailers?: Fields): void {
     if (this.state !== 'open') return;
-    this.state = 'ending';
+    const length =
+      trailers === undefined && !this.hasWholeRequest ? Number(this.headers.get('content-length')) : NaN;
+    const drains = Number.isInteger(length) && length <= mostDrainedBytes;
+    if (drains) this.allow(length);
+    this.state = drains ? 'draining' : 'ending';
     this.trailers = trailers;
     // A refusal may stay unread, and nothing counts the memory of its request.
     this.headers = noHeaders;
@@ -96,6 +103,10 @@ export class Http2Stream implements Exchange, Source {
     if (this.hasWholeRequest) return this.reset(errors.streamClosed);
     if ((this.allowedBytes -= frameBytes) < 0) return this.reset(errors.flowControl);
     this.hasWholeRequest = isLast;
+    if (this.state === 'draining') {
+      if (isLast || this.allowedBytes === 0) this.state = 'ending';
+      return this.wake();
+    }
     if (frameBytes > data.length) this.invite(frameBytes - data.length);
     if (data.length > 0) this.receiver?.onData(data);
     if (isLast) this.receiver?.onEnd();
@@ -109,7 +120,7 @@ export class Http2Stream implements Exchange, Source {
 
   fill(writer: FrameWriter): void {
     const { sender } = this.connection;
-    if (this.state === 'closed') return;
+    if (this.state === 'closed' || this.state === 'draining') return;
     if (this.head !== undefined) sender.addFields(this.id, this.head, 0);
     this.head = undefined;
     this.addData(writer, Math.min(this.queuedBytes, payloadLimitBytes, this.windowBytes, sender.windowBytes));
