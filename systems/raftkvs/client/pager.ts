@@ -42,6 +42,25 @@ export async function readPages(
   }
 }
 
+export const mostAttempts = 3;
+
+/**
+ * Like `readPages`. A leader keeps the revision of a read, but its successor may lack it. A read of the present then
+ * calls `discard` for the pages so far, and starts again.
+ */
+export async function readPagesWithRetries(
+  execute: (page: OperationOf<'range'>) => Promise<Result>,
+  range: OperationOf<'range'>,
+  take: (pairs: readonly StoredPair[]) => void,
+  discard: () => void,
+): Promise<Result> {
+  for (let attempt = 1; ; attempt += 1) {
+    const result = await readPages(execute, range, take);
+    if (range.revision !== 0 || !isRefusal(result, 'compacted') || attempt === mostAttempts) return result;
+    discard();
+  }
+}
+
 export function isRefusal(result: Result, cause: 'too large' | 'compacted'): boolean {
   return result.kind === 'error' && result.error === cause;
 }

@@ -5,7 +5,7 @@ import { checkOperation } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
 import type { KeyRange, Operation, Operations, Result } from '../protocol/operations.ts';
 import { requireFields, checkLimit, checkRevision } from './options.ts';
-import { isRefusal, readPages } from './pager.ts';
+import { isRefusal, mostAttempts, readPagesWithRetries } from './pager.ts';
 import { pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
@@ -29,9 +29,6 @@ export interface ReadResult {
   readonly more: boolean;
 }
 
-/** A leader keeps the revision of a read, but its successor may lack it. A read of the present then starts again. */
-const mostAttempts = 3;
-
 /** Reads pairs at one revision, in as many requests as their size needs. */
 export async function read(
   operations: Operations,
@@ -50,20 +47,22 @@ export async function read(
     checkOperation(page);
     return operations.execute(page);
   };
-  for (let attempt = 1; ; attempt += 1) {
-    const pairs: Pair[] = [];
-    const result = await readPages(execute, whole, (page) => pairs.push(...page.map(pairOf)));
-    if (whole.revision !== 0 || !isRefusal(result, 'compacted')) {
-      const { revision, more } = requireResult(result, 'pairs');
-      return { pairs, revision: whole.revision || revision, more };
-    }
-    if (attempt < mostAttempts) continue;
+  let pairs: Pair[] = [];
+  const result = await readPagesWithRetries(
+    execute,
+    whole,
+    (page) => pairs.push(...page.map(pairOf)),
+    () => (pairs = []),
+  );
+  if (whole.revision === 0 && isRefusal(result, 'compacted')) {
     const cause = `the history left the revision of this read behind, ${mostAttempts} times in a row`;
     throw new RaftkvsError(
       'RAFTKVS_COMPACTED',
       `${cause}: read a smaller range, or enlarge the servers' history`,
     );
   }
+  const { revision, more } = requireResult(result, 'pairs');
+  return { pairs, revision: whole.revision || revision, more };
 }
 
 function rangeFrom(range: KeyRange, key: string): KeyRange {

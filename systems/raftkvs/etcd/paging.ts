@@ -1,6 +1,12 @@
 /** Answers a Range call of any size, in any order. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { firstPagePairs, isRefusal, mostPagePairs, readPages, sizeOfPairs } from '../client/pager.ts';
+import {
+  firstPagePairs,
+  isRefusal,
+  mostPagePairs,
+  readPagesWithRetries,
+  sizeOfPairs,
+} from '../client/pager.ts';
 import type { Result, ResultOf, StoredPair } from '../protocol/operations.ts';
 import { RangeResponse, sortTargets } from './messages.ts';
 import type { RangeRequest } from './messages.ts';
@@ -33,7 +39,8 @@ export async function readRange(
 
 async function readInKeyOrder(backend: Backend, range: Range, call: Call): Promise<Buffer[]> {
   const parts: Buffer[] = [];
-  const { revision, count, more } = await readAll(backend, range, call, (kvs) =>
+  const discard = (): void => parts.splice(0).forEach((part) => call.reserve(-part.length));
+  const { revision, count, more } = await readAll(backend, range, call, discard, (kvs) =>
     parts.push(encoded(kvs, call)),
   );
   return [
@@ -64,6 +71,10 @@ async function readAndSort(
     return pairs;
   };
   let passed = 0;
+  const discard = (): void => {
+    for (const run of runs.splice(0)) call.reserve(-sizeOfPairs(run));
+    passed = 0;
+  };
   const shows = order === 'value' ? 'pairs' : range.shows;
   const plain: Range = {
     ...range,
@@ -73,7 +84,7 @@ async function readAndSort(
     shows,
     limit: isLate ? range.limit : 0,
   };
-  const { revision, count } = await readAll(backend, plain, call, (pairs) => {
+  const { revision, count } = await readAll(backend, plain, call, discard, (pairs) => {
     let run = pairs.filter(passes);
     passed += run.length;
     call.reserve(sizeOfPairs(run));
@@ -98,13 +109,14 @@ async function readAll(
   backend: Backend,
   range: Range,
   call: Call,
+  discard: () => void,
   take: (pairs: readonly StoredPair[]) => void,
 ): Promise<Omit<Page, 'pairs'>> {
   const execute = (page: Range): Promise<Result> => {
     if (call.isOver) throw new Status('CANCELLED', 'context canceled');
     return backend.execute(page);
   };
-  const result = await readPages(execute, range, take);
+  const result = await readPagesWithRetries(execute, range, take, discard);
   // The caller has named no revision, so etcd's error about one would mislead it.
   if (isRefusal(result, 'compacted') && range.revision === 0)
     throw ownError('UNAVAILABLE', 'the history was compacted while this range was read; try again');

@@ -5,7 +5,6 @@
 import { createHash } from 'node:crypto';
 import { Problem } from '../gateway/problems.ts';
 import { bytesOf, storedForm } from '../protocol/bytes.ts';
-import { pairsPerAnswer } from '../protocol/listing.ts';
 import type { Keyspace } from './keyspace.ts';
 
 /** The room for `prefix` and `after`, when percent-encoded. The rest of the 16 KB is for headers. */
@@ -33,15 +32,9 @@ export async function keyOfCursor(keyspace: Keyspace, cursor: string): Promise<s
   if (!bytes.isWellFormed()) return bytes;
   const [, head, hash] = cursorPattern.exec(cursor) ?? [];
   if (head === undefined) return cursor;
-  let after: string | undefined;
-  for (let isOver = false; !isOver;) {
-    const { pairs, more } = await keyspace.page({ prefix: head, after, limit: pairsPerAnswer }, false);
-    const found = pairs.find(({ key }) => hashOf(key) === hash);
-    if (found !== undefined) return found.key;
-    after = pairs.at(-1)?.key ?? after;
-    isOver = !more;
-  }
-  if (after === undefined) return head;
+  const { found, isEmpty } = await keyspace.findKey(head, (key) => hashOf(key) === hash);
+  if (found !== undefined) return found;
+  if (isEmpty) return head;
   const message =
     'the long key at which the last page ended was deleted, and others begin like it; list again';
   throw new Problem('RAFTKVS_BAD_REQUEST', message);

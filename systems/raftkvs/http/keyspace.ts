@@ -1,11 +1,13 @@
 import { codeOf, messageOf, showValue } from '../../shared/text.ts';
 import { answerOf, operationOf } from '../client/older-commands.ts';
+import { readPages } from '../client/pager.ts';
 import { requireResult } from '../client/pairs.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import { Problem } from '../gateway/problems.ts';
 import { firstKey } from '../protocol/listing.ts';
 import type { ListOptions } from '../protocol/listing.ts';
-import type { OlderCommand, Operations } from '../protocol/operations.ts';
+import { wholeRange } from '../protocol/operations.ts';
+import type { OlderCommand, OperationOf, Operations, Result } from '../protocol/operations.ts';
 import { checkRequest, isKeyed, onceOf } from '../protocol/requests.ts';
 import type { Write, WriteOptions } from '../protocol/requests.ts';
 import { absent, passes } from './preconditions.ts';
@@ -50,6 +52,32 @@ export class Keyspace {
   page(options: ListOptions & { readonly limit: number }, needsRevisions: boolean): Promise<FoundPage> {
     const { prefix = '', limit } = options;
     return this.read({ type: 'list', key: prefix, from: firstKey(options), limit }, needsRevisions);
+  }
+
+  /** Finds the first key with a prefix that passes a test. `isEmpty` says that no key has the prefix. */
+  findKey(
+    prefix: string,
+    test: (key: string) => boolean,
+  ): Promise<{ found: string | undefined; isEmpty: boolean }> {
+    return this.withStore(async (_store, operations) => {
+      let found: string | undefined;
+      let isEmpty = true;
+      const search = async ({ key: from, limit }: OperationOf<'range'>): Promise<Result> => {
+        const command = { type: 'list', key: prefix, from, limit } as const;
+        const page = requireResult(
+          await operations.execute(operationOf(command), undefined, command),
+          'pairs',
+        );
+        found = page.pairs.find(({ key }) => test(key))?.key;
+        return { ...page, more: page.more && found === undefined };
+      };
+      await readPages(
+        search,
+        wholeRange({ key: prefix, end: [''] }),
+        (pairs) => (isEmpty &&= pairs.length === 0),
+      );
+      return { found, isEmpty };
+    });
   }
 
   /** A put or a delete may have a condition, and rejects with RAFTKVS_PRECONDITION_FAILED if that fails. */

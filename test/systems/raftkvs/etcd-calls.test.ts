@@ -248,9 +248,28 @@ describe('a range of several pages', () => {
     expect(await revisionsAt(3)).toEqual([3, 3, 3]);
   });
 
-  it('is unavailable if a revision that the caller has not named is compacted meanwhile', async () => {
+  it.each([0, 4])(
+    'starts again if a new leader lacks its revision, with sort target %i',
+    async (sortTarget) => {
+      const counted = sortTarget === 0 ? [] : [{ ...page(7, false), count: 10_000 }];
+      const results = [
+        ...counted,
+        page(7, true, 'old'),
+        { kind: 'error', error: 'compacted' },
+        page(9, false, 'new'),
+      ];
+      const { call } = portOf(() => results.shift());
+      const { written } = await call('Range', [
+        { key: 'a', rangeEnd: 'z', sortTarget, sortOrder: 1, limit: sortTarget === 0 ? 0 : 1 },
+      ]);
+      const response = methods.Range.response.decode(Buffer.concat(written).subarray(prefixBytes));
+      expect(response).toMatchObject({ kvs: [{ value: 'new' }], more: false });
+    },
+  );
+
+  it('is unavailable if a revision that the caller has not named is compacted three times', async () => {
     const results = [page(7, true), { kind: 'error', error: 'compacted' }];
-    expect([await read(results), await read(results, 3)]).toMatchObject([
+    expect([await read([...results, ...results, ...results]), await read(results, 3)]).toMatchObject([
       { code: 'UNAVAILABLE' },
       { code: 'OUT_OF_RANGE' },
     ]);
