@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '3a87a6d0',
+  digest: '3e8d7471',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -533,6 +533,8 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     readonly incarnation: Indexed<never, Readable>;
     readonly versions: Readable;
     readonly isHandingOver: Indexed<never, Readable>;
+    readonly hadCluster: Indexed<never, Readable>;
+    readonly timeOfDay: Readable;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -548,6 +550,7 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     reachable: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
+    hadCluster: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -4113,6 +4116,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get timeOfDay(): number {
         return fromValue(0) as number;
       },
+      get hadCluster(): Plain {
+        return fromValue(perServer(iface, false));
+      },
     },
     schemas,
   };
@@ -4143,7 +4149,7 @@ const line$ = {
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
   PerServer: 17, InitialPersistentLogs: 71, InitialConfigurations: 72, InitialIncarnations: 73, InitialLevels: 74, KeySet: 83, ModelRequest: 87, Keyed: 100, AsGuest: 105, Sent: 110, Received: 112, Persisted: 115, ModelFitting: 124, ModelPart: 127, ModelListing: 135, ModelRank: 142, ModelKeyAt: 145, DivergedLogs: 152, FoundedLogs: 163, LogsAfterLoss: 168, LogsAfterCopy: 178, LogsAfterGrowth: 184,
-  isLearner: 81, network: 86, requests: 91, debug: 96, StopIfCrashed: 98, Send: 101, SendToPeer: 107, Release: 126, ReleaseClients: 133, UpdateTerm: 142, AcceptLeader: 162, StepDown: 171, CheckQuorum: 179, SeekSuccessor: 191, Nominate: 200, OnTimeoutNow: 212, AwaitEligible: 214, serverRequestVoteLoop: 238, requestVoteLoop: 278, OnRequestVoteRequest: 294, RecordLearnerVote: 306, OnRequestVoteResponse: 313, OnPreVoteRequest: 327, OnPreVoteResponse: 336, AppendFirstEntry: 345, serverBecomeLeaderLoop: 365, AppendCommand: 390, Replicate: 407, serverAppendEntriesLoop: 448, appendEntriesLoop: 459, OnAppendEntriesRequest: 484, OnAppendEntriesResponse: 521, SetApplied: 555, serverAdvanceCommitIndexLoop: 566, applyLoop: 585, ApplyCommitted: 612, AppendAtLevel: 626, StartObserving: 635, Advance: 643, Observe: 656, AwaitTurn: 675, OnWatch: 682, AnswerWatcher: 701, ServeWatchers: 715, ServeBacklog: 722, OnClientRequest: 745, Redirect: 783, Settle: 796, clientLoop: 821, sendRequest: 826, receiveResponse: 846, serverExpireLeasesLoop: 890, serverTakeSnapshotLoop: 937, Restore: 961, OnInstallSnapshotRequest: 970, OnInstallSnapshotResponse: 991, AwaitNoPendingChange: 1008, AppendMembers: 1014, AppendLevel: 1025, ReviewLevel: 1032, serverReconfigureLoop: 1053, TrackLearner: 1117, RecordOrigin: 1131, RecordCluster: 1139, RecordOldCandidate: 1142, OnJoinResponse: 1148, SendJoin: 1155, Trust: 1168, ContinueAlone: 1172, restore: 1185, serverJoinLoop: 1198, OnLeaderRequest: 1246, OnFollowerResponse: 1260, OnPeerMessage: 1273, serverLoop: 1318, askLoop: 1346, answerLoop: 1359, serverCrash: 1467, detectCrash: 1468, server: 1473, serverRequestVote: 1487, serverAppendEntries: 1498, serverAdvanceCommitIndex: 1508, serverBecomeLeader: 1515, serverReconfigure: 1525, serverJoin: 1532, serverTakeSnapshot: 1541, serverExpireLeases: 1548, crasher: 1553, operator: 1556, client: 1560, guest: 1566,
+  isLearner: 81, network: 86, requests: 91, debug: 96, StopIfCrashed: 98, Send: 101, SendToPeer: 107, Release: 126, ReleaseClients: 133, UpdateTerm: 142, AcceptLeader: 162, StepDown: 171, CheckQuorum: 179, SeekSuccessor: 191, Nominate: 200, OnTimeoutNow: 212, AwaitEligible: 214, serverRequestVoteLoop: 238, requestVoteLoop: 278, OnRequestVoteRequest: 294, RecordLearnerVote: 306, OnRequestVoteResponse: 313, OnPreVoteRequest: 327, OnPreVoteResponse: 336, AppendFirstEntry: 345, serverBecomeLeaderLoop: 365, AppendCommand: 390, Replicate: 407, serverAppendEntriesLoop: 448, appendEntriesLoop: 459, OnAppendEntriesRequest: 484, OnAppendEntriesResponse: 521, SetApplied: 555, serverAdvanceCommitIndexLoop: 566, applyLoop: 585, ApplyCommitted: 612, AppendAtLevel: 626, StartObserving: 635, Advance: 643, Observe: 656, AwaitTurn: 675, OnWatch: 682, AnswerWatcher: 701, ServeWatchers: 715, ServeBacklog: 722, OnClientRequest: 745, Redirect: 783, Settle: 796, clientLoop: 821, sendRequest: 826, receiveResponse: 846, serverExpireLeasesLoop: 890, serverTakeSnapshotLoop: 937, Restore: 961, OnInstallSnapshotRequest: 970, OnInstallSnapshotResponse: 991, AwaitNoPendingChange: 1008, AppendMembers: 1014, AppendLevel: 1025, ReviewLevel: 1032, serverReconfigureLoop: 1053, TrackLearner: 1120, RecordOrigin: 1134, RecordCluster: 1142, RecordOldCandidate: 1145, OnJoinResponse: 1151, SendJoin: 1158, Trust: 1171, ContinueAlone: 1175, restore: 1188, serverJoinLoop: 1201, OnLeaderRequest: 1249, OnFollowerResponse: 1263, OnPeerMessage: 1276, serverLoop: 1321, askLoop: 1349, answerLoop: 1362, serverCrash: 1470, detectCrash: 1471, server: 1476, serverRequestVote: 1490, serverAppendEntries: 1501, serverAdvanceCommitIndex: 1511, serverBecomeLeader: 1518, serverReconfigure: 1528, serverJoin: 1536, serverTakeSnapshot: 1545, serverExpireLeases: 1552, crasher: 1557, operator: 1560, client: 1564, guest: 1570,
   RevisionsOf: 122, ValueOf: 183,
 };
 
@@ -17809,6 +17815,8 @@ class AServerReconfigureFrame extends Frame {
   incarnation!: Resource;
   versions!: Resource;
   isHandingOver!: Resource;
+  hadCluster!: Resource;
+  timeOfDay!: Resource;
   reviewed: Value = defaultInitValue;
 }
 
@@ -17854,9 +17862,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         return BLOCKED;
     } else if (equals(fieldOf(config(), 'index', $serverReconfigureLoop_7), 0, $serverReconfigureLoop_8)) {
       // if (config.index = 0)
-      // with (known = versions)
+      // with (known = versions, level = CommonLevel(known, config, AnnouncedL...
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
+      const level = lazy(
+        () => commonLevel$lazy(
+          iface,
+          () => known,
+          config(),
+          lazy(() => announcedLevel(iface, known, srvId, firstLevel(iface)))
+        )
+      );
       // await known.old = {}
       if (!equals(fieldOf(known, 'old', $serverReconfigureLoop_9), emptySet, $serverReconfigureLoop_10))
         return BLOCKED;
@@ -17874,78 +17890,117 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
       // with (command = LevelCommand(level, LastIndex(log[srvId]) + 1)) { App...  (macro AppendLevel)
       const log = iface.readAt(frame.log, srvId);
       if (log === undefined) return BLOCKED;
-      const command_2 = lazy(
-        () => levelCommand$lazy(
-          iface,
-          lazy(
-            () => commonLevel$lazy(
-              iface,
-              () => known,
-              config(),
-              lazy(() => announcedLevel(iface, known, srvId, firstLevel(iface)))
-            )
-          ),
-          lazy(() => add(lastIndex(iface, log), 1, $AppendLevel_1))
-        )
-      );
-      // with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex...  (macro AppendMembers)
-      const xlog = iface.readAt(frame.log, srvId);
-      if (xlog === undefined) return BLOCKED;
       {
-        const incarnation = iface.readAt(frame.incarnation, srvId);
-        if (incarnation === undefined) return BLOCKED;
-        const indexed_2 = except(
-          except(config(), 'cluster', incarnation, $serverReconfigureLoop_14),
-          'index',
-          () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
-          $AppendMembers_2
+        const command_2 = lazy(
+          () => levelCommand$lazy(iface, level, lazy(() => add(lastIndex(iface, log), 1, $AppendLevel_1)))
         );
-        // members[srvId] := indexed
-        if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
-        // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
+        // with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex...  (macro AppendMembers)
+        const xlog = iface.readAt(frame.log, srvId);
+        if (xlog === undefined) return BLOCKED;
+        {
+          const incarnation = iface.readAt(frame.incarnation, srvId);
+          if (incarnation === undefined) return BLOCKED;
+          const indexed_2 = except(
+            except(config(), 'cluster', incarnation, $serverReconfigureLoop_14),
+            'index',
+            () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
+            $AppendMembers_2
+          );
+          // members[srvId] := indexed
+          if (!iface.writeAt(frame.members, srvId, indexed_2)) return BLOCKED;
+          // log[srvId] := AppendToLog(xlog, [term |-> currentTerm[srvId], client ...
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.log,
+            srvId,
+            appendToLog$lazy(
+              iface,
+              xlog,
+              lazy(
+                () => record$e858(
+                  /* term: */ currentTerm,
+                  /* client: */ clusterClient(iface),
+                  /* cmd: */ mergeFunctions(
+                    command_2(),
+                    record$e909(/* members: */ indexed_2),
+                    $AppendMembers_3
+                  )
+                )
+              )
+            )
+          ))
+            return BLOCKED;
+          // matchIndex[srvId] := Padded(matchIndex[srvId], Len(indexed.servers), 0)
+          const matchIndex = iface.readAt(frame.matchIndex, srvId);
+          if (matchIndex === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.matchIndex,
+            srvId,
+            padded(
+              iface,
+              matchIndex,
+              len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5),
+              0
+            )
+          ))
+            return BLOCKED;
+          // nextIndex[srvId] := Padded(nextIndex[srvId], Len(indexed.servers), 1)
+          const nextIndex = iface.readAt(frame.nextIndex, srvId);
+          if (nextIndex === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.nextIndex,
+            srvId,
+            padded(
+              iface,
+              nextIndex,
+              len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7),
+              1
+            )
+          ))
+            return BLOCKED;
+        }
+        // appendEntriesCh[srvId] := FALSE
+        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+      }
+      // if (level >= RecoveryLevel /\ LastIndex(log[srvId]) = 1 /\ hadCluster...
+      const log_2 = iface.readAt(frame.log, srvId);
+      if (log_2 === undefined) return BLOCKED;
+      const hadCluster = iface.readAt(frame.hadCluster, srvId);
+      if (hadCluster === undefined) return BLOCKED;
+      if (greaterOrEqual(level(), recoveryLevel(iface), $serverReconfigureLoop_15) &&
+        equals(lastIndex(iface, log_2), 1, $serverReconfigureLoop_16) &&
+        asBoolean(hadCluster, $serverReconfigureLoop_17)) {
+        // log[srvId] := AppendToLog(log[srvId], InternalEntry(currentTerm[srvId...  (macro AppendInternal)
+        const log_3 = iface.readAt(frame.log, srvId);
+        if (log_3 === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
+        const timeOfDay = iface.read(frame.timeOfDay);
+        if (timeOfDay === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.log,
           srvId,
           appendToLog$lazy(
             iface,
-            xlog,
+            log_3,
             lazy(
-              () => record$e858(
-                /* term: */ currentTerm,
-                /* client: */ clusterClient(iface),
-                /* cmd: */ mergeFunctions(
-                  command_2(),
-                  record$e909(/* members: */ indexed_2),
-                  $AppendMembers_3
+              () => internalEntry(
+                iface,
+                currentTerm,
+                mergeFunctions(
+                  command(iface, skip(iface)),
+                  record$ee4e(/* at: */ timeOfDay),
+                  $serverReconfigureLoop_18
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // matchIndex[srvId] := Padded(matchIndex[srvId], Len(indexed.servers), 0)
-        const matchIndex = iface.readAt(frame.matchIndex, srvId);
-        if (matchIndex === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.matchIndex,
-          srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed_2, 'servers', $AppendMembers_4), $AppendMembers_5), 0)
-        ))
-          return BLOCKED;
-        // nextIndex[srvId] := Padded(nextIndex[srvId], Len(indexed.servers), 1)
-        const nextIndex = iface.readAt(frame.nextIndex, srvId);
-        if (nextIndex === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.nextIndex,
-          srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed_2, 'servers', $AppendMembers_6), $AppendMembers_7), 1)
-        ))
-          return BLOCKED;
+        // appendEntriesCh[srvId] := FALSE
+        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
       }
-      // appendEntriesCh[srvId] := FALSE
-      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
       // either
       switch (iface.choose(0, 4)) {
@@ -17953,7 +18008,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           // with (request = changesCh[srvId], cmd = request.mcmd)
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $serverReconfigureLoop_15));
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $serverReconfigureLoop_19));
           // await config.index > 0 /\ config.index <= commitIndex[srvId]  (macro AwaitNoPendingChange)
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -17985,27 +18040,27 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $serverReconfigureLoop_16), srvId, $serverReconfigureLoop_17)
+              unionWith(union(reachable, heard, $serverReconfigureLoop_20), srvId, $serverReconfigureLoop_21)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $serverReconfigureLoop_18),
-              lazy(() => fieldOf(cmd(), 'value', $serverReconfigureLoop_19)),
+              fieldOf(cmd(), 'server', $serverReconfigureLoop_22),
+              lazy(() => fieldOf(cmd(), 'value', $serverReconfigureLoop_23)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $serverReconfigureLoop_20) &&
+            () => equals(refusal_2(), noValue(iface), $serverReconfigureLoop_24) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $serverReconfigureLoop_21),
-                fieldOf(sm, 'sessions', $serverReconfigureLoop_22)
+                fieldOf(request, 'msource', $serverReconfigureLoop_25),
+                fieldOf(sm, 'sessions', $serverReconfigureLoop_26)
               )
           );
           // with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex...  (macro AppendMembers)
@@ -18017,8 +18072,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $serverReconfigureLoop_23)),
-                  fieldOf(cmd(), 'value', $serverReconfigureLoop_24)
+                  lazy(() => fieldOf(cmd(), 'server', $serverReconfigureLoop_27)),
+                  fieldOf(cmd(), 'value', $serverReconfigureLoop_28)
                 )
                 : config(),
               'index',
@@ -18039,12 +18094,12 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$e858(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $serverReconfigureLoop_25),
+                    /* client: */ fieldOf(request, 'msource', $serverReconfigureLoop_29),
                     /* cmd: */ mergeFunctions(
                       mergeFunctions(
                         cmd(),
                         record$2add(/* refusal: */ refusal_2()),
-                        $serverReconfigureLoop_26
+                        $serverReconfigureLoop_30
                       ),
                       record$e909(/* members: */ indexed_2),
                       $AppendMembers_3
@@ -18092,18 +18147,18 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const j_set = iface.choices.recall() ?? iface.choices.keep(
-            domain(joining, $serverReconfigureLoop_27)
+            domain(joining, $serverReconfigureLoop_31)
           );
-          const j_count = elementCount(j_set, $serverReconfigureLoop_27);
+          const j_count = elementCount(j_set, $serverReconfigureLoop_31);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $serverReconfigureLoop_27);
+          const j = elementAt(j_set, iface.choose(1, j_count), $serverReconfigureLoop_31);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
           const name = lazy(
             () => fieldOf(
-              applyFunction(joining_2, j, $serverReconfigureLoop_28),
+              applyFunction(joining_2, j, $serverReconfigureLoop_32),
               'name',
-              $serverReconfigureLoop_29
+              $serverReconfigureLoop_33
             )
           );
           // await IsMember(config, j)
@@ -18112,15 +18167,15 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (equals(
             fieldOf(
               applyFunction(
-                fieldOf(config(), 'incarnations', $serverReconfigureLoop_30),
+                fieldOf(config(), 'incarnations', $serverReconfigureLoop_34),
                 j,
-                $serverReconfigureLoop_31
+                $serverReconfigureLoop_35
               ),
               'name',
-              $serverReconfigureLoop_32
+              $serverReconfigureLoop_36
             ),
             name(),
-            $serverReconfigureLoop_33
+            $serverReconfigureLoop_37
           )) {
             // await j \notin config.voters /\ joining[srvId][j].since = LastIndex(l...
             const joining_3 = iface.readAt(frame.joining, srvId);
@@ -18129,17 +18184,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
             if (log === undefined) return BLOCKED;
             if (!(notMemberOf(
               j,
-              fieldOf(config(), 'voters', $serverReconfigureLoop_34),
-              $serverReconfigureLoop_35
+              fieldOf(config(), 'voters', $serverReconfigureLoop_38),
+              $serverReconfigureLoop_39
             ) &&
               equals(
                 fieldOf(
-                  applyFunction(joining_3, j, $serverReconfigureLoop_36),
+                  applyFunction(joining_3, j, $serverReconfigureLoop_40),
                   'since',
-                  $serverReconfigureLoop_37
+                  $serverReconfigureLoop_41
                 ),
                 lastIndex(iface, log),
-                $serverReconfigureLoop_38
+                $serverReconfigureLoop_42
               )))
               return BLOCKED;
           }
@@ -18168,7 +18223,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const accepted = lazy(
             () => record$b511(
               /* name: */ name(),
-              /* index: */ add(lastIndex(iface, log_2), 1, $serverReconfigureLoop_39)
+              /* index: */ add(lastIndex(iface, log_2), 1, $serverReconfigureLoop_43)
             )
           );
           // with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex...  (macro AppendMembers)
@@ -18176,7 +18231,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (xlog === undefined) return BLOCKED;
           {
             const indexed_2 = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $serverReconfigureLoop_40),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $serverReconfigureLoop_44),
               'index',
               () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
               $AppendMembers_2
@@ -18244,17 +18299,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $serverReconfigureLoop_42), $serverReconfigureLoop_43),
-                fieldOf(config(), 'voters', $serverReconfigureLoop_44),
-                $serverReconfigureLoop_45
+                domain(fieldOf(config(), 'servers', $serverReconfigureLoop_46), $serverReconfigureLoop_47),
+                fieldOf(config(), 'voters', $serverReconfigureLoop_48),
+                $serverReconfigureLoop_49
               ),
               (k) => isMember(iface, config(), k),
-              $serverReconfigureLoop_41
+              $serverReconfigureLoop_45
             )
           );
-          const j_count = elementCount(j_set, $serverReconfigureLoop_41);
+          const j_count = elementCount(j_set, $serverReconfigureLoop_45);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $serverReconfigureLoop_41);
+          const j = elementAt(j_set, iface.choose(2, j_count), $serverReconfigureLoop_45);
           // await config.index > 0 /\ config.index <= commitIndex[srvId]  (macro AwaitNoPendingChange)
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -18277,26 +18332,26 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           // await j \notin DOMAIN joining[srvId]
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $serverReconfigureLoop_46, $serverReconfigureLoop_47)) return BLOCKED;
+          if (!!inDomain(j, joining, $serverReconfigureLoop_50, $serverReconfigureLoop_51)) return BLOCKED;
           // await matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId...
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $serverReconfigureLoop_48),
+            applyFunction(matchIndex, j, $serverReconfigureLoop_52),
             greater(
               iface,
-              fieldOf(config(), 'index', $serverReconfigureLoop_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $serverReconfigureLoop_50)
+              fieldOf(config(), 'index', $serverReconfigureLoop_53),
+              subtract(commitIndex_3, maxAppendEntries(iface), $serverReconfigureLoop_54)
             ),
-            $serverReconfigureLoop_51
+            $serverReconfigureLoop_55
           ))
             return BLOCKED;
           // heard[srvId] := heard[srvId] \cup {j}
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $serverReconfigureLoop_52)))
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $serverReconfigureLoop_56)))
             return BLOCKED;
           // with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex...  (macro AppendMembers)
           const xlog = iface.readAt(frame.log, srvId);
@@ -18306,8 +18361,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               except(
                 config(),
                 'voters',
-                (old) => unionWith(old, j, $serverReconfigureLoop_53),
-                $serverReconfigureLoop_54
+                (old) => unionWith(old, j, $serverReconfigureLoop_57),
+                $serverReconfigureLoop_58
               ),
               'index',
               () => add(lastIndex(iface, xlog), 1, $AppendMembers_1),
@@ -22134,7 +22189,7 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: `raftkvs.tla:${line$.receiveResponse}` },
   { name: 'AServerExpireLeases.serverExpireLeasesLoop', fairness: 'none', body: AServerExpireLeases_serverExpireLeasesLoop, place: `raftkvs.tla:${line$.serverExpireLeasesLoop}`, timed: ['clock', 'quota'] },
   { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: `raftkvs.tla:${line$.serverTakeSnapshotLoop}` },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: `raftkvs.tla:${line$.serverReconfigureLoop}` },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: `raftkvs.tla:${line$.serverReconfigureLoop}`, timed: ['timeOfDay'] },
   { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: `raftkvs.tla:${line$.restore}` },
   { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: `raftkvs.tla:${line$.serverJoinLoop}` },
   { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: `raftkvs.tla:${line$.serverLoop}` },
@@ -22611,7 +22666,9 @@ export const AServerReconfigure: MPCalArchetype = {
     'AServerReconfigure.sm',
     'AServerReconfigure.incarnation',
     'AServerReconfigure.versions',
-    'AServerReconfigure.isHandingOver'
+    'AServerReconfigure.isHandingOver',
+    'AServerReconfigure.hadCluster',
+    'AServerReconfigure.timeOfDay'
   ],
   requiredValParams: ['AServerReconfigure.srvId'],
   module: mpcalModule,
@@ -23490,7 +23547,7 @@ const spec$system: MPCalSystem = {
       },
       mappings: {
         netEnabled: {
-          place: `raftkvs.tla:${line$.serverReconfigure + 4}`, macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
+          place: `raftkvs.tla:${line$.serverReconfigure + 5}`, macro: 'NetworkToggle', isOwnMacro: true, variable: 'network', arity: 1, uses: 'r'
         },
         state: { ...variable$state, place: `raftkvs.tla:${line$.serverReconfigure + 1}`, uses: 'r' },
         currentTerm: { ...variable$currentTerm, place: `raftkvs.tla:${line$.serverReconfigure + 1}`, uses: 'r' },
@@ -23499,22 +23556,29 @@ const spec$system: MPCalSystem = {
         nextIndex: { ...variable$nextIndex, place: `raftkvs.tla:${line$.serverReconfigure + 2}`, uses: 'rw' },
         matchIndex: { ...variable$matchIndex, place: `raftkvs.tla:${line$.serverReconfigure + 2}`, uses: 'rw' },
         appendEntriesCh: {
-          place: `raftkvs.tla:${line$.serverReconfigure + 4}`, macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
+          place: `raftkvs.tla:${line$.serverReconfigure + 5}`, macro: 'Channel', isOwnMacro: true, variable: 'appendEntriesCh', arity: 1, uses: 'w'
         },
         members: { ...variable$members, place: `raftkvs.tla:${line$.serverReconfigure + 2}`, uses: 'rw' },
         joining: { ...variable$joining, place: `raftkvs.tla:${line$.serverReconfigure + 2}`, uses: 'r' },
         changesCh: {
-          place: `raftkvs.tla:${line$.serverReconfigure + 4}`, macro: 'Channel', isOwnMacro: true, variable: 'changesCh', arity: 1, uses: 'r'
+          place: `raftkvs.tla:${line$.serverReconfigure + 5}`, macro: 'Channel', isOwnMacro: true, variable: 'changesCh', arity: 1, uses: 'r'
         },
         heard: { ...variable$heard, place: `raftkvs.tla:${line$.serverReconfigure + 3}`, uses: 'rw' },
         reachable: { ...variable$reachable, place: `raftkvs.tla:${line$.serverReconfigure + 3}`, uses: 'r' },
         sm: { ...variable$sm, place: `raftkvs.tla:${line$.serverReconfigure + 3}`, uses: 'r' },
         incarnation: { ...variable$incarnation, place: `raftkvs.tla:${line$.serverReconfigure + 3}`, uses: 'r' },
         versions: {
-          place: `raftkvs.tla:${line$.serverReconfigure + 5}`, macro: 'Announcements', isOwnMacro: true, variable: 'versions', uses: 'r'
+          place: `raftkvs.tla:${line$.serverReconfigure + 6}`, macro: 'Announcements', isOwnMacro: true, variable: 'versions', uses: 'r'
         },
         isHandingOver: {
           place: `raftkvs.tla:${line$.serverReconfigure + 3}`, variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
+        },
+        hadCluster: {
+          place: `raftkvs.tla:${line$.serverReconfigure + 3}`, variable: 'hadCluster', arity: 1, uses: 'r', constants: ['NumServers'],
+          initial: (iface) => perServer(iface, false)
+        },
+        timeOfDay: {
+          place: `raftkvs.tla:${line$.serverReconfigure + 6}`, macro: 'Stopwatch', isOwnMacro: true, variable: 'timeOfDay', uses: 'r'
         },
       },
     },
@@ -26889,46 +26953,50 @@ const $serverReconfigureLoop_11 = site('raftkvs.tla', line$.serverReconfigureLoo
 const $serverReconfigureLoop_12 = site('raftkvs.tla', line$.serverReconfigureLoop + 12, 15, 'known.new # Founders');
 const $serverReconfigureLoop_13 = site('raftkvs.tla', line$.serverReconfigureLoop + 12, 45, 'LastIndex(log[srvId]) = 0');
 const $serverReconfigureLoop_14 = site('raftkvs.tla', line$.serverReconfigureLoop + 13, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $serverReconfigureLoop_15 = site('raftkvs.tla', line$.serverReconfigureLoop + 18, 49, 'request.mcmd');
-const $serverReconfigureLoop_16 = site('raftkvs.tla', line$.serverReconfigureLoop + 21, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $serverReconfigureLoop_17 = site('raftkvs.tla', line$.serverReconfigureLoop + 21, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $serverReconfigureLoop_18 = site('raftkvs.tla', line$.serverReconfigureLoop + 22, 43, 'cmd.server');
-const $serverReconfigureLoop_19 = site('raftkvs.tla', line$.serverReconfigureLoop + 22, 55, 'cmd.value');
-const $serverReconfigureLoop_20 = site('raftkvs.tla', line$.serverReconfigureLoop + 23, 25, 'refusal = NoValue');
-const $serverReconfigureLoop_21 = site('raftkvs.tla', line$.serverReconfigureLoop + 23, 64, 'request.msource');
-const $serverReconfigureLoop_22 = site('raftkvs.tla', line$.serverReconfigureLoop + 23, 81, 'sm[srvId].sessions');
-const $serverReconfigureLoop_23 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 60, 'cmd.server');
-const $serverReconfigureLoop_24 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 72, 'cmd.value');
-const $serverReconfigureLoop_25 = site('raftkvs.tla', line$.serverReconfigureLoop + 25, 27, 'request.msource');
-const $serverReconfigureLoop_26 = site('raftkvs.tla', line$.serverReconfigureLoop + 25, 44, 'cmd @@ [refusal |-> refusal]');
-const $serverReconfigureLoop_27 = site('raftkvs.tla', line$.serverReconfigureLoop + 30, 21, 'DOMAIN joining[srvId]');
-const $serverReconfigureLoop_28 = site('raftkvs.tla', line$.serverReconfigureLoop + 30, 51, 'joining[srvId][j]');
-const $serverReconfigureLoop_29 = site('raftkvs.tla', line$.serverReconfigureLoop + 30, 51, 'joining[srvId][j].name');
-const $serverReconfigureLoop_30 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 15, 'config.incarnations');
-const $serverReconfigureLoop_31 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 15, 'config.incarnations[j]');
-const $serverReconfigureLoop_32 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 15, 'config.incarnations[j].name');
-const $serverReconfigureLoop_33 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 15, 'config.incarnations[j].name = name');
-const $serverReconfigureLoop_34 = site('raftkvs.tla', line$.serverReconfigureLoop + 34, 28, 'config.voters');
-const $serverReconfigureLoop_35 = site('raftkvs.tla', line$.serverReconfigureLoop + 34, 19, 'j \\notin config.voters');
-const $serverReconfigureLoop_36 = site('raftkvs.tla', line$.serverReconfigureLoop + 34, 45, 'joining[srvId][j]');
-const $serverReconfigureLoop_37 = site('raftkvs.tla', line$.serverReconfigureLoop + 34, 45, 'joining[srvId][j].since');
-const $serverReconfigureLoop_38 = site('raftkvs.tla', line$.serverReconfigureLoop + 34, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $serverReconfigureLoop_39 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 54, 'LastIndex(log[srvId]) + 1');
-const $serverReconfigureLoop_40 = site('raftkvs.tla', line$.serverReconfigureLoop + 38, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $serverReconfigureLoop_41 = site('raftkvs.tla', line$.serverReconfigureLoop + 43, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $serverReconfigureLoop_42 = site('raftkvs.tla', line$.serverReconfigureLoop + 43, 35, 'config.servers');
-const $serverReconfigureLoop_43 = site('raftkvs.tla', line$.serverReconfigureLoop + 43, 28, 'DOMAIN config.servers');
-const $serverReconfigureLoop_44 = site('raftkvs.tla', line$.serverReconfigureLoop + 43, 52, 'config.voters');
-const $serverReconfigureLoop_45 = site('raftkvs.tla', line$.serverReconfigureLoop + 43, 28, 'DOMAIN config.servers \\ config.voters');
-const $serverReconfigureLoop_46 = site('raftkvs.tla', line$.serverReconfigureLoop + 45, 26, 'DOMAIN joining[srvId]');
-const $serverReconfigureLoop_47 = site('raftkvs.tla', line$.serverReconfigureLoop + 45, 17, 'j \\notin DOMAIN joining[srvId]');
-const $serverReconfigureLoop_48 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 17, 'matchIndex[srvId][j]');
-const $serverReconfigureLoop_49 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 49, 'config.index');
-const $serverReconfigureLoop_50 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $serverReconfigureLoop_51 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $serverReconfigureLoop_52 = site('raftkvs.tla', line$.serverReconfigureLoop + 47, 27, 'heard[srvId] \\cup {j}');
-const $serverReconfigureLoop_53 = site('raftkvs.tla', line$.serverReconfigureLoop + 48, 51, '@ \\cup {j}');
-const $serverReconfigureLoop_54 = site('raftkvs.tla', line$.serverReconfigureLoop + 48, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $serverReconfigureLoop_15 = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 15, 'level >= RecoveryLevel');
+const $serverReconfigureLoop_16 = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 41, 'LastIndex(log[srvId]) = 1');
+const $serverReconfigureLoop_17 = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 70, 'hadCluster[srvId]');
+const $serverReconfigureLoop_18 = site('raftkvs.tla', line$.serverReconfigureLoop + 16, 28, 'Command(Skip) @@ [at |-> timeOfDay]');
+const $serverReconfigureLoop_19 = site('raftkvs.tla', line$.serverReconfigureLoop + 21, 49, 'request.mcmd');
+const $serverReconfigureLoop_20 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $serverReconfigureLoop_21 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $serverReconfigureLoop_22 = site('raftkvs.tla', line$.serverReconfigureLoop + 25, 43, 'cmd.server');
+const $serverReconfigureLoop_23 = site('raftkvs.tla', line$.serverReconfigureLoop + 25, 55, 'cmd.value');
+const $serverReconfigureLoop_24 = site('raftkvs.tla', line$.serverReconfigureLoop + 26, 25, 'refusal = NoValue');
+const $serverReconfigureLoop_25 = site('raftkvs.tla', line$.serverReconfigureLoop + 26, 64, 'request.msource');
+const $serverReconfigureLoop_26 = site('raftkvs.tla', line$.serverReconfigureLoop + 26, 81, 'sm[srvId].sessions');
+const $serverReconfigureLoop_27 = site('raftkvs.tla', line$.serverReconfigureLoop + 27, 60, 'cmd.server');
+const $serverReconfigureLoop_28 = site('raftkvs.tla', line$.serverReconfigureLoop + 27, 72, 'cmd.value');
+const $serverReconfigureLoop_29 = site('raftkvs.tla', line$.serverReconfigureLoop + 28, 27, 'request.msource');
+const $serverReconfigureLoop_30 = site('raftkvs.tla', line$.serverReconfigureLoop + 28, 44, 'cmd @@ [refusal |-> refusal]');
+const $serverReconfigureLoop_31 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 21, 'DOMAIN joining[srvId]');
+const $serverReconfigureLoop_32 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 51, 'joining[srvId][j]');
+const $serverReconfigureLoop_33 = site('raftkvs.tla', line$.serverReconfigureLoop + 33, 51, 'joining[srvId][j].name');
+const $serverReconfigureLoop_34 = site('raftkvs.tla', line$.serverReconfigureLoop + 36, 15, 'config.incarnations');
+const $serverReconfigureLoop_35 = site('raftkvs.tla', line$.serverReconfigureLoop + 36, 15, 'config.incarnations[j]');
+const $serverReconfigureLoop_36 = site('raftkvs.tla', line$.serverReconfigureLoop + 36, 15, 'config.incarnations[j].name');
+const $serverReconfigureLoop_37 = site('raftkvs.tla', line$.serverReconfigureLoop + 36, 15, 'config.incarnations[j].name = name');
+const $serverReconfigureLoop_38 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 28, 'config.voters');
+const $serverReconfigureLoop_39 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 19, 'j \\notin config.voters');
+const $serverReconfigureLoop_40 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 45, 'joining[srvId][j]');
+const $serverReconfigureLoop_41 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 45, 'joining[srvId][j].since');
+const $serverReconfigureLoop_42 = site('raftkvs.tla', line$.serverReconfigureLoop + 37, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $serverReconfigureLoop_43 = site('raftkvs.tla', line$.serverReconfigureLoop + 40, 54, 'LastIndex(log[srvId]) + 1');
+const $serverReconfigureLoop_44 = site('raftkvs.tla', line$.serverReconfigureLoop + 41, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $serverReconfigureLoop_45 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $serverReconfigureLoop_46 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 35, 'config.servers');
+const $serverReconfigureLoop_47 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 28, 'DOMAIN config.servers');
+const $serverReconfigureLoop_48 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 52, 'config.voters');
+const $serverReconfigureLoop_49 = site('raftkvs.tla', line$.serverReconfigureLoop + 46, 28, 'DOMAIN config.servers \\ config.voters');
+const $serverReconfigureLoop_50 = site('raftkvs.tla', line$.serverReconfigureLoop + 48, 26, 'DOMAIN joining[srvId]');
+const $serverReconfigureLoop_51 = site('raftkvs.tla', line$.serverReconfigureLoop + 48, 17, 'j \\notin DOMAIN joining[srvId]');
+const $serverReconfigureLoop_52 = site('raftkvs.tla', line$.serverReconfigureLoop + 49, 17, 'matchIndex[srvId][j]');
+const $serverReconfigureLoop_53 = site('raftkvs.tla', line$.serverReconfigureLoop + 49, 49, 'config.index');
+const $serverReconfigureLoop_54 = site('raftkvs.tla', line$.serverReconfigureLoop + 49, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $serverReconfigureLoop_55 = site('raftkvs.tla', line$.serverReconfigureLoop + 49, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $serverReconfigureLoop_56 = site('raftkvs.tla', line$.serverReconfigureLoop + 50, 27, 'heard[srvId] \\cup {j}');
+const $serverReconfigureLoop_57 = site('raftkvs.tla', line$.serverReconfigureLoop + 51, 51, '@ \\cup {j}');
+const $serverReconfigureLoop_58 = site('raftkvs.tla', line$.serverReconfigureLoop + 51, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
 const $AppendLevel_1 = site('raftkvs.tla', line$.AppendLevel + 1, 39, 'LastIndex(log[srvId]) + 1');
 const $AppendMembers_1 = site('raftkvs.tla', line$.AppendMembers + 1, 63, 'LastIndex(xlog) + 1');
 const $AppendMembers_2 = site('raftkvs.tla', line$.AppendMembers + 1, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');

@@ -89,7 +89,7 @@ variables
   isVouchedFor = PerServer(AreTrusted);
   isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;  quota = 3 * MaxHistory;
-  timeOfDay = 0;
+  timeOfDay = 0;  hadCluster = PerServer(FALSE);
 
 \* ============================================ 2. Messages and terms =============================================
 
@@ -1047,7 +1047,7 @@ macro ReviewLevel(config) {
 archetype AServerReconfigure(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_], ref nextIndex[_],
   ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_], ref heard[_],
-  ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_])
+  ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_], ref hadCluster[_], ref timeOfDay)
 variables reviewed = <<>>;  \* the situation in which this server last compared the levels
 {
 serverReconfigureLoop:
@@ -1060,11 +1060,14 @@ serverReconfigureLoop:
       } else if (config.index = 0) {
         \* The first configuration names the cluster, and ends the compatibility with version 1. A cluster with
         \* data waits until every founder is known to be upgraded. A new one expects its level of silent founders.
-        with (known = versions) {
+        with (known = versions, level = CommonLevel(known, config, AnnouncedLevel(known, srvId, FirstLevel))) {
           await known.old = {};
           if (known.new # Founders) { await LastIndex(log[srvId]) = 0; };
-          AppendLevel([config EXCEPT !.cluster = incarnation[srvId]],
-                      CommonLevel(known, config, AnnouncedLevel(known, srvId, FirstLevel)));
+          AppendLevel([config EXCEPT !.cluster = incarnation[srvId]], level);
+          \* The founders have lost all their data, but clients may remember its revisions (part 8).
+          if (level >= RecoveryLevel /\ LastIndex(log[srvId]) = 1 /\ hadCluster[srvId]) {
+            AppendInternal(Command(Skip) @@ [at |-> timeOfDay]);
+          };
         };
       } else either {
         \* An operator adds or removes a server. A refused request is logged too, with an unchanged configuration.
@@ -1525,9 +1528,10 @@ fair process (serverBecomeLeader \in ServerBecomeLeaderSet) == instance AServerB
 fair process (serverReconfigure \in ServerReconfigureSet) == instance AServerReconfigure(
   -serverReconfigure, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_],
   ref nextIndex[_], ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_],
-  ref heard[_], ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_])
+  ref heard[_], ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_], ref hadCluster[_],
+  ref timeOfDay)
   mapping network[_] via NetworkToggle  mapping appendEntriesCh[_] via Channel  mapping changesCh[_] via Channel
-  mapping versions via Announcements;
+  mapping versions via Announcements  mapping timeOfDay via Stopwatch;
 
 fair process (serverJoin \in ServerJoinSet) == instance AServerJoin(
   -serverJoin - 2 * NumServers, ref network[_], ref network[_], ref fd[_], ref elections, ref joinTimeout,

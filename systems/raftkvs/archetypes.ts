@@ -17,13 +17,13 @@ export {
   PersistentLogConstantDefs,
 } from './protocol/constants.ts';
 export {
-  AServerRequestVote, AServerAppendEntries, AServerReconfigure, AServerTakeSnapshot,
+  AServerRequestVote, AServerAppendEntries, AServerTakeSnapshot,
   AServerCrasher, AClient, newAServerRequestVote, newAServerAppendEntries,
-  newAServerReconfigure, newAServerTakeSnapshot, newAServerCrasher, newAClient,
+  newAServerTakeSnapshot, newAServerCrasher, newAClient,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export type {
   AServerRequestVoteBindings, AServerAppendEntriesBindings,
-  AServerReconfigureBindings, AServerTakeSnapshotBindings, AServerCrasherBindings, AClientBindings,
+  AServerTakeSnapshotBindings, AServerCrasherBindings, AClientBindings,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export {
   appendEntriesRequest, appendEntriesResponse, applyLog, applyLogEntry, candidate, clientGetRequest,
@@ -61,7 +61,9 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
 export const AServerJoin: MPCalArchetype = { ...spec.AServerJoin, module: mpcalModule };
 export const AServerExpireLeases: MPCalArchetype = { ...spec.AServerExpireLeases, module: mpcalModule };
 
-// Nor do they bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
+const serverIds = interval(1, new NodeIds(mostServers).lastServer);
+
+// Released programs do not bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
 
 type Leading<Data> = spec.AServerBecomeLeaderBindings<Data>;
 export type AServerBecomeLeaderBindings<Data = Value> = Pick<Leading<Data>, 'self'> & {
@@ -76,10 +78,28 @@ export const AServerBecomeLeader: MPCalArchetype = {
   ),
   optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), 'LogConcat'],
   newFrame: () => {
-    const levels = makeFunction(interval(1, new NodeIds(mostServers).lastServer), () => 5);
+    const levels = makeFunction(serverIds, () => 5);
     const versions = newImmutableResource(makeRecordFromObject({ levels }));
     return Object.assign(spec.AServerBecomeLeader.newFrame(), { versions });
   },
+};
+
+// Their new clusters have no predecessor, so this one reads no time either.
+
+type Reconfiguring<Data> = spec.AServerReconfigureBindings<Data>;
+export type AServerReconfigureBindings<Data = Value> = Omit<Reconfiguring<Data>, 'params'> & {
+  readonly params: Omit<Reconfiguring<Data>['params'], 'hadCluster' | 'timeOfDay'>;
+};
+
+export const AServerReconfigure: MPCalArchetype = {
+  ...spec.AServerReconfigure,
+  requiredRefParams: spec.AServerReconfigure.requiredRefParams.filter(
+    (name) => !/\.(hadCluster|timeOfDay)$/u.test(name),
+  ),
+  newFrame: () =>
+    Object.assign(spec.AServerReconfigure.newFrame(), {
+      hadCluster: newImmutableResource(makeFunction(serverIds, () => false)),
+    }),
 };
 
 function factoryOf<Given extends { readonly self: Plain }>(archetype: MPCalArchetype) {
@@ -91,5 +111,6 @@ export const newAServer = factoryOf<AServerBindings<Plain>>(AServer);
 export const newAServerAdvanceCommitIndex =
   factoryOf<AServerAdvanceCommitIndexBindings<Plain>>(AServerAdvanceCommitIndex);
 export const newAServerBecomeLeader = factoryOf<AServerBecomeLeaderBindings<Plain>>(AServerBecomeLeader);
+export const newAServerReconfigure = factoryOf<AServerReconfigureBindings<Plain>>(AServerReconfigure);
 export const newAServerJoin = factoryOf<AServerJoinBindings<Plain>>(AServerJoin);
 export const newAServerExpireLeases = factoryOf<AServerExpireLeasesBindings<Plain>>(AServerExpireLeases);

@@ -30,6 +30,7 @@ const named: readonly Campaign[] = [
     count: 4,
   },
   { name: 'raftkvs-neighbours', files: [`${raftkvs}/neighbours.long.ts`], count: 1 },
+  { name: 'raftkvs-recoveries', files: [`${raftkvs}/recovery.test.ts`], count: 10 },
   { name: 'raftkvs-locks', files: [`${raftkvs}/lock-conformance.test.ts`], count: 300 },
   {
     name: 'crdt-faults',

@@ -14,6 +14,38 @@ export function clusterOf({ description }: Contact): string {
   return description?.cluster ?? '';
 }
 
+/** Tells when another cluster has taken the place of the one that a client has chosen. */
+export class Succession {
+  /** The members' addresses and the revision, as the chosen cluster last reported them. */
+  private addresses: ReadonlySet<string> = new Set();
+  private revision = 0;
+
+  /** Call with all news. Returns true if the client would wait for `cluster` in vain. */
+  isReplaced(cluster: string, contacts: readonly Contact[]): boolean {
+    const current = contacts.filter(({ isCurrent }) => isCurrent);
+    const own = current.filter((contact) => clusterOf(contact) === cluster);
+    if (own.length > 0) {
+      const members = own.flatMap((contact) => [contact, ...(contact.description?.members ?? [])]);
+      this.addresses = new Set(members.map(({ mailboxAddr }) => mailboxAddr));
+      this.revision = Math.max(this.revision, ...own.map(revisionOf));
+    }
+    const foreign = current.filter((contact) => ![cluster, ''].includes(clusterOf(contact)));
+    if (current.some((contact) => !foreign.includes(contact) && contact.description?.hasLeader !== false))
+      return false;
+    // A recovery may leave one server, whose revisions jump. One that has founded a cluster by mistake starts at 1.
+    const isHeir = (contact: Contact): boolean =>
+      this.addresses.has(contact.mailboxAddr) && revisionOf(contact) > this.revision + leastJump;
+    return 2 * foreign.length > contacts.length || (own.length === 0 && foreign.some(isHeir));
+  }
+}
+
+/** Revisions jump by this much even if the last recovery was only a second ago. */
+const leastJump = 100_000;
+
+function revisionOf({ description }: Contact): number {
+  return description?.progress?.revision ?? 0;
+}
+
 export interface ClusterChoice {
   /** The cluster that most addresses belong to. Empty if no server has named one. */
   readonly name: string;

@@ -8,7 +8,7 @@ import { RaftkvsError } from '../errors.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
 import { addressesIn } from '../protocol/members.ts';
-import { chooseCluster, clusterOf } from './cluster-choice.ts';
+import { chooseCluster, clusterOf, Succession } from './cluster-choice.ts';
 import type { Contact } from './cluster-choice.ts';
 import { clusterStatus } from './cluster-status.ts';
 import type { ClusterStatus } from './cluster-status.ts';
@@ -40,6 +40,7 @@ export interface ServerEvents {
  */
 export class KnownServers extends Gauge {
   readonly standing = new Standing();
+  private readonly succession = new Succession();
   private readonly hub: Hub;
   private readonly events: ServerEvents;
   private readonly inquirer: Inquirer;
@@ -204,9 +205,7 @@ export class KnownServers extends Gauge {
       own.some(
         ({ description }) => description?.cluster === name && description.progress?.revision !== undefined,
       );
-    const foreign = contacts.filter((contact) => contact.isCurrent && !own.includes(contact));
-    const hasLeader = own.some(({ isCurrent, description }) => isCurrent && description?.hasLeader !== false);
-    if (this.cluster !== '' && !hasLeader && 2 * foreign.length > contacts.length)
+    if (this.cluster !== '' && this.succession.isReplaced(this.cluster, contacts))
       this.fail(contacts, 'Connect again to use the new cluster');
     const best = new Map<number, Contact>();
     // An id that was used again has a later membership than the server that had it before.

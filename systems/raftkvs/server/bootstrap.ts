@@ -134,7 +134,7 @@ export async function startServer(
   try {
     const isVouchedFor = trustData !== undefined;
     if (isVouchedFor && trustData !== storage.incarnation) {
-      const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: omit the flag`;
+      const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: omit the flag, or correct it if you mean to trust this directory`;
       throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
     }
     const monitor = await listening('monitorAddr', (address) =>

@@ -1,3 +1,5 @@
+import type { TlaFunctionLike } from 'mpcal-ts/runtime';
+import { Gauge } from '../../shared/gauge.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 
 /** A learner's knowledge of its situation at start-up. */
@@ -10,6 +12,20 @@ export interface Circumstances {
   readonly hasLostMembers: boolean;
   /** An operator has chosen to trust its data directory. */
   readonly isVouchedFor: boolean;
+}
+
+/** The spec's `hadCluster`. One founder that remembers an earlier directory is enough, whichever of them leads. */
+export class FormerCluster extends Gauge {
+  constructor({ hadDirectory, isVouchedFor }: Circumstances) {
+    super();
+    this.show(hadDirectory || isVouchedFor);
+  }
+
+  /** A learner's messages have its incarnation, which ends in the number of its earlier directories. */
+  observe(message: TlaFunctionLike): void {
+    const incarnation = message.get('mlearner');
+    if (typeof incarnation === 'string' && /^\w+-\d+$/u.test(incarnation)) this.show(true);
+  }
 }
 
 /** The number of election timeouts that a majority of new servers waits for the rest. */

@@ -25,6 +25,7 @@ export class ServerLog {
   private readonly reportedDrops = new Map<string, number>();
   private readonly foreigners = new Set<Value | undefined>();
   private silentFollowers: readonly number[] = [];
+  private isVouchedFor = false;
   private reportsAsLearner = 0;
   private reportedMembers = '';
   private wasFull = false;
@@ -79,7 +80,7 @@ export class ServerLog {
         { event: 'learner' },
         `does not vote until the cluster accepts its data directory, which ${cause}`,
       );
-    } else if (this.reportsAsLearner % reportsBetweenReminders === 3) {
+    } else if (this.reportsAsLearner % reportsBetweenReminders === 3 && !this.isVouchedFor) {
       // With --trust-data, each of these servers would continue as a cluster of its own.
       const remedy =
         isRestored || this.foreigners.size > 0
@@ -114,6 +115,7 @@ export class ServerLog {
 
   /** Warns that `--trust-data` may leave this server as the only voter. */
   vouchedFor(milliseconds: number): void {
+    this.isVouchedFor = true;
     this.warnOnce(
       'trusted',
       `trusts its data. Unless another server with data answers within ${showDuration(milliseconds)}, it continues ` +

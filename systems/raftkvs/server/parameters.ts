@@ -31,7 +31,10 @@ import type { Circumstances } from './founding.ts';
 import type { ServerNetwork } from './network.ts';
 import type { ServerStorage } from './storage.ts';
 
-interface Parts extends Record<'bulkTimeout' | 'compaction' | 'isFull' | 'isHandingOver', Resource> {
+interface Parts extends Record<
+  'bulkTimeout' | 'compaction' | 'hadCluster' | 'isFull' | 'isHandingOver',
+  Resource
+> {
   readonly spec: CompiledSpec;
   readonly constants: Constants;
   readonly quotaBytes: number;
@@ -72,6 +75,7 @@ export async function runArchetypes(
       isLearner: storage.isLearner,
       incarnation: newImmutableResource(storage.incarnation),
       isVouchedFor: newImmutableResource(circumstances.isVouchedFor),
+      hadCluster: parts.hadCluster,
       isFull: parts.isFull,
       isHandingOver: parts.isHandingOver,
       compaction: parts.compaction,

@@ -27,7 +27,7 @@ import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
-import { foundingMilliseconds } from './founding.ts';
+import { FormerCluster, foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
@@ -129,11 +129,14 @@ export class Server implements RunningServer {
     this.log = new ServerLog(logger, storage);
     this.waitReport = new WaitReport(logger, config);
     this.contacts = new Contacts(config, storage);
+    const circumstances = { ...this.contacts.circumstances, isVouchedFor };
+    const hadCluster = new FormerCluster(circumstances);
     this.network = new ServerNetwork(config, {
       ...parts,
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
+        if (storage.cluster.value === '') hadCluster.observe(message);
         this.checkup.observe(message);
         this.requestTimes.received(message);
       },
@@ -164,7 +167,6 @@ export class Server implements RunningServer {
       clock: environment.clock,
       logger,
     });
-    const circumstances = { ...this.contacts.circumstances, isVouchedFor };
     this.reportStart(circumstances);
     this.learn(this.variables.members.value);
     const running = runArchetypes(node, config, {
@@ -175,7 +177,7 @@ export class Server implements RunningServer {
       isFull: this.quota,
       quotaBytes: quotaParameter(config, this.quota.limitBytes),
       isHandingOver: this.succession,
-      ...{ storage, bulkTimeout, compaction, circumstances, interpose },
+      ...{ storage, bulkTimeout, compaction, circumstances, hadCluster, interpose },
     });
     this.failed = new Promise((_resolve, reject) => void running.catch((cause) => reject(this.fail(cause))));
     // Callers need not await `failed`.
@@ -293,6 +295,8 @@ export class Server implements RunningServer {
       members: (members) => {
         this.learn(members);
         this.log.members(members, this.id);
+        if (fieldOf(members, 'index') === 1)
+          queueMicrotask(() => reportRecovery(this.variables, this.parts.logger));
         queueMicrotask(() => this.network.describer.announce());
       },
       log: (log, before) => {

@@ -117,6 +117,30 @@ export const raftkvsClientMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'lone-survivor-ignored',
+    promise: 'After a recovery, running watchers and lock holders get an error.',
+    file: 'systems/raftkvs/client/cluster-choice.ts',
+    edit: ['foreign.some(isHeir)', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/recovery.test.ts',
+        'running clients notice a recovery that leaves one server of three',
+      ],
+    ],
+  },
+  {
+    name: 'former-cluster-forgotten',
+    promise: 'Revisions jump after every directory was emptied.',
+    file: 'systems/raftkvs/server/founding.ts',
+    edit: ['this.show(true)', 'this.show(false)'],
+    caughtBy: [
+      [
+        'systems/raftkvs/recovery.test.ts',
+        'a cluster that has lost all directories repeats no revision, if one note is left',
+      ],
+    ],
+  },
+  {
     name: 'deposed-leader-trusted',
     promise: 'A lock outlasts an election beside large writes.',
     file: 'systems/raftkvs/client/leader-detectors.ts',

@@ -78,6 +78,12 @@ it('AServerBecomeLeader keeps its released parameters and constants', () => {
   expect(() => raftkvs.newAServerBecomeLeader({ self: 5, constants, params })).not.toThrow();
 });
 
+it('AServerReconfigure keeps its released parameters', () => {
+  expect(raftkvs.AServerReconfigure.requiredRefParams.at(-1)).toBe('AServerReconfigure.isHandingOver');
+  const { hadCluster } = raftkvs.AServerReconfigure.newFrame() as unknown as Record<string, rt.Resource>;
+  expect(hadCluster?.readAt(new Harness().attempt(), 1)).toBe(false);
+});
+
 it('the deprecated names keep the meaning of the first version', () => {
   const iface = rt.newMPCalContextWithoutArchetype(
     first.mpcalModule,

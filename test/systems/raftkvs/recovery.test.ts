@@ -1,11 +1,13 @@
 /** "After a recovery" in docs/raftkvs/operations.md, with clients that keep running. */
 import { cpSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import { itInBulk, sized } from '../../bulk.ts';
+import { campaign } from '../../simulation/hosts.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until, watchedLogger } from './cluster.ts';
 
@@ -33,6 +35,11 @@ async function trust(cluster: TestCluster, data: 'copy' | 'empty'): Promise<void
   await cluster.startServer(1, { trustData: incarnation });
 }
 
+async function continueAlone(cluster: TestCluster): Promise<void> {
+  await trust(cluster, 'copy');
+  await until('a leader', () => cluster.statusOf(1).leader === 1);
+}
+
 async function restore(cluster: TestCluster): Promise<void> {
   rmSync(cluster.config.dataDir, { recursive: true });
   await restoreBackup(cluster.config, 1, beside(cluster, 'backup'));
@@ -45,9 +52,7 @@ const remedies: Record<string, (cluster: TestCluster) => Promise<void>> = {
   'a trusted copy': (cluster) => trust(cluster, 'copy').then(() => start(cluster, 'own', 3)),
   'a trusted empty directory': (cluster) => trust(cluster, 'empty').then(() => start(cluster, 'own', 3)),
   'a server that continues alone': (cluster) =>
-    trust(cluster, 'copy')
-      .then(() => until('a leader', () => cluster.statusOf(1).leader === 1))
-      .then(() => start(cluster, 'empty', 2, 3)),
+    continueAlone(cluster).then(() => start(cluster, 'empty', 2, 3)),
   'copies of all directories': (cluster) => start(cluster, 'copy', 1, 2, 3),
   'a minority': (cluster) => start(cluster, 'own', 3).then(() => start(cluster, 'empty', 1, 2)),
   'a backup': restore,
@@ -113,6 +118,67 @@ it('a backup that is restored twice repeats no revision, and the server says why
     last = revision;
   }
 });
+
+/** Checks that a remedy reaches running clients, those that resume like etcd's, and the fencing tokens. */
+async function expectNoticed(
+  cluster: TestCluster,
+  remedy: (cluster: TestCluster) => Promise<void>,
+): Promise<void> {
+  const { store: old } = await cluster.open();
+  rmSync(beside(cluster, 'backup'), { force: true });
+  await old.backup(beside(cluster, 'backup'));
+  await cluster.settled();
+  await cluster.stopServers();
+  for (const id of [1, 2, 3]) {
+    rmSync(beside(cluster, id), { recursive: true, force: true });
+    cpSync(cluster.directoryOf(id), beside(cluster, id), { recursive: true });
+  }
+  await start(cluster, 'own', 1, 2);
+  const lock = await old.lock('job', long);
+  const errors: unknown[] = [];
+  (await old.watch('quiet')).next().catch((error: unknown) => errors.push(error));
+  await cluster.stopServers();
+  await remedy(cluster);
+  const told = until('the errors', () => lock.signal.aborted && errors.length > 0);
+  await expect(told).resolves.toBeUndefined();
+  const { store } = await cluster.open();
+  expect(await write(store, 'new')).toBeGreaterThan(lock.revision + 1);
+  const resumed = store.watch('key', { start: lock.revision + 1 }).then((watch) => watch.next());
+  await expect(resumed).rejects.toMatchObject(compacted);
+  await Promise.all([old.close(), store.close()]);
+}
+
+/** Only server 3 keeps its notes, and it never stands for election. */
+async function loseAll(cluster: TestCluster): Promise<void> {
+  for (const id of [1, 2]) cluster.replaceDisk(id);
+  rmSync(cluster.directoryOf(3), { recursive: true });
+  const { config } = cluster;
+  const { logger, warning } = watchedLogger();
+  await cluster.startServer(3, {}, { ...config, leaderElection: { timeout: 3_600_000, timeoutOffset: 1 } });
+  for (const id of [1, 2]) await cluster.startServer(id, { logger });
+  await expect(warning('recovery')).resolves.toContain('Revisions jump ahead');
+}
+
+it('running clients notice a recovery that leaves one server of three', async (context) => {
+  await expectNoticed(await TestCluster.during(context), continueAlone);
+});
+
+it('a cluster that has lost all directories repeats no revision, if one note is left', async (context) => {
+  await expectNoticed(await TestCluster.during(context), loseAll);
+});
+
+// SEED and COUNT choose other series.
+for (const seed of campaign(sized(0, 2)).seeds)
+  it(`each of a series of recoveries is noticed, with seed ${seed}`, async (context) => {
+    const cluster = await TestCluster.during(context);
+    const emptyAll = (): Promise<void> => start(cluster, 'empty', 1, 2, 3);
+    const choices = fc.constantFrom(...Object.values(remedies), continueAlone, loseAll, emptyAll);
+    for (const remedy of fc.sample(fc.noBias(choices), { seed, numRuns: 4 })) {
+      await expectNoticed(cluster, remedy);
+      await start(cluster, 'empty', ...[1, 2, 3].filter((id) => !cluster.servers.has(id)));
+      await until('three voters', () => cluster.statusOf(1).voters.length === 3);
+    }
+  });
 
 async function replaceOneDisk(context: TestContext, servers: number): Promise<void> {
   const cluster = await TestCluster.during(context, { servers });
