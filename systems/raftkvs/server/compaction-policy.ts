@@ -20,10 +20,15 @@ const leastReplayedEntries = 2_000;
 /** With more keys, few writes between two snapshots hit the same one. Then that share of the log's bytes is enough too. */
 const manyKeys = 100_000;
 
+interface Limits extends MemoryBudget {
+  /** Multiplies the counts of keys and entries that bring a snapshot forward. */
+  readonly share?: number;
+}
+
 /** A large snapshot takes up to half of a server's time. With different limits, a majority is seldom slow at once. */
-export function staggered(budget: MemoryBudget, server: number): MemoryBudget {
+export function staggered(budget: MemoryBudget, server: number): Limits {
   const share = 1 - ((server - 1) % 5) / 16;
-  return { ...budget, logBytes: share * budget.logBytes, bulkyLogBytes: share * budget.bulkyLogBytes };
+  return { ...budget, share, logBytes: share * budget.logBytes, bulkyLogBytes: share * budget.bulkyLogBytes };
 }
 
 interface Progress {
@@ -38,7 +43,7 @@ interface Progress {
  */
 export class CompactionPolicy extends Gauge {
   private readonly longestLogEntries: number;
-  private readonly budget: MemoryBudget;
+  private readonly budget: Limits;
   private readonly clock: Clock;
   private readonly followers = new Map<Value, Progress>();
   private start = 0;
@@ -53,7 +58,7 @@ export class CompactionPolicy extends Gauge {
   /** The least number of keys since the last snapshot. */
   private fewestKeys = Infinity;
 
-  constructor(longestLogEntries: number, budget: MemoryBudget, clock: Clock) {
+  constructor(longestLogEntries: number, budget: Limits, clock: Clock) {
     super();
     this.longestLogEntries = longestLogEntries;
     this.budget = budget;
@@ -128,9 +133,10 @@ export class CompactionPolicy extends Gauge {
   private decide(): void {
     const length = this.sums.length - 1;
     const bytes = this.bytesBehind(0);
-    const hasGrown = this.keys - this.fewestKeys >= mostNewKeys && length > 0;
+    const { share = 1 } = this.budget;
+    const hasGrown = this.keys - this.fewestKeys >= share * mostNewKeys && length > 0;
     const isStale =
-      length - this.keptEntries >= Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
+      length - this.keptEntries >= share * Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
     const isHeavy =
       this.keys >= manyKeys &&
       this.bytesBehind(Math.min(this.keptEntries, length)) >= replayedShare * this.budget.logBytes;

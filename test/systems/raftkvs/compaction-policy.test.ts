@@ -50,6 +50,12 @@ it('five servers take their large snapshots at different lengths of the log', ()
   expect(lengths).toEqual([32, 30, 28, 26, 24]);
 });
 
+it('servers take their early snapshots at different lengths too', () => {
+  const upTo = (server: number): Value | undefined =>
+    new Policy(20_000, staggered(memoryBudget(2 ** 32), server), new ManualClock()).upTo(0, 1_900);
+  expect([1, 2].map(upTo)).toEqual([undefined, 1]);
+});
+
 it('the log is held for a follower only while it makes progress', () => {
   const clock = new ManualClock();
   const policy = new Policy(100, memoryBudget(2 ** 32), clock);
