@@ -102,7 +102,7 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   garbageLimit.loaded();
-  tuneEngine();
+  tuneEngine(() => server.description().progress?.keys ?? 0);
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }
 

@@ -47,6 +47,8 @@ export class TlaFunction extends TlaFunctionLike {
   /** The last search of the tree. Specs often test `x \in DOMAIN f`, take `f[x]`, and then change it. */
   #soughtKey: Value | undefined = undefined;
   #route: Route = 0;
+  /** The value at that key, once it has been read. */
+  #found: Value | undefined = undefined;
 
   private constructor(
     size: number,
@@ -100,7 +102,10 @@ export class TlaFunction extends TlaFunctionLike {
   }
 
   override get(key: Value): Value | undefined {
-    if (this.#tree !== null) return lookUp(this.#tree, key, this.#routeTo(key));
+    if (this.#tree !== null) {
+      const route = this.#routeTo(key);
+      return (this.#found ??= lookUp(this.#tree, key, route));
+    }
     const position = searchSorted(this.keys(), key);
     return position < 0 ? undefined : this.valueAt(position);
   }
@@ -113,6 +118,7 @@ export class TlaFunction extends TlaFunctionLike {
     if (key !== this.#soughtKey) {
       this.#route = routeTo(this.tree, key);
       this.#soughtKey = key;
+      this.#found = undefined;
     }
     return this.#route;
   }

@@ -6,22 +6,28 @@ const leastGrowthPercent = 30;
 const loadingGrowthPercent = 80;
 /** Garbage may also fill a heap up to this size. */
 const smallHeapBytes = 200 * 1024 * 1024;
+const manyKeys = 100_000;
 const reviewMilliseconds = 250;
 
 /**
  * Makes V8 optimise a server's code sooner. A request passes through hundreds of small functions, which otherwise take
  * tens of thousands of requests to become fast. Later versions of V8 have a compiler tier for that, and not these flags.
  */
-export function tuneEngine(): void {
+export function tuneEngine(countKeys: () => number): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--interrupt-budget=15000');
-  // When the kind of load changes, V8 compiles much of that again. Less inlining halves the work, which delays requests.
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
   // The kernel's loops see a dozen classes of resources. Beyond this count, each access searches a global cache.
   setFlagsFromString('--max-valid-polymorphic-map-count=16');
   // Few young objects survive, so waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--semi-space-growth-factor=16');
+  // When the kind of load changes, V8 compiles much again. Less inlining halves that work, but slows a small store by up
+  // to a tenth. A large one waits mostly for memory, and has less time to spare.
+  const review = setInterval(() => {
+    if (countKeys() < manyKeys) return;
+    setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+    clearInterval(review);
+  }, 4 * reviewMilliseconds).unref();
 }
 
 /** By default, V8 lets a heap grow to four times its live data. A server can afford that only while it has few. */
