@@ -2,11 +2,14 @@ import { canonicalFunction, compare, emptyTuple, sameValue } from '../../../tla/
 import type { TlaFunctionLike, Value } from '../../../tla/index.ts';
 import { changesBetween } from '../../../tla/functions/function-changes.ts';
 import type { NextChange } from '../../../tla/functions/function-changes.ts';
+import { TlaRecord } from '../../../tla/functions/record.ts';
 import { bytesOf, rootKey, storedByElement } from '../structure-changes.ts';
 import type { Path } from '../structure-changes.ts';
 
 /** Trees may be equal without sharing nodes. One in so many of their rows then counts as changed, which bounds each step. */
 const mostSkipped = 2048;
+/** A record of primitives up to this size is one row. Tables hold many such records. Stored pages rely on this limit. */
+const largestFlatBytes = 4096;
 
 /** The place of an element: the path of its function, and its key there. */
 export interface Place {
@@ -37,8 +40,27 @@ function keyAt({ path, key }: Place, depth: number): Value {
   return depth < path.length ? (path[depth] as Value) : key;
 }
 
-function elementsOf(value: Value | undefined): TlaFunctionLike {
-  return (value === undefined ? undefined : storedByElement(value)) ?? emptyTuple;
+/** The size of a record of primitives, and Infinity for any other value. */
+function flatBytesOf(value: Value): number {
+  if (!(value instanceof TlaRecord)) return Infinity;
+  let bytes = 0;
+  for (const name of value.shape.names) bytes += bytesOf(name);
+  for (const field of value.fields) bytes += typeof field === 'object' ? Infinity : bytesOf(field);
+  return bytes;
+}
+
+/** The size of an element that is one row, or else the function whose elements have rows of their own. */
+function layoutOf(value: Value | undefined): number | TlaFunctionLike {
+  if (value === undefined) return 0;
+  const bytes = bytesOf(value);
+  const elements = storedByElement(value, bytes);
+  if (elements === undefined) return bytes;
+  const flatBytes = flatBytesOf(elements);
+  return flatBytes <= largestFlatBytes ? flatBytes : elements;
+}
+
+function elementsOf(layout: number | TlaFunctionLike): TlaFunctionLike {
+  return typeof layout === 'number' ? emptyTuple : layout;
 }
 
 /** Yields, in order, the rows in which two values differ. Shared parts are skipped at no cost. */
@@ -56,7 +78,11 @@ export class RowChanges {
     let path: Path = [];
     for (const key of from === undefined ? [] : [...from.path, from.key]) {
       this.frames.push({ path, next: changesBetween(old, now, key, mostSkipped) });
-      [old, now, path] = [elementsOf(old.get(key)), elementsOf(now.get(key)), [...path, key]];
+      [old, now, path] = [
+        elementsOf(layoutOf(old.get(key))),
+        elementsOf(layoutOf(now.get(key))),
+        [...path, key],
+      ];
       if (old === now) return;
     }
     this.frames.push({ path, next: changesBetween(old, now, undefined, mostSkipped) });
@@ -71,22 +97,20 @@ export class RowChanges {
       }
       const { key, before, after } = change;
       const { path } = frame;
-      const oldBytes = before === undefined ? 0 : bytesOf(before);
-      const newBytes = after === undefined ? 0 : bytesOf(after);
-      const old = before === undefined ? undefined : storedByElement(before, oldBytes);
-      const now = after === undefined ? undefined : storedByElement(after, newBytes);
-      if (old !== undefined || now !== undefined)
+      const old = layoutOf(before);
+      const now = layoutOf(after);
+      if (typeof old !== 'number' || typeof now !== 'number')
         this.frames.push({
           path: [...path, key],
-          next: changesBetween(old ?? emptyTuple, now ?? emptyTuple, undefined, mostSkipped),
+          next: changesBetween(elementsOf(old), elementsOf(now), undefined, mostSkipped),
         });
-      const had = old === undefined ? before : undefined;
-      const value = now === undefined ? after : undefined;
-      if (value !== undefined && had === value)
-        return { path, key, value, bytes: bytesOf(key) + newBytes + mostSkipped };
+      const had = typeof old === 'number' ? before : undefined;
+      const value = typeof now === 'number' ? after : undefined;
+      const bytes =
+        bytesOf(key) + Math.max(typeof old === 'number' ? old : 0, typeof now === 'number' ? now : 0);
+      if (value !== undefined && had === value) return { path, key, value, bytes: bytes + mostSkipped };
       if (had === undefined || value === undefined ? had === value : sameValue(had, value)) continue;
-      const bytes = Math.max(had === undefined ? 0 : oldBytes, value === undefined ? 0 : newBytes);
-      return { path, key, value, bytes: bytesOf(key) + bytes };
+      return { path, key, value, bytes };
     }
     return undefined;
   }

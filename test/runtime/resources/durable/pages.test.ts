@@ -6,7 +6,13 @@ import { repairStoredIntegers } from '../../../../runtime/resources/durable/repa
 import { loadStructure } from '../../../../runtime/resources/durable/stored-structure.ts';
 import type { StoredStructure } from '../../../../runtime/resources/durable/stored-structure.ts';
 import { recoverStructure } from '../../../../runtime/resources/durable/structure-records.ts';
-import { encodeValue, interval, makeFunction, sameValue } from '../../../../runtime/tla/index.ts';
+import {
+  encodeValue,
+  interval,
+  makeFunction,
+  makeRecordFromObject,
+  sameValue,
+} from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { sized } from '../../../bulk.ts';
 import { seededRandom } from '../../../seeded-random.ts';
@@ -123,6 +129,13 @@ describe('a structure in pages', () => {
       expect(disk.bytes / once).toBeLessThan(1.8);
     }
     expect(disk.writtenBytes / (rounds * 10 * 100)).toBeLessThan(7);
+  });
+
+  it('keeps a record that changes between one row and a row for each field', async () => {
+    const disk = await diskWith(table(2, 400));
+    disk.crashesAtEachBatch = true;
+    for (const field of ['x'.repeat(2_000), 'x'.repeat(5_000), 'y'.repeat(2_000), table(2, 20), 'short'])
+      await disk.commit(changedAt(disk.value as Value, [7], makeRecordFromObject({ field, other: 1 })));
   });
 
   it('writes little for a removed range, and frees its pages', async () => {
