@@ -11,7 +11,7 @@ import { explain } from './explain.ts';
 import type { Api, ApiOptions } from './gateway/front.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
-import { limitGarbage, tuneEngine } from './server/engine-settings.ts';
+import { limitGarbage, limitInlining, tuneEngine } from './server/engine-settings.ts';
 import { restoreBackup } from './server/restore.ts';
 import { serveStatus } from './server/status.ts';
 
@@ -90,7 +90,7 @@ async function main(values: FlagValues): Promise<number> {
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
-  const garbageLimit = limitGarbage();
+  const [garbageLimit, inliningLimit] = [limitGarbage(), limitInlining()];
   const server = await startServer(config, id, {
     logger,
     module,
@@ -102,7 +102,8 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   garbageLimit.loaded();
-  tuneEngine(() => server.description().progress?.keys ?? 0);
+  inliningLimit.loaded(() => server.description().progress?.keys ?? 0);
+  tuneEngine();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }
 

@@ -1,6 +1,7 @@
 import type { WriteBatch } from '../../kernel/resource.ts';
 import { isTuple, makeTupleFrom, subSeq } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { spareInspection } from '../../tla/host/require-value.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';
 import type { LogState } from './log-commands.ts';
 
@@ -123,6 +124,7 @@ export function recoverLog(
     next = end;
   }
   const log = { entries: makeTupleFrom(items), dropped, unchanged: Infinity };
+  spareInspection(log.entries);
   return { log, records: new LogRecords(prefix, records, dropped) };
 }
 

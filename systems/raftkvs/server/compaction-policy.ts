@@ -136,7 +136,8 @@ export class CompactionPolicy extends Gauge {
     const { share = 1 } = this.budget;
     const hasGrown = this.keys - this.fewestKeys >= share * mostNewKeys && length > 0;
     const isStale =
-      length - this.keptEntries >= share * Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
+      length - this.keptEntries >=
+      share * Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
     const isHeavy =
       this.keys >= manyKeys &&
       this.bytesBehind(Math.min(this.keptEntries, length)) >= replayedShare * this.budget.logBytes;

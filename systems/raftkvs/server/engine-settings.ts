@@ -6,28 +6,40 @@ const leastGrowthPercent = 30;
 const loadingGrowthPercent = 80;
 /** Garbage may also fill a heap up to this size. */
 const smallHeapBytes = 200 * 1024 * 1024;
-const manyKeys = 100_000;
 const reviewMilliseconds = 250;
+const manyKeys = 100_000;
+const [fewInlinedBytes, defaultInlinedBytes] = [200, 920];
+const isTunable = process.versions.v8.startsWith('11.3.');
 
 /**
  * Makes V8 optimise a server's code sooner. A request passes through hundreds of small functions, which otherwise take
  * tens of thousands of requests to become fast. Later versions of V8 have a compiler tier for that, and not these flags.
  */
-export function tuneEngine(countKeys: () => number): void {
-  if (!process.versions.v8.startsWith('11.3.')) return;
+export function tuneEngine(): void {
+  if (!isTunable) return;
   setFlagsFromString('--interrupt-budget=15000');
   // The kernel's loops see a dozen classes of resources. Beyond this count, each access searches a global cache.
   setFlagsFromString('--max-valid-polymorphic-map-count=16');
   // Few young objects survive, so waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--semi-space-growth-factor=16');
-  // When the kind of load changes, V8 compiles much again. Less inlining halves that work, but slows a small store by up
-  // to a tenth. A large one waits mostly for memory, and has less time to spare.
-  const review = setInterval(() => {
-    if (countKeys() < manyKeys) return;
-    setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
-    clearInterval(review);
-  }, 4 * reviewMilliseconds).unref();
+}
+
+/**
+ * V8 compiles much at a start, and again when the kind of load changes. Less inlining halves that work, but slows a small
+ * store by up to a tenth. A large one waits mostly for memory, and has less time to spare.
+ */
+export function limitInlining(): { loaded(countKeys: () => number): void } {
+  let wasLimited = false;
+  const limit = (isLimited: boolean): void => {
+    if (!isTunable || isLimited === wasLimited) return;
+    wasLimited = isLimited;
+    setFlagsFromString(
+      `--max-inlined-bytecode-size-cumulative=${isLimited ? fewInlinedBytes : defaultInlinedBytes}`,
+    );
+  };
+  limit(true);
+  return { loaded: (countKeys) => void setInterval(() => limit(countKeys() >= manyKeys), 1_000).unref() };
 }
 
 /** By default, V8 lets a heap grow to four times its live data. A server can afford that only while it has few. */
