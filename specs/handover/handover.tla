@@ -49,7 +49,8 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
       connected();
       either { await lock = Nobody /\ ~IsOutranked(self); }
       or { refuse("refused"); goto watch; }
-      or { await self \notin Reliable; goto goodbye; };
+      \* Fairness must not drive away a member that waits for the shard.
+      or { await self \notin Reliable /\ (IsOutranked(self) \/ Rebalances); goto goodbye; };
     take:
       connected();
       if (lock = Nobody) { lock := self; wait[self] := Takeover; } else { goto watch; };
@@ -64,7 +65,6 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
     run:
       await self \notin silent;
       either {
-        \* Each commit stores the member's own version, so the first one migrates.
         await state.version <= VersionOf(self);
         either {
           await asked[self] # Nothing /\ asked[self].version = VersionOf(self);
@@ -72,7 +72,8 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
           isServing := TRUE; asked[self] := Nothing;
         } or {
           await state.commits < MostCommits;
-          state := [state EXCEPT !.commits = @ + 1, !.version = VersionOf(self)];
+          \* A section migrates the row. A change of its status or its notes does not.
+          with (v \in {state.version, VersionOf(self)}) { state := [state EXCEPT !.commits = @ + 1, !.version = v]; };
         };
         \* A lane is a further connection, for the host's statements. Its answer says nothing of the lock.
         either { send([kind |-> "commit", row |-> state]); } or { request[self] := [kind |-> "lane", row |-> state]; };
@@ -165,7 +166,7 @@ ServedAtMostOnce == \A i, j \in DOMAIN row.served : row.served[i] = row.served[j
 AnswersAreStored == outcome = "answered" => IsServed(current)
 RefusalsHaveNoEffect == outcome = "other version" => ~IsServed(current)
 ReadUnderItsVersion == [][Len(row'.served) > Len(row.served) => row'.served[Len(row'.served)].version = row'.version]_row
-NewerRowsAreLeftAlone == [][row'.version >= row.version]_row
+NewerRowsAreLeftAlone == [][row.version <= VersionOf(owner) /\ row.version <= row'.version]_row
 
 \* A caller is left in doubt only by a fault, and never by a member that leaves in good order.
 LeavingLeavesNoDoubt == [][outcome' = "in doubt" /\ outcome = "open" => pc[holder] # "Done"]_outcome
