@@ -74,7 +74,9 @@ export class OwnedResources {
 
 /** The resource, and all that it wraps. */
 export function partsOf(resource: Resource): Resource[] {
-  return [resource, ...[...resource.innerResources()].flatMap(partsOf)];
+  const parts = [resource];
+  for (const inner of resource.innerResources()) for (const part of partsOf(inner)) parts.push(part);
+  return parts;
 }
 
 function isUsed(thing: object): boolean {

@@ -79,9 +79,10 @@ function stringsIn(tuple: Value): readonly string[] {
 
 function objectOf<Data>(record: Value, convert: (value: Value, name: string) => Data): Record<string, Data> {
   const fields = asFunction(record);
-  const entryAt = (position: number): [string, Data] => {
+  const entries: [string, Data][] = [];
+  for (let position = 0; position < fields.size; position += 1) {
     const name = asString(fields.keyAt(position));
-    return [name, convert(fields.valueAt(position), name)];
-  };
-  return Object.fromEntries(Array.from({ length: fields.size }, (_, position) => entryAt(position)));
+    entries.push([name, convert(fields.valueAt(position), name)]);
+  }
+  return Object.fromEntries(entries);
 }

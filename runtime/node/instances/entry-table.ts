@@ -38,6 +38,7 @@ const nothing = new Uint8Array();
 
 /** Keeps the order of ids, and makes keys ASCII. */
 function escapedId(id: string): string {
+  if (!/[^\0-}]/.test(id)) return id;
   return id.replace(/[^\0-}]/g, (unit) => `~${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
@@ -66,6 +67,8 @@ export class EntryReader implements InstanceReader {
   protected readonly groupsKey: string;
   private readonly storage: PagedStorage;
   private readonly prefix: string;
+  /** Each change of a row needs its escaped label several times. */
+  private readonly labels = new Map<string, string>();
 
   constructor(storage: Pick<Storage, 'get' | 'page'>, name: string) {
     if (storage.get === undefined || storage.page === undefined)
@@ -175,7 +178,9 @@ export class EntryReader implements InstanceReader {
   }
 
   protected groupKey({ status, label, program = '' }: Omit<Group, 'count'>, id = ''): string {
-    return `${this.prefix}group:${status}:${escapedName(label)}:${program}:${escapedId(id)}`;
+    let escaped = this.labels.get(label);
+    if (escaped === undefined) this.labels.set(label, (escaped = escapedName(label)));
+    return `${this.prefix}group:${status}:${escaped}:${program}:${escapedId(id)}`;
   }
 
   protected timeKey(status: InstanceStatus, { time, id }: TimedId): string {

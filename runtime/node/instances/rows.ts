@@ -125,7 +125,10 @@ export function storableError(message: string): string {
 
 /** A line of JSON, followed by bytes. */
 export function withHeader(header: unknown, body: Uint8Array = new Uint8Array()): Uint8Array {
-  return Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), body]);
+  const line = `${JSON.stringify(header)}\n`;
+  const bytes = Buffer.allocUnsafe(Buffer.byteLength(line) + body.length);
+  bytes.set(body, bytes.write(line));
+  return bytes;
 }
 
 export function splitHeader(bytes: Uint8Array): readonly [header: unknown, body: Uint8Array] {
@@ -134,8 +137,17 @@ export function splitHeader(bytes: Uint8Array): readonly [header: unknown, body:
   return [header, bytes.subarray(end + 1)];
 }
 
-export function encodeRow({ state, ...header }: InstanceRow): Uint8Array {
-  return withHeader(header, state);
+export function encodeRow({
+  id,
+  status,
+  label,
+  place,
+  time,
+  error,
+  program,
+  state,
+}: InstanceRow): Uint8Array {
+  return withHeader({ id, status, label, place, time, error, program }, state);
 }
 
 export function decodeRow(bytes: Uint8Array): InstanceRow {

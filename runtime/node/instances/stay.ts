@@ -143,7 +143,7 @@ export class Stay implements Supervisor {
   call(name: string, request: Value, signal: AbortSignal | undefined): Promise<unknown> {
     const endpoint = this.bound.endpoints.get(name);
     if (endpoint === undefined) throw this.home.program.noEndpoint(name, this.bound.endpoints);
-    return endpoint.call(request, { signal }).finally(() => this.home.rested(this));
+    return endpoint.call(request, signal && { signal }).finally(() => this.home.rested(this));
   }
 
   /** Rejects the calls without an answer. Those that the spec has not read get `unread`. */
