@@ -8,8 +8,6 @@ import type { Delay } from './patience.ts';
 export interface Waiter {
   /** Makes the waiter ready to run and unparks it from every resource. */
   wake(): void;
-  /** Node only: set for an instance. */
-  readonly supervisor?: Supervisor | undefined;
   /** Kernel only. */
   readonly forecast?: Forecast | undefined;
 }
@@ -29,6 +27,8 @@ export interface Attempt {
   readonly dependsOnStores?: readonly DurableStore[] | undefined;
   /** Kernel only. */
   readonly forecast?: Forecast | undefined;
+  /** Node only: set for an instance. */
+  readonly supervisor?: Supervisor | undefined;
   /** Kernel only: the same number for all attempts that share one time. */
   readonly evaluation?: number;
   /** Kernel only: a read has blocked the attempt, and not a condition. */
