@@ -52,6 +52,8 @@ const [lockMilliseconds, probeMilliseconds] = [50, 2];
 const [admissionMilliseconds, hurriedMilliseconds] = [100, 250];
 const [tickMilliseconds, overtakeMilliseconds, longestPauseMilliseconds] = [10, 30, 500];
 const [gatedMilliseconds, ungatedMilliseconds, patientAfterMilliseconds] = [10_000, 2000, 1000];
+/** A gate or a line counts as stuck once nothing has passed it for this long. */
+const stuckMilliseconds = 1000;
 /** A cut counts twice if the owner's session has survived, since an outage does not explain it then. */
 const [mostCuts, mostSuspects] = [6, 10_000];
 
@@ -73,8 +75,9 @@ export class CommitQueue<C extends Change> {
     readonly isUnhurried: boolean;
   }>();
   private readonly movedAt: Record<Line, number> = { fresh: 0, delayed: 0, alone: 0, patient: 0 };
+  private readonly committedAt: Record<Line, number> = { ...this.movedAt };
   /** Groups lock rows in any order. So for some time after a conflict, they take turns at the gate. */
-  private gated = { from: 0, until: 0 };
+  private gated = { from: 0, until: 0, usefulAt: 0 };
   /** The size of the next delayed group, and its earliest start. */
   private retry = { size: 1, from: 0 };
   private warnedAt = -Infinity;
@@ -170,7 +173,7 @@ export class CommitQueue<C extends Change> {
       [...this.running].some((run) => run.line === line && run.since > since);
     const hasRoom = (): boolean => [...this.running].filter((run) => run.isUnhurried).length < mostUnhurried;
     const isReady: Record<Line, () => boolean> = {
-      fresh: () => !runs('fresh', now - (isGated ? hurriedMilliseconds : overtakeMilliseconds)),
+      fresh: () => !runs('fresh', now - (isGated ? stuckMilliseconds : overtakeMilliseconds)),
       delayed: () => !runs('delayed') && now >= this.retry.from,
       alone: hasRoom,
       patient: hasRoom,
@@ -209,11 +212,16 @@ export class CommitQueue<C extends Change> {
       ? timeoutMilliseconds
       : Math.min(hurriedMilliseconds, timeoutMilliseconds >> 1 || 1);
     const left = (first.delay?.since ?? 0) + timeoutMilliseconds - performance.now();
-    const staysLocked = isGated && this.lines.delayed.some(({ delay }) => (delay?.count ?? 0) > 1);
+    const isStuck = this.isStuck('delayed') && this.isStuck('patient');
+    const staysLocked = isGated && isStuck && this.lines.delayed.some(({ delay }) => (delay?.count ?? 0) > 1);
     const wanted = line === 'patient' ? left : staysLocked ? probeMilliseconds : lockMilliseconds;
     // A wait for a lock must end as such, and not as a slow statement or a lost session.
     const longest = Math.min(workMilliseconds, session.settings.transactionMilliseconds) / 2;
     return { isGated, workMilliseconds, lockMilliseconds: Math.max(1, Math.ceil(Math.min(wanted, longest))) };
+  }
+
+  private isStuck(line: Line): boolean {
+    return performance.now() > this.committedAt[line] + stuckMilliseconds;
   }
 
   /** Settles each change of a group, or queues it again. Never rejects. */
@@ -260,6 +268,8 @@ export class CommitQueue<C extends Change> {
       if (lane.session.isLost) await owner.ping().catch(ignore);
       return this.assign(trouble, group, line, isExact);
     }
+    this.committedAt[line] = performance.now();
+    if (isGated) this.gated.usefulAt = performance.now();
     if (line === 'delayed') this.retry.size = Math.min(4 * this.retry.size, mostWorks);
     for (const { change } of group) if (change.works.length > 0) owner.database.suspects.delete(change.key);
     await this.confirm(changes());
@@ -280,8 +290,10 @@ export class CommitQueue<C extends Change> {
     const now = performance.now();
     if (kind === 'fenced' && group.every(({ change }) => change.tenure?.end === undefined))
       owner.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
-    if (kind === 'conflict') this.gated.until = now + gatedMilliseconds;
-    if (kind === 'gate') this.gated.from = now + ungatedMilliseconds;
+    if (kind === 'conflict') this.gated = { from: 0, until: now + gatedMilliseconds, usefulAt: now };
+    // A gate that is only busy must not be bypassed, since the groups would then abort each other.
+    if (kind === 'gate' && now > this.gated.usefulAt + stuckMilliseconds)
+      this.gated.from = now + ungatedMilliseconds;
     if (owner.lost.failure !== undefined) {
       if (kind === 'cut' && line !== 'patient')
         for (const { change } of group) this.suspect(change, 1, trouble);
@@ -351,7 +363,11 @@ export class CommitQueue<C extends Change> {
     entry.delay = { since, count: count + 1, dueAt: now + (pause * (1 + Math.random())) / 2, trouble };
     entry.most = mostWorks;
     suspects.delete(entry.change.key);
+    // A patient change bypasses the gate, and aborts the groups that it meets. Those must not all become patient in turn.
+    const isStarved =
+      this.isStuck('delayed') || (now > since + timeoutMilliseconds / 2 && this.isStuck('patient'));
     const isPatient =
+      isStarved &&
       trouble.kind === 'conflict' &&
       now > since + patientAfterMilliseconds &&
       lines.patient.length === 0 &&

@@ -1,3 +1,4 @@
+import { companionKeyOf } from './roster.ts';
 import type { Peer } from './roster.ts';
 import { sqlStateOf } from './session.ts';
 import type { Session } from './session.ts';
@@ -10,8 +11,8 @@ export class Evictor {
   private readonly silenceMilliseconds: number;
   private readonly refused: (error: unknown) => void;
   private isAllowed = true;
-  /** Each backend that was blocked at the last test, with the time of its last progress. */
-  private blocked = new Set<unknown>();
+  /** Each backend that was blocked at the last test, with its last progress, and when we first saw that. */
+  private blocked = new Map<unknown, number>();
   private testedAt = performance.now();
 
   /** @param refused Called once if this role may not end a session. */
@@ -22,10 +23,10 @@ export class Evictor {
   }
 
   /** Resolves to true if it has signalled a backend. The lock shows that its process id has not been reused. */
-  async evict({ pid, number }: Peer): Promise<boolean> {
+  async evict({ pid, number }: Pick<Peer, 'pid' | 'number'>): Promise<boolean> {
     if (!this.isAllowed) return false;
     const text = `select pg_terminate_backend(pid) from pg_locks
-      where pid = $1 and locktype = 'advisory' and objid = $2 and mode = 'ExclusiveLock'`;
+      where pid = $1 and locktype = 'advisory' and objid = $2`;
     try {
       return (await this.session.rows(text, [pid, number])).length > 0;
     } catch (error) {
@@ -36,17 +37,31 @@ export class Evictor {
     }
   }
 
-  /** No timeout ends a backend that waits for a paused process on a Unix socket, in the middle of a message. */
-  async evictBlocked(peers: readonly Peer[]): Promise<void> {
-    if (peers.length === 0 || performance.now() < this.testedAt + this.silenceMilliseconds) return;
-    const rows = await this.session.rows(
-      `select pid, pid || ' ' || state_change from pg_stat_activity where pid = any($1) and client_port = -1
-        and (wait_event = 'ClientWrite' or wait_event = 'ClientRead' and state = 'active')`,
-      [peers.map(({ pid }) => pid)],
+  /**
+   * No timeout ends a backend that waits for its client in the middle of a request or an answer, on a Unix socket or
+   * behind a proxy. It keeps its shards, or the rows of its transaction.
+   */
+  async evictBlocked(lockClass: number, roster: readonly Peer[], self: number): Promise<void> {
+    const { session, silenceMilliseconds, blocked } = this;
+    const now = performance.now();
+    if (now < this.testedAt + silenceMilliseconds / 4) return;
+    const rows = await session.rows(
+      `select pid, pid || ' ' || state_change, min(objid::bigint) from pg_stat_activity join pg_locks using (pid)
+        where (wait_event = 'ClientWrite' or wait_event = 'ClientRead' and state = 'active')
+          and datname = current_database() and locktype = 'advisory' and classid = $1::integer::oid
+        group by pid, state_change`,
+      [lockClass],
     );
-    const stuck = rows.flatMap(([pid, progress]) => (this.blocked.has(progress) ? [Number(pid)] : []));
-    this.blocked = new Set(rows.map(([, progress]) => progress));
     this.testedAt = performance.now();
-    for (const peer of peers) if (stuck.includes(peer.pid)) await this.evict(peer);
+    this.blocked = new Map(rows.map(([, progress]) => [progress, blocked.get(progress) ?? this.testedAt]));
+    for (const [backend, progress, key] of rows) {
+      const [pid, number] = [Number(backend), Number(key)];
+      const member = roster.find((peer) => peer.pid === pid || companionKeyOf(peer.number) === number);
+      // A live process may be sending or reading much, until it gives up by itself.
+      const isAlive = member?.pid !== pid || member.number === self;
+      const limit = silenceMilliseconds + (isAlive ? session.database.timeoutMilliseconds : 0);
+      if (now - (blocked.get(progress) ?? now) > (member === undefined ? 0 : limit))
+        await this.evict({ pid, number });
+    }
   }
 }

@@ -10,7 +10,7 @@ import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
-import { announce, isElder, readRoster } from './roster.ts';
+import { announce, companionKeyOf, isElder, readRoster, show } from './roster.ts';
 import type { Peer } from './roster.ts';
 import { Rounds } from './rounds.ts';
 import { heartbeatMilliseconds, ignore, Session } from './session.ts';
@@ -124,6 +124,7 @@ export class Member {
         `select replace(secret::text, '-', '') from ${database.schema}.names where number = $1`,
         [number],
       );
+      session.adopt = (other) => show(other, lockClass, [companionKeyOf(self)]);
       const [listener, reader] = [await session.openBeside(), await session.openBeside()];
       const member = new Member(home, session, {
         number,
@@ -261,8 +262,7 @@ export class Member {
       if (!members.has(gone)) requests.forget(gone, this.doubt('its process has lost its session'));
     for (const member of departed) if (!members.has(member)) departed.delete(member);
     requests.watch(timeoutMilliseconds, this.doubt(`its process was silent for ${timeoutMilliseconds} ms`));
-    if (this.home.host.takesShare)
-      await this.evictor.evictBlocked(roster.filter(({ number }) => number !== this.self));
+    if (this.home.host.takesShare) await this.evictor.evictBlocked(this.lockClass, roster, this.self);
   }
 
   /** The number of shards that this member should hold. Elders are told or made to leave it that many. */

@@ -20,11 +20,16 @@ export interface Peer {
 
 /** The key of a shared lock is one of these tags plus a number. A version has up to 53 bits, so it takes two. */
 const span = 2 ** 27;
-const tags = { low: 0, high: span, guest: 2 * span, listener: 2 ** 31 };
+const tags = { low: 0, high: span, guest: 2 * span, companion: 3 * span, listener: 2 ** 31 };
 
-async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
+export async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
   const text = 'select pg_advisory_lock_shared($1::bigint << 32 | key) from unnest($2::bigint[]) key';
   await session.rows(text, [lockClass, keys]);
+}
+
+/** The key that a member's further sessions show, so that they can be found once it has gone. */
+export function companionKeyOf(member: number): number {
+  return tags.companion + (member % span);
 }
 
 /** Precedes the lock that makes `session` a member. */

@@ -34,6 +34,8 @@ export class Session {
   readonly lost = new FailureSignal();
   /** Only a session that may write has them. */
   settings!: Settings;
+  /** Prepares each further session that this one opens. */
+  adopt: ((other: Session) => Promise<void>) | undefined = undefined;
   private readonly host: number;
   private readonly client: Client;
   private readonly silenceMilliseconds: number;
@@ -87,7 +89,7 @@ export class Session {
   /** A further session for writing, at the same host. */
   openApart(): Promise<Session> {
     const session = new Session(this.database, this.host, this.silenceMilliseconds);
-    return session.connect(() => session.configure());
+    return session.connect(() => session.configure().then(() => this.adopt?.(session)));
   }
 
   /** True once the session has ended. After a long pause, that is known before the socket says so. */

@@ -75,6 +75,18 @@ export const postgresMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'blocked-lane-stays',
+    promise: 'A process that falls silent in the middle of a request loses its locks.',
+    file: 'runtime/postgres/member.ts',
+    edit: ['[companionKeyOf(self)]', '[]'],
+    caughtBy: [
+      [
+        'runtime/postgres/statements.postgres.ts',
+        'a process that is cut off in the middle of a request loses %s',
+      ],
+    ],
+  },
+  {
     name: 'version-script-shares',
     promise: 'A script takes no share.',
     file: 'runtime/postgres/roster.ts',

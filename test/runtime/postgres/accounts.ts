@@ -42,6 +42,7 @@ export interface Booking {
 
 export interface AccountsOptions extends PostgresOptions {
   readonly patience?: number;
+  readonly latencyMilliseconds?: number;
   /** Default: an insert into `bookings`. */
   readonly book?: (transaction: Transaction, booking: Booking) => unknown;
   readonly pay?: (id: string, signal: AbortSignal) => unknown;
@@ -53,8 +54,8 @@ export const idsUpTo = (count: number): string[] => Array.from({ length: count }
 export async function openAccounts(database: TestDatabase, options: AccountsOptions = {}) {
   const insert = (transaction: Transaction, { id, count }: Booking): unknown =>
     transaction.query(`insert into ${database.at}.bookings values ($1, $2)`, [id, count]);
-  const { patience = 86_400_000, book = insert, pay, ...storageOptions } = options;
-  const relay = await startRelay(database.url);
+  const { patience = 86_400_000, book = insert, pay, latencyMilliseconds, ...storageOptions } = options;
+  const relay = await startRelay(database.url, latencyMilliseconds);
   const storage = await database.open(storageOptions, relay.url);
   await database.sql(
     `create table if not exists ${database.at}.bookings (id text, count integer, unique (id, count))`,

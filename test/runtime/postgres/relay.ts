@@ -8,14 +8,16 @@ export interface Relay {
   hold(): void;
   /** Holds the answers from the moment that a request contains `text`. */
   holdAnswersAfter(text: string): void;
+  /** Does what `hold` does, in the middle of the next request that contains `text`. Resolves then. */
+  holdWithin(text: string): Promise<void>;
   mend(): void;
   /** Ends the present connections: at both ends, or only at the server's. */
   cut(where?: 'server'): void;
   close(): Promise<void>;
 }
 
-/** A network between a process and its database, which the test can break. */
-export async function startRelay(databaseUrl: string): Promise<Relay> {
+/** A network between a process and its database, which the test can break. The latency is for a round trip. */
+export async function startRelay(databaseUrl: string, latencyMilliseconds = 0): Promise<Relay> {
   const target = new URL(databaseUrl);
   const links = new Set<readonly [client: Socket, server: Socket]>();
   const held: Record<'requests' | 'answers', (() => unknown)[] | undefined> = {
@@ -23,9 +25,26 @@ export async function startRelay(databaseUrl: string): Promise<Relay> {
     answers: undefined,
   };
   let trigger: string | undefined;
+  let tear: { readonly text: string; readonly resolve: () => void } | undefined;
+  const hold = (): void => {
+    held.requests ??= [];
+    held.answers ??= [];
+  };
   const carry = (from: Socket, to: Socket, what: keyof typeof held): void => {
-    const pass = (action: () => unknown): unknown => held[what]?.push(action) ?? action();
-    from.on('data', (bytes) => pass(() => to.write(bytes)));
+    const pass = (action: () => unknown): unknown => {
+      const send = latencyMilliseconds === 0 ? action : () => setTimeout(action, latencyMilliseconds / 2);
+      return held[what]?.push(send) ?? send();
+    };
+    from.on('data', (bytes) => {
+      const at = tear !== undefined && what === 'requests' ? bytes.lastIndexOf(tear.text) + 1 : 0;
+      if (at > 0) {
+        pass(() => to.write(bytes.subarray(0, at)));
+        hold();
+        tear?.resolve();
+        tear = undefined;
+      }
+      pass(() => to.write(bytes.subarray(at)));
+    });
     from.on('close', () => pass(() => to.end()));
     from.on('error', () => {});
   };
@@ -49,14 +68,12 @@ export async function startRelay(databaseUrl: string): Promise<Relay> {
   return {
     url: url.href,
     cut,
-    hold() {
-      held.requests ??= [];
-      held.answers ??= [];
-    },
+    hold,
+    holdWithin: (text) => new Promise((resolve) => (tear = { text, resolve })),
     holdAnswersAfter: (text) => void (trigger = text),
     mend() {
       const actions = [...(held.requests ?? []), ...(held.answers ?? [])];
-      held.requests = held.answers = trigger = undefined;
+      held.requests = held.answers = trigger = tear = undefined;
       for (const action of actions) action();
     },
     close() {

@@ -1,4 +1,5 @@
 /** The statements of many instances share transactions, and the trouble of one stays its own. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Flight } from '../../../runtime/postgres/flight.ts';
@@ -120,6 +121,45 @@ it.each(['stock', 'instances'])('locked rows of the table %s hold up only their 
   await release();
   await held;
   expect([await sold(), warnings]).toEqual([39, []]);
+});
+
+it('three processes share transactions again after a shared row was locked', async () => {
+  const transactions = new Set<unknown>();
+  const bookIn =
+    (stock: string): Book =>
+    async (sql, { id, count }) => {
+      const number = Number(id.slice(1)) + count;
+      for (const row of [number, Math.floor(number / 7)]) await sell(sql, stock, `a${row % 7}`);
+      transactions.add((await sql.query('select pg_current_xact_id() id')).rows[0]?.['id']);
+    };
+  const options = { timeoutMilliseconds: 100_000, latencyMilliseconds: 10 };
+  const { database, stock, startAll, ask, sold } = await openShop(bookIn, options);
+  await Promise.all([1, 2].map(() => openAccounts(database, { ...options, book: bookIn(stock) })));
+  await eventually(() => sharesIn(database)).toEqual([21, 21, 22]);
+  const many = idsUpTo(300);
+  await startAll(many);
+  const release = await holding(database, `select from ${stock} for update`);
+  const booked = Promise.all(many.map((id) => ask(id, 'book')));
+  await sleep(2500);
+  await release();
+  await booked;
+  expect(await sold()).toBe(2 * many.length);
+  expect(transactions.size).toBeLessThan(many.length / 7);
+});
+
+it.each([
+  ['its shards', 'end', 'finished'],
+  ['its rows', 'book', 'waiting'],
+])('a process that is cut off in the middle of a request loses %s', async (_, op, text) => {
+  const options = { silenceMilliseconds: 1500, timeoutMilliseconds: 60_000 };
+  const { database, stock, relay, ask, sold } = await openShop(selling, options);
+  // The second time, the statement is prepared.
+  await ask('a1', op);
+  ask('a0', op).catch(() => {});
+  await relay.holdWithin(text);
+  const next = await openAccounts(database, { ...options, book: selling(stock) });
+  await eventually(() => sharesIn(database)).toEqual([64]);
+  expect([await next.ask('a0', 'book'), await sold()]).toEqual([0, op === 'book' ? 2 : 1]);
 });
 
 it('a slow statement holds up no other instance', async () => {
