@@ -15,6 +15,7 @@ const orders = await openOrders(node, providerAt(PROVIDER), Number(PATIENCE));
 
 type Statuses = Record<string, 400 | 404 | 409>;
 const statuses: Statuses = { RESOURCE_BAD_VALUE: 400, INSTANCE_UNKNOWN: 404, INSTANCE_ENDED: 409 };
+const passing = /^(INSTANCE_(VERSION|IN_DOUBT)|STORAGE_(UNUSABLE|WRITE_FAILED)|RESOURCE_CLOSED)$/u;
 const app = new Hono()
   .use(bodyLimit({ maxSize: 4096 }))
   .put('/orders/:id', sValidator('json', Order), async (c) =>
@@ -26,7 +27,8 @@ const app = new Hono()
   .get('/orders/:id', (c) => orders.get(c.req.param('id')).then((one) => (one ? c.json(one) : c.notFound())))
   .onError((error, c) => {
     if ('getResponse' in error) return error.getResponse();
-    return c.json({ error: error.message }, (error instanceof ResourceError && statuses[error.code]) || 503);
+    const code = error instanceof ResourceError ? error.code : error.name;
+    return c.json({ error: error.message, code }, passing.test(code) ? 503 : (statuses[code] ?? 500));
   });
 const announce = ({ port }: { port: number }) => console.log(`Orders: http://127.0.0.1:${port}/orders`);
 const http = serve({ fetch: app.fetch, hostname: '127.0.0.1', port: Number(PORT) }, announce);

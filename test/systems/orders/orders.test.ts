@@ -1,6 +1,9 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { openNode } from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
+import { newAOrder } from '../../../generated/orders/orders.ts';
 import { limitCents, soldOutItem } from '../../../systems/orders/books.ts';
 import { itInBulk } from '../../bulk.ts';
 import { Shop } from './shop.ts';
@@ -17,7 +20,7 @@ itInBulk('the server ships, refunds and declines orders, and refuses bad request
   expect(await send('POST', 'a', confirm)).toEqual([200, 'shipping']);
   expect(await send('POST', 'b', cancel)).toEqual([200, 'refunding']);
   expect(await send('POST', 'c', confirm)).toEqual([200, 'shipping']);
-  const ended = [409, { error: expect.stringContaining('has finished') }];
+  const ended = [409, { error: expect.stringContaining('has finished'), code: 'INSTANCE_ENDED' }];
   for (const id of Object.keys(orders)) expect(await send('POST', id, cancel)).toEqual(ended);
   await Promise.all([reaches('a', 'shipped'), reaches('b', 'refunded'), reaches('c', 'refunded')]);
   await reaches('d', 'declined');
@@ -28,12 +31,15 @@ itInBulk('the server ships, refunds and declines orders, and refuses bad request
   expect(await send('PUT', 'e', '{')).toEqual([400, expect.stringContaining('Malformed JSON')]);
   expect(await send('PUT', 'e', { ...tea, item: 'x'.repeat(5000) })).toContain(413);
   for (const id of ['x'.repeat(513), 'a\0b']) {
-    const badId = [400, { error: expect.stringContaining('the id of an instance') }];
+    const badId = [
+      400,
+      { error: expect.stringContaining('the id of an instance'), code: 'RESOURCE_BAD_VALUE' },
+    ];
     expect([await send('PUT', id, tea), await send('GET', id)]).toEqual([badId, badId]);
   }
   expect(await send('POST', 'e', confirm)).toEqual([
     404,
-    { error: expect.stringContaining('does not exist') },
+    { error: expect.stringContaining('does not exist'), code: 'INSTANCE_UNKNOWN' },
   ]);
   expect(await send('GET', 'e')).toContain(404);
 
@@ -69,6 +75,22 @@ itInBulk('a kill repeats the call to the provider, and SIGTERM lets it end', asy
     a: { chargedCents: 450, refundedCents: 0, parcels: 1, requests: ['charge', 'charge', 'ship'] },
     b: { chargedCents: 450, refundedCents: 0, parcels: 0, requests: ['charge'] },
   });
+});
+
+itInBulk('a signal for an order of a newer version gets status 503, with its code', async () => {
+  const shop = await Shop.create();
+  const node = await openNode({ self: 'shop', directory: join(shop.folder, 'data') });
+  const task = { work: async () => 'done' as const };
+  const newer = await node.instances('order', newAOrder, {
+    version: 2,
+    constants: { Attempts: 3, Pause: 500, Patience: 3_600_000 },
+    params: () => ({ charge: task, ship: task, refund: task }),
+  });
+  await newer.start('a', { order: tea });
+  await node.close();
+  const { send } = await shop.startServer();
+  expect(await send('POST', 'a', confirm)).toMatchObject([503, { code: 'INSTANCE_VERSION' }]);
+  expect(shop.books.entries.size).toBe(0);
 });
 
 it('the host has at most 50 lines, no cast and no Value', () => {
