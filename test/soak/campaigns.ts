@@ -10,9 +10,11 @@ export interface Campaign {
   readonly count?: number;
   /** An environment variable without which the campaign cannot run. */
   readonly needs?: string;
+  readonly env?: NodeJS.ProcessEnv;
 }
 
 const raftkvs = 'test/systems/raftkvs';
+const postgresFaults = { files: ['test/runtime/postgres/faults.postgres.ts'], count: 12 };
 
 const named: readonly Campaign[] = [
   { name: 'fuzz', files: ['test/fuzz/run.ts'], count: 5000 },
@@ -62,6 +64,13 @@ const named: readonly Campaign[] = [
     ],
   },
   { name: 'instance-faults', files: ['test/checker/conformance/instances/simulated.test.ts'], count: 250 },
+  { name: 'postgres-faults', ...postgresFaults },
+  {
+    name: 'postgres-18-faults',
+    ...postgresFaults,
+    needs: 'POSTGRES_18_BIN',
+    env: { POSTGRES_BIN: process.env['POSTGRES_18_BIN'] },
+  },
   { name: 'random-specs', files: ['test/checker/model/packed/random-specs.long.ts'], count: 20 },
   { name: 'random-systems', files: ['test/agreement/run.ts'], count: 250 },
   { name: 'random-reductions', files: ['test/checker/reduction/random.long.ts'], count: 300 },
@@ -78,8 +87,8 @@ const named: readonly Campaign[] = [
   { name: 'random-tla', files: ['test/checker/as-in-tlc.tlc.ts'], count: 10, needs: 'TLA2TOOLS_JAR' },
 ];
 
-/** The projects of vitest.config.ts that need nothing but Node, or TLC. */
-const projects = ['test', 'long', 'race', 'tlc'];
+/** The projects of vitest.config.ts that need nothing but Node, TLC or PostgreSQL. */
+const projects = ['test', 'long', 'race', 'tlc', 'postgres'];
 
 const projectsOf = (file: string): readonly string[] =>
   projects.filter((name) => file.endsWith(`.${name}.ts`));

@@ -36,6 +36,11 @@ if (seed === undefined) {
   if (!(await soak(chosen, options))) process.exitCode = 1;
 } else {
   for (const campaign of chosen) {
+    if (campaign.needs !== undefined && !process.env[campaign.needs]) {
+      console.error(`Not run: ${campaign.name} needs ${campaign.needs}.`);
+      process.exitCode = 1;
+      continue;
+    }
     const round = { campaign, seed, count: count ?? campaign.count };
     if (end.signal.aborted || (await runRound(round, 1, end.signal)) !== 'passed') process.exitCode = 1;
   }

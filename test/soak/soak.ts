@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { argumentsOf } from './campaigns.ts';
@@ -74,7 +74,15 @@ export async function soak(campaigns: readonly Campaign[], options: SoakOptions)
 export async function runRound(round: Round, output: number, signal: AbortSignal): Promise<Outcome> {
   // Tests that are cut short cannot remove their files. Those that fail may point to theirs.
   const folder = mkdtempSync(join(tmpdir(), 'soak-'));
-  const env = { ...process.env, SEED: String(round.seed), COUNT: round.count?.toString(), TMPDIR: folder };
+  // Under root, PostgreSQL runs as another user.
+  chmodSync(folder, 0o711);
+  const env = {
+    ...process.env,
+    ...round.campaign.env,
+    SEED: String(round.seed),
+    COUNT: round.count?.toString(),
+    TMPDIR: folder,
+  };
   // A process group of its own lets us end the servers that the tests have started.
   const child = spawn(process.execPath, argumentsOf(round.campaign), {
     env,

@@ -34,6 +34,17 @@ export function edited(text: string, find: string, replace: string): string {
   return parts.join(replace);
 }
 
+/** The generated module of a spec. Throws its errors. */
+export function compiledText(name: string, text: string): { typescript: string; sourceMap: string } {
+  const { value, diagnostics } = compile(new Source(`${name}.tla`, text), {
+    fileName: `${name}.ts`,
+    findModule: () => undefined,
+  });
+  if (value === undefined || hasErrors(diagnostics))
+    throw new Error(renderDiagnostics(diagnostics, { color: false }));
+  return value;
+}
+
 /**
  * Compiles a spec and imports the generated module.
  * @param hosts The paths of files that import the module from their own folder. Their exports are added.
@@ -43,12 +54,7 @@ export async function loadCompiled(
   text: string,
   hosts: readonly string[] = [],
 ): Promise<unknown> {
-  const { value, diagnostics } = compile(new Source(`${name}.tla`, text), {
-    fileName: `${name}.ts`,
-    findModule: () => undefined,
-  });
-  if (value === undefined || hasErrors(diagnostics))
-    throw new Error(renderDiagnostics(diagnostics, { color: false }));
+  const value = compiledText(name, text);
   // The folder must be inside the project, so that `mpcal-ts/runtime` resolves to the same modules.
   const place = mkdtempSync(`${folder}.compiled-`);
   try {

@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import type { BuildOptions } from 'esbuild';
 import { onTestFinished } from 'vitest';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -32,9 +33,15 @@ export class Programs<Name extends string> {
     });
   }
 
-  async bundle(...programs: Name[]): Promise<this> {
-    await build({
+  bundle(...programs: Name[]): Promise<this> {
+    return this.bundleWith({
       entryPoints: programs.map((name) => join(root, 'systems', this.system, `${name}.ts`)),
+    });
+  }
+
+  async bundleWith(options: BuildOptions): Promise<this> {
+    await build({
+      ...options,
       outdir: this.folder,
       bundle: true,
       format: 'esm',
@@ -44,8 +51,10 @@ export class Programs<Name extends string> {
     return this;
   }
 
-  start(program: Name): ChildProcess {
-    const child = spawn(process.execPath, [join(this.folder, `${program}.js`)], { env: this.env });
+  start(program: Name, env: NodeJS.ProcessEnv = {}): ChildProcess {
+    const child = spawn(process.execPath, [join(this.folder, `${program}.js`)], {
+      env: { ...this.env, ...env },
+    });
     child.stderr.on('data', (chunk) => (this.errors += String(chunk)));
     this.children.add(child);
     child.on('exit', () => this.children.delete(child));

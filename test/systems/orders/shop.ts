@@ -16,7 +16,9 @@ export interface Server {
   reaches(id: string, state: State): Promise<void>;
 }
 
-export class Shop extends Programs<'server'> {
+type Program = `server${string}`;
+
+export class Shop extends Programs<Program> {
   readonly books = new Books();
   isAnswered: Answering = () => true;
 
@@ -35,8 +37,8 @@ export class Shop extends Programs<'server'> {
     return shop.bundle('server');
   }
 
-  async startServer(): Promise<Server> {
-    const child = this.start('server');
+  async startServer(program: Program = 'server', env: NodeJS.ProcessEnv = {}): Promise<Server> {
+    const child = this.start(program, env);
     const url = (await this.greeting(child)).trim().split(' ')[1];
     const send: Server['send'] = async (method, id, body) => {
       const text = typeof body === 'string' ? body : JSON.stringify(body);
