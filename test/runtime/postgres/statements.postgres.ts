@@ -1,13 +1,18 @@
 /** The statements of many instances share transactions, and the trouble of one stays its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Flight } from '../../../runtime/postgres/flight.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
+import { startPostgres } from '../../postgres-server.ts';
 import { eventually, idsUpTo, openAccounts, sharesIn } from './accounts.ts';
 import type { AccountsOptions } from './accounts.ts';
 import { testDatabase } from './database.ts';
 import type { TestDatabase } from './database.ts';
+
+// The runner of mutants provides no server.
+const server = await startPostgres();
+afterAll(() => server.close());
 
 type Book = NonNullable<AccountsOptions['book']>;
 const ids = idsUpTo(40);
@@ -15,7 +20,7 @@ const raising = (code: string): string => `do $$ begin raise using errcode = '${
 
 /** Accounts beside a table of 40 counters. */
 async function openShop(bookIn: (stock: string) => Book, options: AccountsOptions = {}) {
-  const database = testDatabase();
+  const database = testDatabase(server.url);
   const stock = `${database.at}.stock`;
   const shop = await openAccounts(database, { ...options, book: bookIn(stock) });
   await database.sql(
