@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { instanceOf } from '../../../../runtime/node/instances/rows.ts';
 import { Locks } from '../../../../runtime/postgres/locks.ts';
 import { Member } from '../../../../runtime/postgres/member.ts';
+import type { MemberHome } from '../../../../runtime/postgres/member.ts';
 import { shardOf } from '../../../../runtime/postgres/shards.ts';
 import { Writer } from '../../../../runtime/postgres/writer.ts';
 
@@ -40,9 +41,13 @@ export function recordMembers(log: string, first: number): void {
       return result;
     };
   };
-  after(Member, 'join', () => (self += 1) > 0 && 'join');
+  after<'join', MemberHome, Member>(Member, 'join', () => (self += 1) > 0 && 'join');
   after(Member.prototype, 'close', () => 'end');
-  after(Locks.prototype, 'take', ({ taken }: { taken: number[] }) => taken.includes(shard) && 'take');
+  after<'take', number[], { taken: number[] }>(
+    Locks.prototype,
+    'take',
+    ({ taken }) => taken.includes(shard) && 'take',
+  );
   after(
     Locks.prototype,
     'giveUp',
