@@ -45,7 +45,7 @@ export class Database {
   readonly connectMilliseconds: number;
   /** The authors whose last transactions were cut off. A `CommitQueue` keeps them here, as they must outlive its session. */
   readonly suspects = new Map<string, { readonly cuts: number; readonly reason: string }>();
-  private readonly warn: Warn | undefined;
+  readonly warn: Warn | undefined;
   private readonly driver: Driver;
   private lastHost = 0;
   private hasFsync = true;
