@@ -1,7 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
+import { startPostgres } from '../../../postgres-server.ts';
 import { eventually, idsUpTo, sharesIn } from '../accounts.ts';
 import { testDatabase } from '../database.ts';
 import { loadElder, open, present } from './releases.ts';
+
+// The runner of mutants provides no server.
+const server = await startPostgres();
+afterAll(() => server.close());
 
 const ids = idsUpTo(20);
 const refused = ['INSTANCE_VERSION'];
@@ -13,7 +18,7 @@ async function forAll(request: (id: string) => Promise<unknown>, prefix = ''): P
 }
 
 function site() {
-  const database = testDatabase();
+  const database = testDatabase(server.url);
   const place = { url: database.url, schema: database.schema };
   const shares = (...expected: number[]) => eventually(() => sharesIn(database)).toEqual(expected);
   return { database, place, impatient: { ...place, timeoutMilliseconds: 1500 }, shares };
