@@ -2,16 +2,21 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { StorageOperation } from '../../runtime/index.ts';
 import { Session } from '../../runtime/postgres/session.ts';
 import { shardOf } from '../../runtime/postgres/shards.ts';
 import { openLevelStorage } from '../../runtime/resources/durable/level-storage.ts';
+import { startPostgres } from '../postgres-server.ts';
 import { spec, testNode } from '../runtime/node/fixtures.ts';
 import { testDatabase } from '../runtime/postgres/database.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 import type { Outcome } from './harness.ts';
 import { shop, text } from './state-fixture.ts';
+
+// The runner of mutants provides no server.
+const server = await startPostgres();
+afterAll(() => server.close());
 
 const refused = (part: string): object => ({ code: 1, out: '', error: expect.stringContaining(part) });
 const repeated = { code: 0, out: expect.stringContaining('Nothing was changed') };
@@ -22,7 +27,7 @@ async function site(fill?: (opened: Awaited<ReturnType<typeof shop>>) => Promise
   const opened = await shop({ directory });
   await fill?.(opened);
   await opened.node.close();
-  const database = testDatabase();
+  const database = testDatabase(server.url);
   const target = [database.url, '--schema', database.schema];
   const write = async (...batch: StorageOperation[]): Promise<string> => {
     const storage = await openLevelStorage(directory);
@@ -77,7 +82,7 @@ it("a node's own state resumes with its identity, unless the directory was a cop
   await count(await testNode({ storage }));
   expect((await runIn('.', 'state', ...target, '--name', 'shop/main')).out).toContain('count = 2');
 
-  const [backup, other] = [`${directory}-backup`, testDatabase()];
+  const [backup, other] = [`${directory}-backup`, testDatabase(server.url)];
   cpSync(directory, backup, { recursive: true });
   for (const name of ['LOCK', 'ANCHOR']) rmSync(join(backup, name));
   const files = filesOf(backup);
