@@ -31,6 +31,11 @@ export class Lineage {
     this.own = own;
   }
 
+  /** The version of an elder's request. A lower one is no ground to convert it: only the package may have been rolled back. */
+  get presumedVersion(): number | undefined {
+    return this.eldersVersion === this.own ? this.own : undefined;
+  }
+
   /**
    * The members that divide the shards: those of the newest version. An elder cannot be told to step back, and would
    * fail a newer state. So a newer version waits for the elders to leave, unless it has begun before they came.

@@ -102,7 +102,7 @@ export class Member {
     });
     this.lineage = new Lineage(reader, number, host.version);
     this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
-      host.serve(id, request, signal, version ?? this.lineage.eldersVersion),
+      host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
     );
     this.elders = new Elders(this.post, this.requests, this.doubt('this process has given up its share'));
     this.evictor = new Evictor(listener, database.silenceMilliseconds ?? silenceMilliseconds, (cause) => {

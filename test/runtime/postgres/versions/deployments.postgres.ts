@@ -112,6 +112,14 @@ describe('beside release 0.2.0', () => {
     expect([await forAll(next.add), again.failures]).toEqual([[8], []]);
   });
 
+  it('its input is never converted, since it may have the newer version', async () => {
+    const [{ place }, elder] = [site(), await loadElder()];
+    await (await open(present, place, 1)).node.close();
+    const input = ({ amount }: { amount: number }) => ({ amount: 100 * amount });
+    await open(present, place, 2, { convert: { 1: { input } } });
+    expect(await forAll((await open(elder, place, 2)).start)).toEqual(refused);
+  });
+
   it('a newer version takes its instances back', async () => {
     const [{ place }, elder] = [site(), await loadElder()];
     const newer = await open(present, place, 2);
