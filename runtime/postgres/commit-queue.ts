@@ -2,7 +2,7 @@ import { reasonOf } from '../kernel/errors.ts';
 import { InstanceFault } from '../node/instances/table.ts';
 import type { Warn } from './database.ts';
 import { Habits } from './host-call.ts';
-import { isAborted } from './lanes.ts';
+import { hurryCommit, isAborted } from './lanes.ts';
 import type { Lane, Lanes } from './lanes.ts';
 import { ignore, sqlStateOf } from './session.ts';
 import type { Changes, Session } from './session.ts';
@@ -255,7 +255,9 @@ export class CommitQueue<C extends Change> {
         const next = this.lines[line].findIndex((other) => other.most > group.length && isDue(other));
         entry = next < 0 ? undefined : this.lines[line].splice(next, 1)[0];
       }
-      await transaction.commit(() => this.endingOf(changes(), lane));
+      const stopHurrying =
+        isUnhurried || works === 0 ? ignore : hurryCommit(owner, () => transaction.committing, hurriedMilliseconds);
+      await transaction.commit(() => this.endingOf(changes(), lane)).finally(stopHurrying);
     } catch (error) {
       const inDoubt = lane.session.lost.failure && transaction.committing;
       const trouble = await transaction.rollBack(error);

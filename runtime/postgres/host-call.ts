@@ -123,7 +123,9 @@ export class HostCall {
     if (typeof text !== 'string' || !Array.isArray(values))
       throw new TypeError('a query takes its text, and then an array of values');
     if (endsTransaction(text)) throw new Error('statements must not end the transaction of their section');
-    return { text, values: this.home.session.database.parametersOf(values), isHosts: true };
+    // The function may go on, and reuse a buffer, before the statement is sent.
+    const parameters = this.home.session.database.parametersOf(values);
+    return { text, values: parameters.map((each) => (Buffer.isBuffer(each) ? Buffer.from(each) : each)), isHosts: true };
   }
 
   private ask(statement: Statement, resolve: (result: HostResult) => void, reject: Query['reject']): void {

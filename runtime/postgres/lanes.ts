@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Rounds } from './rounds.ts';
+import { ignore } from './session.ts';
 import type { Session } from './session.ts';
 
 export interface Lane {
@@ -89,4 +91,20 @@ export async function isAborted(owner: Session, transaction: string): Promise<bo
     await sleep(pollMilliseconds);
   }
   return false;
+}
+
+/**
+ * Cancels a lane's commit if that spends too long on deferred triggers, which no timeout of the server covers. A wait for
+ * the disk or a standby is left alone. Returns the function that ends the watch.
+ */
+export function hurryCommit(owner: Session, transaction: () => string | undefined, milliseconds: number): () => void {
+  const text = `select pg_cancel_backend(pid) from pg_stat_activity
+    where backend_xid = $1::xid8::xid and query = 'commit' and query_start < now() - $2 * interval '1 ms'
+      and coalesce(wait_event, '') !~* '^(wal|syncrep|commitdelay)'`;
+  const looks = new Rounds(async () => {
+    const id = transaction();
+    if (id !== undefined) await owner.read(text, [id, milliseconds]).catch(ignore);
+  });
+  const timer = setInterval(() => void looks.next(), milliseconds / 2);
+  return () => clearInterval(timer);
 }

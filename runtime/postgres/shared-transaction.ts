@@ -272,6 +272,8 @@ export class SharedTransaction implements CallHome {
         throw new Trouble('fault', steps[index]?.position, thrown);
       }
     if (error === undefined) return;
+    // A server that logs the duration of a commit notices a cancellation there, when it is too late.
+    if (this.committing !== undefined && answers.length === steps.length && !session.isLost) return;
     const { position, judge } = steps[answers.length] ?? {};
     if (session.lost.failure !== undefined)
       throw new Trouble(kindOf(session.lost.failure.cause) === 'server' ? 'server' : 'cut', position, error);

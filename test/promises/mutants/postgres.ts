@@ -35,6 +35,13 @@ export const postgresMutants: readonly CodeMutant[] = [
     caughtBy: [[statements, 'a commit whose answer is lost with its connection is not repeated']],
   },
   {
+    name: 'postgres-cancelled-commit-repeated',
+    promise: 'Statements commit once.',
+    file: `${folder}/shared-transaction.ts`,
+    edit: ['answers.length === steps.length', 'false'],
+    caughtBy: [[statements, 'a commit that is cancelled too late is not repeated']],
+  },
+  {
     name: 'postgres-lock-parks',
     promise: 'Passing trouble is retried.',
     file: `${folder}/trouble.ts`,

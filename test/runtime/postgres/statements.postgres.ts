@@ -263,3 +263,39 @@ it('a commit whose answer is lost with its connection is not repeated', async ()
   await expect(ask('a0', 'book')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
   expect(await sold()).toBe(1);
 });
+
+it('a commit that is cancelled too late is not repeated', async () => {
+  const { ask, sold } = await openShop(selling);
+  const ready = Flight.prototype.handleReadyForQuery;
+  const spy = vi.spyOn(Flight.prototype, 'handleReadyForQuery');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(function (this: Flight) {
+    if (this.answers.at(-1)?.tag !== 'COMMIT') return ready.call(this);
+    spy.mockRestore();
+    // With log_min_duration_statement, the server answers so after pg_cancel_backend during a commit.
+    this.handleError(Object.assign(new Error('canceling statement'), { severity: 'ERROR', code: '57014' }));
+  });
+  expect([await ask('a0', 'book'), await sold()]).toEqual([0, 1]);
+});
+
+it('a function may reuse a buffer once its query has resolved', async () => {
+  const { bookAll, sold } = await openShop((stock) => async (sql, { id }) => {
+    const text = `update ${stock} set sold = sold + get_byte($1, 0) where id = $2`;
+    const bytes = new Uint8Array(1);
+    for (const count of [1, 2]) await sql.query(text, [bytes.fill(count), id]);
+  });
+  await bookAll();
+  expect(await sold()).toBe(120);
+});
+
+it('a slow deferred trigger holds up no other instance', async () => {
+  const { database, stock, bookAll, ask } = await openShop(selling, { timeoutMilliseconds: 600_000 });
+  await database.sql(`create function ${database.at}.linger() returns trigger language plpgsql as
+      $$ begin while (select sum(sold) from ${stock}) < 40 loop perform pg_sleep(0.02); end loop; return null; end $$;
+    create constraint trigger late after update on ${stock} initially deferred
+      for each row when (new.id = 'a0') execute function ${database.at}.linger()`);
+  const slow = ask('a0', 'book');
+  await bookAll(ids.slice(1, 39));
+  await ask('a39', 'book');
+  expect(await slow).toBe(0);
+});
