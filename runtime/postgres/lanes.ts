@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { reasonOf } from '../kernel/errors.ts';
+import type { Warn } from './database.ts';
 import { Rounds } from './rounds.ts';
 import { ignore } from './session.ts';
 import type { Session } from './session.ts';
@@ -29,9 +31,17 @@ export class LanePool implements Lanes {
   /** Each has the timer that closes it. The first lane stays open. */
   private readonly free = new Map<Lane, NodeJS.Timeout | undefined>();
   private opensFrom = 0;
+  /** The time at which the current attempt to open one began. A full pooler lets it wait. */
+  private openingSince = Infinity;
+  private readonly lastResort: Lane;
+  private isLastResortFree = true;
+  private warnOnce: Warn | undefined;
 
-  constructor(owner: Session) {
+  /** @param reader Serves as a lane while the server grants no other. */
+  constructor(owner: Session, reader: Session, warn: Warn) {
     this.owner = owner;
+    this.lastResort = { session: reader, number: mostLanes + 1 };
+    this.warnOnce = warn;
     owner.lost.onFailure((error) => {
       for (const lane of this.lanes.values())
         if (this.free.has(lane)) this.drop(lane);
@@ -48,13 +58,24 @@ export class LanePool implements Lanes {
       else if (this.reserve(lane)) return lane;
     }
     if (unused !== undefined && performance.now() >= this.opensFrom) void this.open(unused);
-    return undefined;
+    return this.lanes.size === 0 && this.isLastResortFree ? this.takeLastResort() : undefined;
   }
 
   giveBack(lane: Lane): void {
+    if (lane === this.lastResort) return void (this.isLastResortFree = true);
     if (lane.session.isLost || this.owner.lost.failure !== undefined) return this.drop(lane);
     const timer = lane.number === 1 ? undefined : setTimeout(() => this.drop(lane), spareMilliseconds);
     this.free.set(lane, timer?.unref());
+  }
+
+  private takeLastResort(): Lane | undefined {
+    const { database } = this.owner;
+    const isLate = performance.now() > this.openingSince + database.timeoutMilliseconds / 2;
+    if (this.failure === undefined && !isLate) return undefined;
+    const problem = `grants no further connection, so reads and statements share one for now. Raise its limit (${reasonOf(this.failure ?? 'no answer')})`;
+    this.warnOnce?.(database.error('STORAGE_UNUSABLE', problem));
+    [this.warnOnce, this.isLastResortFree] = [undefined, false];
+    return this.lastResort;
   }
 
   private reserve(lane: Lane): boolean {
@@ -69,12 +90,12 @@ export class LanePool implements Lanes {
   }
 
   private async open(number: number): Promise<void> {
-    this.opensFrom = Infinity;
+    [this.opensFrom, this.openingSince] = [Infinity, performance.now()];
     try {
       const lane = { number, session: await this.owner.openApart() };
       this.lanes.set(number, lane);
       this.giveBack(lane);
-      [this.failure, this.opensFrom] = [undefined, 0];
+      [this.failure, this.opensFrom, this.openingSince] = [undefined, 0, Infinity];
     } catch (error) {
       [this.failure, this.opensFrom] = [error, performance.now() + reopenMilliseconds];
     }

@@ -90,7 +90,7 @@ export class Member {
     this.self = self;
     this.lockClass = lockClass;
     this.locks = new Locks(session, number, lockClass);
-    this.writer = new Writer(session, home.name, number, (problem) =>
+    this.writer = new Writer(session, reader, home.name, number, (problem) =>
       home.host.scheduler.environment.warn?.(problem),
     );
     this.post = new Post(listener, self, lockClass, secret, {

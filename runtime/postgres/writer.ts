@@ -47,7 +47,7 @@ export class Writer {
   private readonly followers = new Map<string, Write[]>();
   private isDue = false;
 
-  constructor(session: Session, name: string, number: number, warn: Warn) {
+  constructor(session: Session, reader: Session, name: string, number: number, warn: Warn) {
     const { schema } = session.database;
     const table = instanceTableOf(schema, number);
     this.session = session;
@@ -56,7 +56,7 @@ export class Writer {
     const fence = new Fence(session, number);
     this.commits = new CommitQueue(
       session,
-      new LanePool(session),
+      new LanePool(session, reader, warn),
       async (writes, lane) => ({
         changes: this.statementOf(writes, lane.number),
         fence: await fence.around(writes.map(({ tenure }) => tenure)),

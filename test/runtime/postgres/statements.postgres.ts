@@ -5,6 +5,7 @@ import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Flight } from '../../../runtime/postgres/flight.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { startPostgres } from '../../postgres-server.ts';
+import { Session } from '../../../runtime/postgres/session.ts';
 import { eventually, idsUpTo, openAccounts, sharesIn } from './accounts.ts';
 import type { AccountsOptions } from './accounts.ts';
 import { testDatabase } from './database.ts';
@@ -298,4 +299,13 @@ it('a slow deferred trigger holds up no other instance', async () => {
   await bookAll(ids.slice(1, 39));
   await ask('a39', 'book');
   expect(await slow).toBe(0);
+});
+
+it('statements commit, with a warning, while the server grants no further connection', async () => {
+  const { bookAll, sold, warnings } = await openShop(selling);
+  const spy = vi.spyOn(Session.prototype, 'openApart').mockRejectedValue(new Error('too many clients'));
+  onTestFinished(() => spy.mockRestore());
+  await bookAll();
+  await bookAll();
+  expect([await sold(), warnings]).toEqual([80, [expect.stringContaining('too many clients')]]);
 });
