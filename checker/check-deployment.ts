@@ -60,6 +60,10 @@ export async function checkDeployment(
   const own = report.notes.filter((note) => !/ holds vacuously: the left side/.test(note));
   const notes = [...own, ...deploymentNotes(arrivals)];
   if (report.result !== 'ok') return finished({ ...report, notes });
+  if (arrivals.excluding.size > 0) {
+    const message = `Nothing wrong was found, but some stored states were not resumed, because they are outside the constraint ${[...arrivals.excluding].join(', ')}. Widen it in the new spec`;
+    return finished({ ...report, notes, result: 'incomplete', message });
+  }
   if (gaps.length === 0)
     return finished({ ...report, notes, message: `${report.message} across the deployment` });
   const message = ['Nothing wrong was found, but the earlier spec may store further states', ...gaps].join(

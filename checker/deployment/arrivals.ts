@@ -68,6 +68,8 @@ export class Arrivals {
   readonly unjudged = new Set<string>();
   /** True if the new program cannot start from some state, because the initial value of a local blocks. */
   isBlocked = false;
+  /** The constraints that keep the search from resuming some stored state. */
+  readonly excluding = new Set<string>();
   private readonly behaviours: Behaviours;
   private readonly conjuncts: readonly { readonly property: TemporalProperty; readonly formula: Formula }[];
   private readonly progression = new Progression();
@@ -151,6 +153,9 @@ export class Arrivals {
     try {
       const successors = step.successorsOf(departure, step.resumed(departure));
       this.isBlocked ||= successors.length === 0;
+      const { constraints } = step.later.model;
+      const resumed = constraints.length > 0 ? (image ?? this.imageOf(visit)) : undefined;
+      for (const each of constraints) if (resumed && !each.holds(resumed)) this.excluding.add(each.name);
       for (const values of successors) {
         const state = step.later.model.stateOf(values);
         const [key, debts] = [this.keyOf(state), this.debtsAfter(owed, image, state)];

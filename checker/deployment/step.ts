@@ -26,6 +26,8 @@ export interface DeploymentOptions extends DurableStateOptions {
 
 export interface Deployment extends DeploymentOptions {
   readonly earlier: BuiltModel;
+  /** The configuration file that gives both specs their constants, if one does. */
+  readonly sharedConfig?: string | undefined;
 }
 
 /** A state of the earlier model, with the parts of its past that decide what is stored. */
@@ -56,7 +58,7 @@ export class DeploymentStep {
   readonly versions: readonly [from: number, to: number];
   /** By the text of each stored state so far, the state from which its process resumes. */
   readonly fitted = new Map<string, FittingState>();
-  readonly options: DeploymentOptions;
+  readonly options: Deployment;
   private readonly resumers = new Map<Process, Resumer>();
 
   /** Both models must have an initial state. Throws DeploymentProblem. */
@@ -182,13 +184,14 @@ export class DeploymentStep {
     const value = valueOf(state);
     const [key, resumer] = [toTlaString(value), this.resumers.get(process) as Resumer];
     let fitting = this.fitted.get(key);
+    // A node never resumes a finished instance. Only the properties read its variables.
+    const isFinished = resumer.isInstance && state.label === 'Done' && state.calls.length === 0;
     try {
       fitting ??= fittingState(value, resumer, this.options.migrate);
+      if (isFinished) fitting = { ...fitting, state: { ...fitting.state, label: 'Done', calls: [] } };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;
-      // A node never resumes a finished instance. Only the properties read its variables.
-      if (!resumer.isInstance || state.label !== 'Done' || state.calls.length > 0)
-        throw new Refusal(process, error);
+      if (!isFinished) throw new Refusal(process, error);
       fitting = { state, isMigrated: false, doubts: [] };
     }
     this.fitted.set(key, fitting);

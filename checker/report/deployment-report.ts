@@ -15,6 +15,10 @@ export function deploymentReport(step: DeploymentStep, states: number): Deployme
     'All nodes stop at once, as in a crash. The two versions never run together.',
     `States of version ${versions[0]} resume in version ${versions[1]}, ${options.migrate ? 'with' : 'without'} migrate.`,
     ...sentence(
+      options.sharedConfig === undefined ? [] : [options.sharedConfig],
+      (name) => `Both specs have the constants of ${name}. If one has changed, give --from-config.`,
+    ),
+    ...sentence(
       archetypes((each) => each.isDurable && step.isInstance(each)),
       (names) => `Resumed as instances, with their stored value parameters: ${names}.`,
     ),

@@ -41,9 +41,15 @@ export function callSitesOf(
     body.sections.flatMap(({ label, body: steps }) =>
       stepsWithin(steps).flatMap((step) =>
         step.kind === 'call' && step.procedure === procedure.name ? [siteOf(body, label, step)] : [],
-      ),
+      ).map(numbered),
     ),
   );
+}
+
+/** Only their order tells equal statements of one section apart. */
+function numbered(site: CallSite, position: number, all: readonly CallSite[]): CallSite {
+  const { length } = all.slice(0, position).filter(({ statement }) => statement === site.statement);
+  return length === 0 ? site : { ...site, statement: `${site.statement}-${length}` };
 }
 
 /** The variables that a procedure assigns, or passes by reference. */
