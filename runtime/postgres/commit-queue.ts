@@ -2,7 +2,7 @@ import { reasonOf } from '../kernel/errors.ts';
 import { InstanceFault } from '../node/instances/table.ts';
 import type { Warn } from './database.ts';
 import { Habits } from './host-call.ts';
-import { hurryCommit, isAborted } from './lanes.ts';
+import { hurry, isAborted } from './lanes.ts';
 import type { Lane, Lanes } from './lanes.ts';
 import { ignore, sqlStateOf } from './session.ts';
 import type { Changes, Session } from './session.ts';
@@ -243,6 +243,8 @@ export class CommitQueue<C extends Change> {
     const isExact = isUnhurried && (first.isAlone || first.change.works.length <= fewWorks);
     let most = isUnhurried ? 1 : line === 'delayed' ? this.retry.size : mostWorks;
     let [works, bytes] = [0, 0];
+    const isCommitting = (): boolean => transaction.committing !== undefined;
+    const stopHurrying = isUnhurried ? ignore : hurry(owner, lane, hurriedMilliseconds, isCommitting);
     try {
       for (let entry: Entry<C> | undefined = first; entry !== undefined;) {
         group.push(entry);
@@ -255,9 +257,7 @@ export class CommitQueue<C extends Change> {
         const next = this.lines[line].findIndex((other) => other.most > group.length && isDue(other));
         entry = next < 0 ? undefined : this.lines[line].splice(next, 1)[0];
       }
-      const stopHurrying =
-        isUnhurried || works === 0 ? ignore : hurryCommit(owner, () => transaction.committing, hurriedMilliseconds);
-      await transaction.commit(() => this.endingOf(changes(), lane)).finally(stopHurrying);
+      await transaction.commit(() => this.endingOf(changes(), lane));
     } catch (error) {
       const inDoubt = lane.session.lost.failure && transaction.committing;
       const trouble = await transaction.rollBack(error);
@@ -269,6 +269,8 @@ export class CommitQueue<C extends Change> {
       // This shows whether the owner's session has ended too.
       if (lane.session.isLost) await owner.ping().catch(ignore);
       return this.assign(trouble, group, line, isExact);
+    } finally {
+      stopHurrying();
     }
     this.committedAt[line] = performance.now();
     if (isGated) this.gated.usefulAt = performance.now();

@@ -4,6 +4,7 @@ import type { Warn } from './database.ts';
 import { Rounds } from './rounds.ts';
 import { ignore } from './session.ts';
 import type { Session } from './session.ts';
+import { gate } from './shared-transaction.ts';
 
 export interface Lane {
   readonly session: Session;
@@ -115,17 +116,20 @@ export async function isAborted(owner: Session, transaction: string): Promise<bo
 }
 
 /**
- * Cancels a lane's commit if that spends too long on deferred triggers, which no timeout of the server covers. A wait for
- * the disk or a standby is left alone. Returns the function that ends the watch.
+ * Cancels the host's slow work on a lane where no timeout does: in a deferred trigger, or after the host has set a limit of
+ * its own. A wait for the disk, a standby or the gate is left alone. Returns the function that ends the watch.
  */
-export function hurryCommit(owner: Session, transaction: () => string | undefined, milliseconds: number): () => void {
+export function hurry(owner: Session, { session }: Lane, milliseconds: number, isCommitting: () => boolean): () => void {
   const text = `select pg_cancel_backend(pid) from pg_stat_activity
-    where backend_xid = $1::xid8::xid and query = 'commit' and query_start < now() - $2 * interval '1 ms'
-      and coalesce(wait_event, '') !~* '^(wal|syncrep|commitdelay)'`;
-  const looks = new Rounds(async () => {
-    const id = transaction();
-    if (id !== undefined) await owner.read(text, [id, milliseconds]).catch(ignore);
-  });
-  const timer = setInterval(() => void looks.next(), milliseconds / 2);
-  return () => clearInterval(timer);
+    where pid = $1 and state = 'active' and query_start < now() - $2 * interval '1 ms' and (query = 'commit' or not $3)
+      and query <> $4 and coalesce(wait_event, '') !~* '^(wal|syncrep|commitdelay|client)'`;
+  let isOver = false;
+  const look = async (): Promise<unknown> =>
+    isOver || owner.rows(text, [session.pid, milliseconds, isCommitting(), gate]).catch(ignore);
+  const looks = new Rounds(() => owner.turn(look));
+  const timer = setInterval(() => void looks.next(), 1.2 * milliseconds);
+  return () => {
+    isOver = true;
+    clearInterval(timer);
+  };
 }

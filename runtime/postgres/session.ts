@@ -32,6 +32,8 @@ export function sqlStateOf(error: unknown): string | undefined {
 export class Session {
   readonly database: Database;
   readonly lost = new FailureSignal();
+  /** Of its backend, if it may write. */
+  pid = 0;
   /** Only a session that may write has them. */
   settings!: Settings;
   /** Prepares each further session that this one opens. */
@@ -346,8 +348,8 @@ export class Session {
         if (sqlStateOf(error) !== '22023') throw error;
       },
     );
-    const [[user, role, inherited, transactionTimeout] = []] = await this.rows(
-      `select session_user, current_setting('role'),
+    const [[pid, user, role, inherited, transactionTimeout] = []] = await this.rows(
+      `select pg_backend_pid(), session_user, current_setting('role'),
         json_object_agg(name, setting) filter (where source = 'session' and context = 'user'
           and name not in ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')),
         max(setting) filter (where name = 'transaction_timeout') from pg_settings`,
@@ -359,6 +361,7 @@ export class Session {
       identity: { session_authorization: String(user), role: String(role) },
       inherited: JSON.parse(inherited ?? '{}') as Record<string, string>,
     });
+    this.pid = Number(pid);
     this.prepared = new Map();
     await this.rows(`select ${this.settings.forUs}`);
   }

@@ -31,7 +31,7 @@ interface Step {
   readonly judge?: (error: unknown) => TroubleKind | undefined;
 }
 
-const gate = "select pg_advisory_xact_lock(hashtextextended('mpcal-ts: statements', 0))";
+export const gate = "select pg_advisory_xact_lock(hashtextextended('mpcal-ts: statements', 0))";
 const [gateMilliseconds, rollbackMilliseconds] = [500, 1000];
 const isYoung = assertion(
   "clock_timestamp() < now() + interval '1 s'",
@@ -154,9 +154,8 @@ export class SharedTransaction implements CallHome {
       .catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
     if (trouble.kind !== 'fault') return trouble;
-    // A connection that has never answered says nothing about the function.
-    if (this.answeredAt === undefined && session.isLost)
-      return new Trouble('cut', trouble.position, trouble.cause);
+    // A connection that has stopped answering says nothing about the function.
+    if (session.isLost) return new Trouble('cut', trouble.position, trouble.cause);
     // The function may have turned the error into one of its own.
     const own = calls.find(({ position, failure }) => position === trouble.position && failure)?.failure;
     return own === undefined ? trouble : new Trouble('fault', trouble.position, own.error);

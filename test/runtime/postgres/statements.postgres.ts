@@ -168,18 +168,14 @@ it.each([
   expect([await next.ask('a0', 'book'), await sold()]).toEqual([0, op === 'book' ? 2 : 1]);
 });
 
-it('a slow statement holds up no other instance', async () => {
-  const { bookAll, ask } = await openShop(
-    (stock) =>
-      (sql, { id }) =>
-        id === 'a0'
-          ? sql.query(
-              `do $$ begin while (select sum(sold) from ${stock}) < 78 loop perform pg_sleep(0.02); end loop; end $$`,
-            )
-          : sell(sql, stock, id),
-  );
-  const slow = ask('a0', 'book');
-  await bookAll(ids.slice(1));
+it.each(['select', 'set local statement_timeout = 0'])('a slow statement after "%s" holds up no other instance', async (first) => {
+  const { bookAll, ask } = await openShop((stock) => async (sql, { id }) => {
+    if (id !== 'a0') return sell(sql, stock, id);
+    const slow = `do $$ begin while (select sum(sold) from ${stock}) < 78 loop perform pg_sleep(0.02); end loop; end $$`;
+    return Promise.all([sql.query(first), sql.query(slow)]);
+  }, { timeoutMilliseconds: 600_000 });
+  const [before, slow] = [bookAll(ids.slice(1)), ask('a0', 'book')];
+  await before;
   await bookAll(ids.slice(1));
   expect(await slow).toBe(0);
 });
@@ -308,4 +304,22 @@ it('statements commit, with a warning, while the server grants no further connec
   await bookAll();
   await bookAll();
   expect([await sold(), warnings]).toEqual([80, [expect.stringContaining('too many clients')]]);
+});
+
+it('a server that stalls between two statements parks nobody', async () => {
+  let stalls = 1;
+  const { ask, sold, relay } = await openShop(
+    (stock) => async (sql, { id }) => {
+      await sql.query('select');
+      if (stalls-- > 0) relay.hold();
+      await sell(sql, stock, id);
+    },
+    { timeoutMilliseconds: 1500, silenceMilliseconds: 600_000 },
+  );
+  const losses = vi.spyOn(Session.prototype, 'lose');
+  onTestFinished(() => losses.mockRestore());
+  const answer = ask('a0', 'book');
+  await eventually(() => losses.mock.calls).not.toEqual([]);
+  relay.mend();
+  expect([await answer, await sold()]).toEqual([0, 1]);
 });
