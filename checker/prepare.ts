@@ -166,7 +166,8 @@ function prepareEarlier(texts: SpecTexts, config: Config): PhaseResult<PreparedM
     context: new EvaluationContext({ surroundings, output: () => undefined }),
     tuning: texts.optimize === false ? unoptimized : {},
   });
-  const isShared = config.values.length > 0 && (deployment.config ?? texts.config)?.text === texts.config?.text;
+  const isShared =
+    config.values.length > 0 && (deployment.config ?? texts.config)?.text === texts.config?.text;
   const sharedConfig = isShared ? texts.config?.name : undefined;
   return {
     value: earlier && { ...deployment, earlier, sharedConfig, sources: [source, ...found.values()] },

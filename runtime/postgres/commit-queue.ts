@@ -260,7 +260,7 @@ export class CommitQueue<C extends Change> {
       await transaction.commit(() => this.endingOf(changes(), lane));
     } catch (error) {
       const inDoubt = lane.session.lost.failure && transaction.committing;
-      const trouble = await transaction.rollBack(error);
+      const trouble = await transaction.rollBack(error, owner);
       if (line === 'delayed') this.retry = { size: 1, from: performance.now() + tickMilliseconds };
       if (inDoubt !== undefined && !(await isAborted(owner, inDoubt))) {
         const failure = owner.lose(trouble.cause);

@@ -1,25 +1,25 @@
-import { companionKeyOf } from './roster.ts';
+import type { Warn } from './database.ts';
 import type { Peer } from './roster.ts';
 import { sqlStateOf } from './session.ts';
 import type { Session } from './session.ts';
 
 const insufficientPrivilege = '42501';
 
-/** Ends the sessions of members that must not keep their shards. To the protocol, that is a lost connection. */
+/** Ends the sessions of processes that must not keep their locks. To the protocol, that is a lost connection. */
 export class Evictor {
   private readonly session: Session;
-  private readonly silenceMilliseconds: number;
-  private readonly refused: (error: unknown) => void;
+  private readonly held: string;
+  private readonly warn: Warn | undefined;
   private isAllowed = true;
   /** Each backend that was blocked at the last test, with its last progress, and when we first saw that. */
   private blocked = new Map<unknown, number>();
   private testedAt = performance.now();
 
-  /** @param refused Called once if this role may not end a session. */
-  constructor(session: Session, silenceMilliseconds: number, refused: (error: unknown) => void) {
+  /** @param held Names what the locks stand for. */
+  constructor(session: Session, held: string, warn: Warn | undefined) {
     this.session = session;
-    this.silenceMilliseconds = silenceMilliseconds;
-    this.refused = refused;
+    this.held = held;
+    this.warn = warn;
   }
 
   /** Resolves to true if it has signalled a backend. The lock shows that its process id has not been reused. */
@@ -32,7 +32,8 @@ export class Evictor {
     } catch (error) {
       if (sqlStateOf(error) !== insufficientPrivilege) throw error;
       this.isAllowed = false;
-      this.refused(error);
+      const problem = `has a paused or outdated process that holds ${this.held}. Stop it, since this role cannot end its session`;
+      this.warn?.(this.session.database.error('STORAGE_UNUSABLE', problem, error));
       return false;
     }
   }
@@ -41,10 +42,10 @@ export class Evictor {
    * No timeout ends a backend that waits for its client in the middle of a request or an answer, on a Unix socket or
    * behind a proxy. It keeps its shards, or the rows of its transaction.
    */
-  async evictBlocked(lockClass: number, roster: readonly Peer[], self: number): Promise<void> {
-    const { session, silenceMilliseconds, blocked } = this;
+  async evictBlocked(lockClass: number, patienceWith: (pid: number, key: number) => number): Promise<void> {
+    const { session, blocked } = this;
     const now = performance.now();
-    if (now < this.testedAt + silenceMilliseconds / 4) return;
+    if (now < this.testedAt + session.silenceMilliseconds / 4) return;
     const rows = await session.rows(
       `select pid, pid || ' ' || state_change, min(objid::bigint) from pg_stat_activity join pg_locks using (pid)
         where (wait_event = 'ClientWrite' or wait_event = 'ClientRead' and state = 'active')
@@ -56,12 +57,7 @@ export class Evictor {
     this.blocked = new Map(rows.map(([, progress]) => [progress, blocked.get(progress) ?? this.testedAt]));
     for (const [backend, progress, key] of rows) {
       const [pid, number] = [Number(backend), Number(key)];
-      const member = roster.find((peer) => peer.pid === pid || companionKeyOf(peer.number) === number);
-      // A live process may be sending or reading much, until it gives up by itself.
-      const isAlive = member?.pid !== pid || member.number === self;
-      const limit = silenceMilliseconds + (isAlive ? session.database.timeoutMilliseconds : 0);
-      if (now - (blocked.get(progress) ?? now) > (member === undefined ? 0 : limit))
-        await this.evict({ pid, number });
+      if (now - (blocked.get(progress) ?? now) > patienceWith(pid, number)) await this.evict({ pid, number });
     }
   }
 }

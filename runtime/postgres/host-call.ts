@@ -125,7 +125,11 @@ export class HostCall {
     if (endsTransaction(text)) throw new Error('statements must not end the transaction of their section');
     // The function may go on, and reuse a buffer, before the statement is sent.
     const parameters = this.home.session.database.parametersOf(values);
-    return { text, values: parameters.map((each) => (Buffer.isBuffer(each) ? Buffer.from(each) : each)), isHosts: true };
+    return {
+      text,
+      values: parameters.map((each) => (Buffer.isBuffer(each) ? Buffer.from(each) : each)),
+      isHosts: true,
+    };
   }
 
   private ask(statement: Statement, resolve: (result: HostResult) => void, reject: Query['reject']): void {

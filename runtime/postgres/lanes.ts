@@ -119,7 +119,12 @@ export async function isAborted(owner: Session, transaction: string): Promise<bo
  * Cancels the host's slow work on a lane where no timeout does: in a deferred trigger, or after the host has set a limit of
  * its own. A wait for the disk, a standby or the gate is left alone. Returns the function that ends the watch.
  */
-export function hurry(owner: Session, { session }: Lane, milliseconds: number, isCommitting: () => boolean): () => void {
+export function hurry(
+  owner: Session,
+  { session }: Lane,
+  milliseconds: number,
+  isCommitting: () => boolean,
+): () => void {
   const text = `select pg_cancel_backend(pid) from pg_stat_activity
     where pid = $1 and state = 'active' and query_start < now() - $2 * interval '1 ms' and (query = 'commit' or not $3)
       and query <> $4 and coalesce(wait_event, '') !~* '^(wal|syncrep|commitdelay|client)'`;

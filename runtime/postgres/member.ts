@@ -10,7 +10,7 @@ import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
-import { announce, companionKeyOf, isElder, readRoster, show } from './roster.ts';
+import { announce, badgeOf, companionKeyOf, isElder, readRoster } from './roster.ts';
 import type { Peer } from './roster.ts';
 import { Rounds } from './rounds.ts';
 import { heartbeatMilliseconds, ignore, Session } from './session.ts';
@@ -81,7 +81,8 @@ export class Member {
 
   private constructor(home: MemberHome, session: Session, membership: Membership) {
     const { number, lockClass, self, secret, listener, reader } = membership;
-    const { host, database, name } = home;
+    const { host, name } = home;
+    const warn = (problem: Error): void => host.scheduler.environment.warn?.(problem);
     this.listener = listener;
     this.reader = reader;
     this.home = home;
@@ -90,9 +91,7 @@ export class Member {
     this.self = self;
     this.lockClass = lockClass;
     this.locks = new Locks(session, number, lockClass);
-    this.writer = new Writer(session, reader, home.name, number, (problem) =>
-      home.host.scheduler.environment.warn?.(problem),
-    );
+    this.writer = new Writer(session, reader, name, number, warn);
     this.post = new Post(listener, self, lockClass, secret, {
       receive: (from, words) => this.receive(from, words),
       undelivered: (_, lines) => {
@@ -105,10 +104,7 @@ export class Member {
       host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
     );
     this.elders = new Elders(this.post, this.requests, this.doubt('this process has given up its share'));
-    this.evictor = new Evictor(listener, database.silenceMilliseconds ?? silenceMilliseconds, (cause) => {
-      const problem = `has a paused or outdated process that holds instances of ${name}. Stop it, since this role cannot end its session`;
-      host.scheduler.environment.warn?.(database.error('STORAGE_UNUSABLE', problem, cause));
-    });
+    this.evictor = new Evictor(listener, `instances of ${name}`, warn);
     session.lost.onFailure((error) => this.onLost(error));
   }
 
@@ -124,7 +120,7 @@ export class Member {
         `select replace(secret::text, '-', '') from ${database.schema}.names where number = $1`,
         [number],
       );
-      session.adopt = (other) => show(other, lockClass, [companionKeyOf(self)]);
+      session.badge = badgeOf(lockClass, self);
       const [listener, reader] = [await session.openBeside(), await session.openBeside()];
       const member = new Member(home, session, {
         number,
@@ -262,7 +258,16 @@ export class Member {
       if (!members.has(gone)) requests.forget(gone, this.doubt('its process has lost its session'));
     for (const member of departed) if (!members.has(member)) departed.delete(member);
     requests.watch(timeoutMilliseconds, this.doubt(`its process was silent for ${timeoutMilliseconds} ms`));
-    if (this.home.host.takesShare) await this.evictor.evictBlocked(this.lockClass, roster, this.self);
+    if (this.home.host.takesShare)
+      await this.evictor.evictBlocked(this.lockClass, (pid, key) => this.patienceWith(pid, key));
+  }
+
+  /** The time for which a backend may be blocked. A live process may be sending or reading much, until it gives up by itself. */
+  private patienceWith(pid: number, key: number): number {
+    const member = this.roster.find((peer) => peer.pid === pid || companionKeyOf(peer.number) === key);
+    if (member === undefined) return 0;
+    const isAlive = member.pid !== pid || member.number === this.self;
+    return this.session.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
   }
 
   /** The number of shards that this member should hold. Elders are told or made to leave it that many. */

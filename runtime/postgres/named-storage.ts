@@ -6,6 +6,7 @@ import type { IdentifiedStorage } from '../resources/durable/identified-storage.
 import { CommitQueue } from './commit-queue.ts';
 import type { Change } from './commit-queue.ts';
 import { Entries } from './entries.ts';
+import { Evictor } from './evictor.ts';
 import { Locks } from './locks.ts';
 import { ignore } from './session.ts';
 import type { Changes, Session } from './session.ts';
@@ -26,13 +27,18 @@ export async function openNamedStorage(
 ): Promise<Required<IdentifiedStorage>> {
   const { database } = session;
   const number = await numberOf(session, 'node', name);
-  const locks = new Locks(session, number, await lockClassOf(session, `${database.schema}.entries`));
+  const lockClass = await lockClassOf(session, `${database.schema}.entries`);
+  const locks = new Locks(session, number, lockClass);
+  const evictor = new Evictor(session, `the name ${name}`, database.warn);
   for (;;) {
     signal?.throwIfAborted();
     const { taken, readyAt } = await locks.take([number]);
     const pause = taken.length === 0 ? pollMilliseconds : readyAt - performance.now();
     if (pause > 0) await setTimeout(Math.ceil(pause), undefined, { signal });
     if (taken.length > 0) break;
+    await evictor.evictBlocked(lockClass, (_, key) =>
+      key === number ? session.silenceMilliseconds : Infinity,
+    );
   }
   const entries = new Entries(session, number);
   const failed = new FailureSignal();

@@ -22,7 +22,7 @@ export interface Peer {
 const span = 2 ** 27;
 const tags = { low: 0, high: span, guest: 2 * span, companion: 3 * span, listener: 2 ** 31 };
 
-export async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
+async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
   const text = 'select pg_advisory_lock_shared($1::bigint << 32 | key) from unnest($2::bigint[]) key';
   await session.rows(text, [lockClass, keys]);
 }
@@ -30,6 +30,11 @@ export async function show(session: Session, lockClass: number, keys: readonly n
 /** The key that a member's further sessions show, so that they can be found once it has gone. */
 export function companionKeyOf(member: number): number {
   return tags.companion + (member % span);
+}
+
+/** See `Session.badge`. */
+export function badgeOf(lockClass: number, member: number): string {
+  return `pg_advisory_lock_shared((${lockClass})::bigint << 32 | ${companionKeyOf(member)})`;
 }
 
 /** Precedes the lock that makes `session` a member. */

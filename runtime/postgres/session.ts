@@ -31,16 +31,16 @@ export function sqlStateOf(error: unknown): string | undefined {
 /** One connection. It never reconnects, because its locks end with it. */
 export class Session {
   readonly database: Database;
+  readonly silenceMilliseconds: number;
   readonly lost = new FailureSignal();
   /** Of its backend, if it may write. */
   pid = 0;
   /** Only a session that may write has them. */
   settings!: Settings;
-  /** Prepares each further session that this one opens. */
-  adopt: ((other: Session) => Promise<void>) | undefined = undefined;
+  /** An expression that takes the lock which shows that a further session belongs to this one. */
+  badge = 'null';
   private readonly host: number;
   private readonly client: Client;
-  private readonly silenceMilliseconds: number;
   /** A session for reading prepares nothing, because a pooler may share it. */
   private prepared: Prepared | undefined = undefined;
   /** The server's error for the current request. If the session ends now, that is the reason. */
@@ -91,7 +91,7 @@ export class Session {
   /** A further session for writing, at the same host. */
   openApart(): Promise<Session> {
     const session = new Session(this.database, this.host, this.silenceMilliseconds);
-    return session.connect(() => session.configure().then(() => this.adopt?.(session)));
+    return session.connect(() => session.configure(this.badge));
   }
 
   /** True once the session has ended. After a long pause, that is known before the socket says so. */
@@ -341,7 +341,7 @@ export class Session {
     database.noteFsync(fsync === 'on');
   }
 
-  private async configure(): Promise<void> {
+  private async configure(badge = 'null'): Promise<void> {
     // This frees the locks of a killed process during a long statement. A server on Windows refuses it.
     await this.rows(`set client_connection_check_interval = ${heartbeatMilliseconds}`).catch(
       (error: unknown) => {
@@ -363,7 +363,7 @@ export class Session {
     });
     this.pid = Number(pid);
     this.prepared = new Map();
-    await this.rows(`select ${this.settings.forUs}`);
+    await this.rows(`select ${this.settings.forUs}, ${badge}`);
   }
 
   /** A pooler announces a process id of its own. If it pools by transaction, it lends our idle session to the next client. */

@@ -143,14 +143,16 @@ export class SharedTransaction implements CallHome {
   }
 
   /** Ends the session if a statement is still running after a moment. Never rejects. */
-  async rollBack(error: unknown): Promise<Trouble> {
+  async rollBack(error: unknown, owner: Session): Promise<Trouble> {
     const { session, calls } = this;
     const trouble = error instanceof Trouble ? error : new Trouble('server', undefined, error);
     const again = rolledBack();
     for (const call of calls) call.abandon(call.position === trouble.position ? trouble.cause : again);
     const timer = this.isFlying ? setTimeout(() => session.lose(trouble), rollbackMilliseconds) : undefined;
+    // A function that was cut short cannot release the session locks that it has taken.
+    const unlock = session === owner ? '' : `, pg_advisory_unlock_all(), ${owner.badge}`;
     await session
-      .rows(`rollback; select ${session.settings.forUs}`)
+      .rows(`rollback; select ${session.settings.forUs}${unlock}`)
       .catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
     if (trouble.kind !== 'fault') return trouble;

@@ -121,20 +121,29 @@ describe('the check of a deployment', () => {
 
   it('resumes no finished instance, whatever migrate returns', async () => {
     const folder = folderWith(steps, ['await n = 2;', 'await n = 2; d: n := 3;']);
-    const migrate = (stored: StoredState): StoredState => ({ ...stored, label: stored.label.replace('Done', 'd') });
+    const migrate = (stored: StoredState): StoredState => ({
+      ...stored,
+      label: stored.label.replace('Done', 'd'),
+    });
     const options = { invariants: ['pc[1] = "Done" => n = 3'] };
     expect(labelsOf(await checkIn(folder, options, { version: 2, migrate }))).toBe('a b c (deploy)');
     expect((await checkIn(folder, options, { version: 2, migrate, single: ['A'] })).result).toBe('ok');
   });
 
   it('says which stored states and earlier constants it has not seen', async () => {
-    const folder = folderWith(`define { Small == n < Most } archetype A(ref m) { a: m := 1; } variables n = 0;
-      process (P = 1) == instance A(ref n);`, ['< Most', '< Most - 1']);
+    const folder = folderWith(
+      `define { Small == n < Most } archetype A(ref m) { a: m := 1; } variables n = 0;
+      process (P = 1) == instance A(ref n);`,
+      ['< Most', '< Most - 1'],
+    );
     for (const file of ['s.tla', 'old/s.tla'].map((name) => join(folder, name)))
       writeFileSync(file, readFileSync(file, 'utf8').replace('Resources', 'Resources CONSTANT Most'));
     writeFileSync(join(folder, 's.cfg'), 'CONSTANT Most = 2 CONSTRAINT Small');
     const { result, message, deployment } = await checkIn(folder, { durable: ['A', 'n'] });
-    expect([result, message]).toEqual(['incomplete', expect.stringContaining('outside the constraint Small')]);
+    expect([result, message]).toEqual([
+      'incomplete',
+      expect.stringContaining('outside the constraint Small'),
+    ]);
     expect(deployment?.assumptions.join()).toContain('Both specs have the constants of s.cfg');
   });
 

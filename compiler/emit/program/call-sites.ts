@@ -39,9 +39,11 @@ export function callSitesOf(
   };
   return bodies.flatMap((body) =>
     body.sections.flatMap(({ label, body: steps }) =>
-      stepsWithin(steps).flatMap((step) =>
-        step.kind === 'call' && step.procedure === procedure.name ? [siteOf(body, label, step)] : [],
-      ).map(numbered),
+      stepsWithin(steps)
+        .flatMap((step) =>
+          step.kind === 'call' && step.procedure === procedure.name ? [siteOf(body, label, step)] : [],
+        )
+        .map(numbered),
     ),
   );
 }

@@ -85,7 +85,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'blocked-lane-stays',
     promise: 'A process that falls silent in the middle of a request loses its locks.',
     file: 'runtime/postgres/member.ts',
-    edit: ['[companionKeyOf(self)]', '[]'],
+    edit: ['badgeOf(lockClass, self)', "'null'"],
     caughtBy: [
       [
         'runtime/postgres/statements.postgres.ts',

@@ -95,7 +95,8 @@ describe('a stored return point', () => {
 
   it('is refused if one of two equal calls in a section has another', async () => {
     const call = 'call Do(ref work, 1); goto';
-    const code = (next: string): string => `a: if (1 = 2) { ${call} c; } else { ${call} ${next}; }; b:screen c:ship`;
+    const code = (next: string): string =>
+      `a: if (1 = 2) { ${call} c; } else { ${call} ${next}; }; b:screen c:ship`;
     expect(await deploy([code('c'), code('b')])).toMatch(/^refused/);
     expect(await deploy([code('b'), code('b')])).toBe('screen ship');
   });

@@ -37,7 +37,7 @@ it('lists and counts agree with the rows, also for a reader that takes no lock',
   ];
   await Promise.all(ids.slice(0, 80).map((id, index) => changes[index % 4]?.(id)));
   const counts = { running: 20, waiting: 1020, failed: 0, stopped: 20, finished: 20 };
-  expect(await accounts.counts()).toEqual(counts);
+  await eventually(() => accounts.counts()).toEqual(counts);
   const rows = await database.sql(`select id, status, label from ${database.at}.instances order by id`);
   for (const status of [undefined, 'running', 'waiting', 'stopped', 'failed'] as const)
     for (const label of [undefined, 'wait', 'paying', 'Done'])

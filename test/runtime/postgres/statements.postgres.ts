@@ -168,17 +168,24 @@ it.each([
   expect([await next.ask('a0', 'book'), await sold()]).toEqual([0, op === 'book' ? 2 : 1]);
 });
 
-it.each(['select', 'set local statement_timeout = 0'])('a slow statement after "%s" holds up no other instance', async (first) => {
-  const { bookAll, ask } = await openShop((stock) => async (sql, { id }) => {
-    if (id !== 'a0') return sell(sql, stock, id);
-    const slow = `do $$ begin while (select sum(sold) from ${stock}) < 78 loop perform pg_sleep(0.02); end loop; end $$`;
-    return Promise.all([sql.query(first), sql.query(slow)]);
-  }, { timeoutMilliseconds: 600_000 });
-  const [before, slow] = [bookAll(ids.slice(1)), ask('a0', 'book')];
-  await before;
-  await bookAll(ids.slice(1));
-  expect(await slow).toBe(0);
-});
+it.each(['select', 'set local statement_timeout = 0'])(
+  'a slow statement after "%s" holds up no other instance',
+  async (first) => {
+    const { bookAll, ask } = await openShop(
+      (stock) =>
+        async (sql, { id }) => {
+          if (id !== 'a0') return sell(sql, stock, id);
+          const slow = `do $$ begin while (select sum(sold) from ${stock}) < 78 loop perform pg_sleep(0.02); end loop; end $$`;
+          return Promise.all([sql.query(first), sql.query(slow)]);
+        },
+      { timeoutMilliseconds: 600_000 },
+    );
+    const [before, slow] = [bookAll(ids.slice(1)), ask('a0', 'book')];
+    await before;
+    await bookAll(ids.slice(1));
+    expect(await slow).toBe(0);
+  },
+);
 
 it('a lock that outlasts the time limit ends the call, and parks nobody', async () => {
   const { database, stock, ask, warnings } = await openShop(selling, { timeoutMilliseconds: 1500 });
@@ -309,11 +316,12 @@ it('statements commit, with a warning, while the server grants no further connec
 it('a server that stalls between two statements parks nobody', async () => {
   let stalls = 1;
   const { ask, sold, relay } = await openShop(
-    (stock) => async (sql, { id }) => {
-      await sql.query('select');
-      if (stalls-- > 0) relay.hold();
-      await sell(sql, stock, id);
-    },
+    (stock) =>
+      async (sql, { id }) => {
+        await sql.query('select');
+        if (stalls-- > 0) relay.hold();
+        await sell(sql, stock, id);
+      },
     { timeoutMilliseconds: 1500, silenceMilliseconds: 600_000 },
   );
   const losses = vi.spyOn(Session.prototype, 'lose');
@@ -322,4 +330,13 @@ it('a server that stalls between two statements parks nobody', async () => {
   await eventually(() => losses.mock.calls).not.toEqual([]);
   relay.mend();
   expect([await answer, await sold()]).toEqual([0, 1]);
+});
+
+it('a function that is rolled back leaves no session lock', async () => {
+  const { database, ask } = await openShop(() => async (sql) => {
+    for (const part of ['pg_advisory_lock(7)', '1 / 0', 'pg_advisory_unlock(7)'])
+      await sql.query(`select ${part}`);
+  });
+  await expect(ask('a0', 'book')).rejects.toThrow('division by zero');
+  expect(await database.sql('select pg_try_advisory_lock(7) as free')).toEqual([{ free: true }]);
 });

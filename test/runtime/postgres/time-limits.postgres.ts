@@ -72,3 +72,15 @@ it('reads go on while a commit waits for a standby, and no request goes to its a
   expect(await stuck).toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
   await expect(start('b')).rejects.toMatchObject({ code: 'STORAGE_UNUSABLE' });
 });
+
+it('a process that stops in the middle of a write loses its name', async () => {
+  const database = testDatabase();
+  const relay = await startRelay(database.url);
+  onTestFinished(() => relay.close());
+  const options = { name: 'shop', silenceMilliseconds: 1500 };
+  const first = await database.open(options, relay.url);
+  const held = relay.holdWithin('torn');
+  first.write([{ kind: 'put', key: 'k', value: Buffer.from('torn') }]).catch(() => {});
+  await held;
+  expect(await (await database.open(options)).entries('k')).toEqual([]);
+});
