@@ -18,6 +18,8 @@ export interface TestDatabase {
 
 /** A schema for one test, which is dropped afterwards. Its name would break any SQL that did not quote it. */
 export function testDatabase(url = inject('databaseUrl')): TestDatabase {
+  // Without a URL, the driver would try whatever server has the default port.
+  if (!url) throw new Error('This test needs the project postgres, or a server of its own.');
   const schema = `mpcal test "'$1; ${randomBytes(6).toString('hex')}`;
   const at = pg.escapeIdentifier(schema);
   const storages: PostgresStorage[] = [];
