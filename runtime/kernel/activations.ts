@@ -1,4 +1,5 @@
 /** Reads and writes frames by the spec's names, for code that does not know their generated classes. */
+import { recordMaker } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { shortName } from './binding.ts';
@@ -24,16 +25,28 @@ export interface Activation {
   readonly label: number;
 }
 
+const known = new WeakMap<MPCalArchetype, Routines>();
+
 /** An archetype and the procedures that it may call. */
 export class Routines {
   readonly main: Routine;
   readonly procedures: readonly Routine[];
+  /** Makes a record of all variables of the archetype. */
+  readonly variablesRecord: (values: Value[]) => Value;
   private readonly byClass: ReadonlyMap<unknown, Routine>;
 
-  constructor(archetype: MPCalArchetype) {
+  /** Each of a node's instances asks for them. */
+  static of(archetype: MPCalArchetype): Routines {
+    let routines = known.get(archetype);
+    if (routines === undefined) known.set(archetype, (routines = new Routines(archetype)));
+    return routines;
+  }
+
+  private constructor(archetype: MPCalArchetype) {
     const { requiredRefParams, requiredValParams, procTable } = archetype;
     this.main = routineOf(archetype, requiredRefParams.map(shortName), requiredValParams.map(shortName));
     this.procedures = procTable.map((each) => routineOf(each, each.refParams, each.valParams));
+    this.variablesRecord = recordMaker(this.main.variables);
     this.byClass = new Map(this.procedures.map((routine) => [routine.newFrame().constructor, routine]));
   }
 

@@ -28,8 +28,8 @@ export function activityOfSections(
 ): readonly LabelActivity[] {
   const labels = activityOf(scheduler);
   return sections.map(({ name }) => {
-    const activity = labels.get(name) ?? new LabelActivity();
-    labels.set(name, activity);
+    let activity = labels.get(name);
+    if (activity === undefined) labels.set(name, (activity = new LabelActivity()));
     return activity;
   });
 }

@@ -59,7 +59,7 @@ export function inspectionOf(
 ): Inspection {
   const { archetype, self } = context;
   const sections = archetype.jumpTable;
-  const stack = new Routines(archetype).stackOf(frame, label).toReversed();
+  const stack = Routines.of(archetype).stackOf(frame, label).toReversed();
   const [top, ...callers] = stack as [Activation, ...Activation[]];
   // A section that was woken, for example by the clock, waits until it has committed.
   const isBlocked = phase === 'parked' || (phase === 'ready' && !Number.isNaN(blockedMilliseconds));

@@ -2,8 +2,8 @@ import { DurableStore } from './durable-store.ts';
 import { reasonOf } from './errors.ts';
 import type { Carrier, Resource } from './resource.ts';
 
-/** The live contexts that use each resource or carrier. */
-const users = new WeakMap<object, Set<object>>();
+/** The number of live contexts that use each resource or carrier, unless it is 0. */
+const users = new WeakMap<object, number>();
 
 /**
  * Everything that closes with a context or a node: first its resources, then the stores, then the hubs. Anything that another
@@ -12,8 +12,8 @@ const users = new WeakMap<object, Set<object>>();
 export class OwnedResources {
   private readonly resources: Resource[] = [];
   private readonly carriers: readonly Carrier[];
-  /** The resources, their inner resources and their carriers. */
-  private readonly used = new Set<object>();
+  /** The resources, their inner resources and their carriers, each with its share in `users`. */
+  private readonly used = new Map<object, 0 | 1>();
 
   /** @param carriers Those that it owns even if no resource uses them. */
   constructor(resources: readonly Resource[], carriers: readonly Carrier[] = []) {
@@ -33,14 +33,19 @@ export class OwnedResources {
 
   /** Its resources and their parts, apart from those that others use too. */
   unshared(): Resource[] {
-    const isUnshared = (part: Resource): boolean =>
-      [...(users.get(part) ?? [])].every((user) => user === this);
+    const isUnshared = (part: Resource): boolean => (users.get(part) ?? 0) === (this.used.get(part) ?? 0);
     return this.resources.flatMap(partsOf).filter(isUnshared);
   }
 
   /** Drops the claims of a context that has ended. */
   giveUp(): void {
-    for (const thing of this.used) users.get(thing)?.delete(this);
+    this.used.forEach((share, thing) => {
+      if (share === 0) return;
+      this.used.set(thing, 0);
+      const others = (users.get(thing) as number) - 1;
+      if (others === 0) users.delete(thing);
+      else users.set(thing, others);
+    });
   }
 
   /**
@@ -56,7 +61,8 @@ export class OwnedResources {
     const stores = [...carriers].filter((carrier) => carrier instanceof DurableStore);
     const others = [...carriers].filter((carrier) => !(carrier instanceof DurableStore));
     const failures: unknown[] = [];
-    for (const group of [resources, stores, others]) failures.push(...(await closeAll(group, closeOne)));
+    for (const group of [[...resources], stores, others])
+      if (group.length > 0) failures.push(...(await closeAll(group, closeOne)));
     if (failures.length === 1) throw failures[0];
     if (failures.length > 1) {
       const reasons = failures.map(reasonOf);
@@ -65,10 +71,9 @@ export class OwnedResources {
   }
 
   private use(thing: object): void {
-    this.used.add(thing);
-    const known = users.get(thing);
-    if (known === undefined) users.set(thing, new Set([this]));
-    else known.add(this);
+    if (this.used.get(thing) === 1) return;
+    this.used.set(thing, 1);
+    users.set(thing, (users.get(thing) ?? 0) + 1);
   }
 }
 
@@ -80,7 +85,7 @@ export function partsOf(resource: Resource): Resource[] {
 }
 
 function isUsed(thing: object): boolean {
-  return (users.get(thing)?.size ?? 0) > 0;
+  return users.has(thing);
 }
 
 /** Returns false if any part of the resource is in use. In that case only its unused parts are collected. */
@@ -96,14 +101,17 @@ function collectUnused(resource: Resource, resources: Set<Resource>, carriers: S
 }
 
 async function closeAll(
-  things: Iterable<Carrier>,
+  things: readonly Carrier[],
   closeOne: (thing: Carrier) => Promise<void>,
 ): Promise<unknown[]> {
   const close = async (thing: Carrier): Promise<void> => {
     await closeOne(thing);
     if (thing.loss !== undefined) throw thing.loss;
   };
-  const outcomes = await Promise.allSettled([...things].map(close));
+  const outcomes = await Promise.allSettled(things.map(close));
+  const reasons = outcomes
+    .filter((outcome) => outcome.status === 'rejected')
+    .map(({ reason }): unknown => reason);
   // A shared carrier reports the same error once for each of its resources.
-  return [...new Set(outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : [])))];
+  return reasons.length < 2 ? reasons : [...new Set(reasons)];
 }

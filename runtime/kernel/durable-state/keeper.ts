@@ -97,7 +97,7 @@ export class StateKeeper {
   private readonly changedAt: (string | undefined)[] = [];
   /** By the name of a variable, the last value that was found to have a stored form. */
   private readonly storable = new Map<string, Value>();
-  private variablesRecord = recordMaker([]);
+  private variablesRecord!: Routines['variablesRecord'];
   /** The label, the tasks and the archetype's variables as last saved. Undefined if a procedure was running. */
   private saved:
     { readonly label: number; readonly tasks: Value; readonly values: readonly Value[] } | undefined;
@@ -109,7 +109,7 @@ export class StateKeeper {
     const { value } = variable;
     const isInstance = instance !== undefined;
     this.instance = instance;
-    const routines = new Routines(archetype);
+    const routines = Routines.of(archetype);
     const sections = archetype.jumpTable;
     this.variable = variable;
     this.routines = routines;
@@ -311,8 +311,9 @@ export class StateKeeper {
   }
 
   private listVariables(): void {
-    this.variableNames = this.routines.main.variables.filter((name) => !this.unchanged.has(name));
-    this.variablesRecord = recordMaker(this.variableNames);
+    const { routines, unchanged } = this;
+    this.variableNames = routines.main.variables.filter((name) => !unchanged.has(name));
+    this.variablesRecord = unchanged.size === 0 ? routines.variablesRecord : recordMaker(this.variableNames);
   }
 
   private labelName(label: number): string {

@@ -31,7 +31,7 @@ export class Tasks {
   private readonly parameterOf = new Map<Resource, string>();
   private readonly attempt: Attempt;
   /** The tasks that are in no map. */
-  private readonly bound: ReadonlyMap<Interruptible, string>;
+  private readonly bound = new Map<Interruptible, string>();
   /** The elements that may have changed. A map can grow or serve others too, so they are found as the spec writes them. */
   private readonly elements = new Map<Interruptible, string>();
   /** The tasks that were under way at the last commit. Updating these costs a commit only as much as it changes. */
@@ -42,11 +42,9 @@ export class Tasks {
   constructor(parameters: ReadonlyMap<string, Resource>, self: Value) {
     this.parameters = parameters;
     this.attempt = { self, touch: () => undefined };
-    this.bound = new Map(
-      [...parameters].flatMap(([name, resource]) => (hasElements(resource) ? [] : tasksIn(resource, name))),
-    );
     for (const [name, resource] of parameters)
       if (hasElements(resource)) this.parameterOf.set(resource, name);
+      else for (const [task, path] of tasksIn(resource, name)) this.bound.set(task, path);
   }
 
   /** Called for each write to an element of a parameter. */
