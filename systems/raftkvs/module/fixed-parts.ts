@@ -14,7 +14,7 @@ export const repeatedDefinitions: readonly string[] = [
 const freeDefinitions: readonly string[] = ['MaxHistory', 'ModelRequest', 'Keyed', 'KeySet', 'Value1'];
 
 /** The `fixedDigestOf` the spec that the hand-written code agrees with. */
-export const implementedDigest = '21996df1bbe9';
+export const implementedDigest = 'fc38542a08db';
 
 interface Part {
   readonly span: Span;
