@@ -127,7 +127,7 @@ export function hurry(
 ): () => void {
   const text = `select pg_cancel_backend(pid) from pg_stat_activity
     where pid = $1 and state = 'active' and query_start < now() - $2 * interval '1 ms' and (query = 'commit' or not $3)
-      and query <> $4 and coalesce(wait_event, '') !~* '^(wal|syncrep|commitdelay|client)'`;
+      and query <> $4 and coalesce(wait_event, '') !~* '^(WAL|SyncRep|CommitDelay|Client)'`;
   let isOver = false;
   const look = async (): Promise<unknown> =>
     isOver || owner.rows(text, [session.pid, milliseconds, isCommitting(), gate]).catch(ignore);
