@@ -138,7 +138,9 @@ export class CommitQueue<C extends Change> {
     const overdue = performance.now() - owner.database.timeoutMilliseconds;
     for (const line of Object.keys(lines) as Line[])
       lines[line] = lines[line].filter(({ change, queuedAt, delay }) => {
-        const isLate = (delay?.since ?? Math.max(queuedAt, this.movedAt[line])) < overdue;
+        // A change that runs alone may take the whole time limit to fail, so that is no progress.
+        const progressAt = (line === 'alone' ? this.committedAt : this.movedAt)[line];
+        const isLate = (delay?.since ?? Math.max(queuedAt, progressAt)) < overdue;
         const end =
           owner.lost.failure ?? change.tenure?.end ?? (isLate ? this.giveUp(delay?.trouble) : undefined);
         if (end !== undefined) change.reject(end);

@@ -196,6 +196,14 @@ it('a lock that outlasts the time limit ends the call, and parks nobody', async 
   expect(warnings).toEqual([expect.stringContaining('lock timeout')]);
 });
 
+it('calls do not wait beyond the time limit behind statements that hang', async () => {
+  const { ask } = await openShop(() => (sql) => sql.query('select pg_sleep(60)'), {
+    timeoutMilliseconds: 2000,
+  });
+  const codes = ids.slice(0, 16).map((id) => ask(id, 'book').catch(({ code }) => code));
+  expect(new Set(await Promise.all(codes))).toEqual(new Set(['INSTANCE_ENDED', 'INSTANCE_IN_DOUBT']));
+});
+
 it('passing trouble is retried, for instances and under a name', async () => {
   const codes = [
     'serialization_failure',
