@@ -47,7 +47,7 @@ it(
   async () => {
     // Timing decides the order of the draws from `noise`.
     const [plan, noise] = [seededRandom(seed), seededRandom(seed + 1)];
-    const cluster = await startCluster(plan, Math.min(2000 + 200 * faults, 8000));
+    const cluster = await startCluster(seed, Math.min(2000 + 200 * faults, 8000));
     const { shop, sites, sql } = cluster;
     const test = { isOver: false };
     const diary: string[] = [];
@@ -107,6 +107,8 @@ it(
     const times: Record<string, number[]> = {};
     const kinds = Object.entries(strikesOn(cluster, plan));
     for (let round = 0; round < faults; round += 1) {
+      // On a slow machine, the orders would pile up without a limit.
+      await Promise.all(customers.slice(0, -300));
       while (customers.length < ((round + 1) * orders) / faults) customers.push(customer(customers.length));
       await sleep(200 + 600 * plan());
       for (const site of sites.filter((_, at) => round === Math.floor(((at + 1) * faults) / 4))) {
@@ -120,6 +122,7 @@ it(
         diary.push(victim === undefined ? kind : `${kind} at ${victim.name}`);
         (times[kind] ??= []).push(await recovery(victim));
       });
+      if (round % 10 === 9) console.log(`${round + 1} faults so far`);
     }
     console.log('Milliseconds until all instances answered again:', JSON.stringify(times));
 

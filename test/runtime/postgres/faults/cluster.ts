@@ -34,21 +34,21 @@ export interface Cluster {
 export const oneOf = <T>(items: readonly T[], random: () => number): T =>
   items[Math.floor(items.length * random())] as T;
 
-/** Starts a server of PostgreSQL, and three of version 1 of the shop. They end with the test. */
-export async function startCluster(random: () => number, patienceMilliseconds: number): Promise<Cluster> {
+/** Starts a server of PostgreSQL, and three of version 1 of the shop. Any 36 seeds in a row have all settings. */
+export async function startCluster(seed: number, patienceMilliseconds: number): Promise<Cluster> {
   const sockets = serverFolder();
   onTestFinished(() => rmSync(sockets, { recursive: true }));
   const postgres = await startPostgres({ unix_socket_directories: sockets });
   onTestFinished(() => postgres.close());
   const { sql } = testDatabase(postgres.url);
   await sql(ledgerTables);
-  const [poolerHost, latency] = [oneOf([sockets, '127.0.0.1'], random), oneOf([2, 6, 20], random)];
+  const [poolerHost, latency] = [seed % 2 === 1 ? sockets : '127.0.0.1', [20, 2, 6][seed % 3]];
   const pooler = await startPooler(poolerHost, postgres.port);
   const shop = await Shop.create({ PATIENCE: String(patienceMilliseconds) });
   await Promise.all([1, 2].map((version) => bundleVersion(shop, version)));
 
   // Every other process of version 2 refuses the requests of version 1.
-  let converts = random() < 0.5;
+  let converts = seed % 4 < 2;
   const startSite = async (name: Site['name'], relay?: Relay): Promise<Site> => {
     onTestFinished(() => relay?.close());
     const url = relay?.url ?? `postgres://postgres@${encodeURIComponent(sockets)}:${postgres.port}/postgres`;
@@ -74,7 +74,7 @@ export async function startCluster(random: () => number, patienceMilliseconds: n
     startSite('network', await startRelay(postgres.url, latency)),
     startSite('pooler', await startRelay(pooler.url)),
   ]);
-  sites.push(...sites.splice(0, Math.floor(3 * random())));
+  sites.push(...sites.splice(0, (seed + Math.floor(seed / 3)) % 3));
   const version = String((await sql('show server_version'))[0]?.['server_version']);
   console.log(
     `PostgreSQL ${version}, ${latency} ms of latency, PgBouncer over ${poolerHost === sockets ? 'a socket' : 'TCP'}`,
