@@ -8,6 +8,7 @@ import type {
 } from '../node/instances/table.ts';
 import { fromHex } from './bytes.ts';
 import { inUnitOrder } from './id-order.ts';
+import { ignore } from './session.ts';
 import type { Row } from './session.ts';
 import { instanceTableOf } from './tables.ts';
 
@@ -16,6 +17,9 @@ type Read = (text: string, values: readonly unknown[]) => Promise<Row[]>;
 const columns = "id, status, label, place, time, error, program, encode(state, 'hex')";
 /** Other reads wait for the connection, so a long list is read in parts. */
 const mostRows = 1000;
+
+/** The longest wait for the last query, which delays the start of a get's time limit. */
+const gatherMilliseconds = 250;
 
 function rowOf([id, status, label, place, time, error, program, state]: Row): InstanceRow {
   return {
@@ -36,6 +40,7 @@ export class RowReader implements InstanceReader {
   /** The ids that the next query will ask for. */
   private wanted: { readonly ids: string[]; readonly rows: Promise<Map<string, Row>> } | undefined =
     undefined;
+  private lastGets: Promise<unknown> = Promise.resolve();
 
   constructor(read: Read, schema: string, number: number) {
     this.read = read;
@@ -48,6 +53,7 @@ export class RowReader implements InstanceReader {
     if (this.wanted === undefined || this.wanted.ids.length === mostRows) {
       const ids: string[] = [];
       this.wanted = { ids, rows: this.readSoon(ids) };
+      this.lastGets = this.wanted.rows.then(ignore, ignore);
     }
     this.wanted.ids.push(id);
     const row = (await this.wanted.rows).get(id);
@@ -113,8 +119,14 @@ export class RowReader implements InstanceReader {
     return rows.map(([id]) => id as string);
   }
 
-  /** The gets of one turn of the event loop share a query. */
+  /** The gets that come during one query share the next. With a round trip for each, their queue could grow for ever. */
   private async readSoon(ids: string[]): Promise<Map<string, Row>> {
+    let timer: NodeJS.Timeout | undefined;
+    await Promise.race([
+      this.lastGets,
+      new Promise((resolve) => (timer = setTimeout(resolve, gatherMilliseconds))),
+    ]);
+    clearTimeout(timer);
     await new Promise(setImmediate);
     if (this.wanted?.ids === ids) this.wanted = undefined;
     const rows = await this.read(`select ${columns} from ${this.table} where id = any($1)`, [ids]);

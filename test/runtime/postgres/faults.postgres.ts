@@ -59,7 +59,7 @@ it(
     /** Starts an order, or sends it `op`. Repeats that until it is answered, and never after that. */
     const send = async (through: readonly Site[], id: string, op?: string): Promise<Answer> => {
       const refusals: string[] = [];
-      for (; !test.isOver; await sleep(100)) {
+      for (; !test.isOver; await sleep(Math.min(100 * refusals.length, 1000))) {
         const { server } = oneOf(through, noise);
         const sent = op
           ? server.send('POST', id, { op })

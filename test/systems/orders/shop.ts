@@ -1,6 +1,8 @@
 /** The server of systems/orders as a process, with the mock provider in the test's own. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { serve } from '@hono/node-server';
 import type { Instance } from 'mpcal-ts/runtime';
@@ -43,9 +45,15 @@ export class Shop extends Programs<Program> {
     const send: Server['send'] = async (method, id, body) => {
       const text = typeof body === 'string' ? body : JSON.stringify(body);
       const headers = { 'content-type': 'application/json' };
-      const response = await fetch(`${url}/${encodeURIComponent(id)}`, { method, headers, body: text });
-      const isJson = response.headers.get('content-type')?.includes('json') === true;
-      return [response.status, await (isJson ? response.json() : response.text())];
+      // `fetch` would take most of a campaign's time.
+      const response = await new Promise<IncomingMessage>((resolve, reject) =>
+        request(`${url}/${encodeURIComponent(id)}`, { method, headers }, resolve)
+          .on('error', reject)
+          .end(text),
+      );
+      const reply = Buffer.concat(await response.toArray()).toString();
+      const isJson = response.headers['content-type']?.includes('json') === true;
+      return [Number(response.statusCode), isJson ? JSON.parse(reply) : reply];
     };
     const stateOf = async (id: string) => ((await send('GET', id))[1] as Instance).variables['state'];
     return {

@@ -41,7 +41,7 @@ export function openOrders(node: SystemNode, provider: Provider, patience: numbe
         variables: converted(stored.variables),
         calls: stored.calls.map((call) => ({
           ...call,
-          variables: { ...call.variables, input: converted(call.variables['input']) },
+          variables: { ...call.variables, input: converted(call.variables['input'] ?? {}) },
         })),
       }),
       convert: process.env['CONVERTS'] === 'true' ? { 1: { input: converted } } : {},
