@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
@@ -63,6 +63,20 @@ describe('the trace page', { timeout: 120_000 }, () => {
       await shows('[aria-label=State] mark').toContain('TRUE');
     },
   );
+
+  it('says which of the two specs of a deployment has taken a step', async () => {
+    const folder = temporaryFolder();
+    const text = (n: number): string => `---- MODULE s ----
+      (* --mpcal s { archetype A() variables n; { a: n := ${n}; b: await n = ${n}; }
+      process (P = 1) == instance A(); } *)\n====`;
+    mkdirSync(join(folder, 'old'));
+    writeFileSync(join(folder, 'old/s.tla'), text(1));
+    writeFileSync(join(folder, 's.tla'), text(2));
+    await showCheck('check', join(folder, 's.tla'), '--from', join(folder, 'old/s.tla'), '--durable', 'A');
+    await use(page, 'Steps of the run', 'ArrowUp');
+    await use(page, /old\/s\.tla:2$/);
+    await shows('.source mark').toContain('n := 1');
+  });
 
   it('filters by process and by variable, and folds values', async () => {
     await showCheck('check', 'specs/locksvc/locksvc.tla', '--inv', 'Holders = {}');

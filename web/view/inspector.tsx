@@ -37,7 +37,8 @@ export function Inspector(props: InspectorProps): JSX.Element {
         {kind === 'aborted' && ' (aborted)'}
       </h2>
       <p class="faint">
-        {source && <SourceLink position={source} open={openSource} />} {(!source || !state) && place}
+        {source && <SourceLink position={source} open={openSource} sources={diagram.sources} />}{' '}
+        {(!source || !state) && place}
       </p>
       {box.isWait && <p>The label did not run. A resource changed while the process was waiting there.</p>}
       {problem !== undefined && <pre class="problem">{problem}</pre>}

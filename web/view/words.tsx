@@ -1,6 +1,6 @@
 /** Small pieces of text that several parts of the view show. */
 import type { JSX } from 'preact';
-import type { BoxChange, Detail } from '../../checker/diagram/diagram.ts';
+import type { BoxChange, Detail, SourceText } from '../../checker/diagram/diagram.ts';
 import type { SourcePosition } from '../../checker/trace/index.ts';
 
 export type OpenSource = (position: SourcePosition) => void;
@@ -47,14 +47,19 @@ export function changesText(changes: readonly BoxChange[] = []): string {
 export function SourceLink({
   position,
   open,
+  sources = [],
 }: {
   readonly position: SourcePosition;
   readonly open: OpenSource;
+  /** If another has the same base name, as the two specs of a deployment do, the link shows the path. */
+  readonly sources?: readonly SourceText[] | undefined;
 }): JSX.Element {
   const { file, line } = position;
+  const baseOf = (path: string): string | undefined => path.split(/[\\/]/).at(-1);
+  const isAmbiguous = sources.some(({ name }) => name !== file && baseOf(name) === baseOf(file));
   return (
     <button class="link" title={`Show line ${line} of ${file}`} onClick={() => open(position)}>
-      <span class="file">{file.split(/[\\/]/).at(-1)}</span>:{line}
+      <span class="file">{isAmbiguous ? file : baseOf(file)}</span>:{line}
     </button>
   );
 }
