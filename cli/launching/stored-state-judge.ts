@@ -18,8 +18,11 @@ export interface Verdict {
   readonly doubts?: readonly string[];
 }
 
-/** Takes the encoded value of a `StoredState`. Never throws. */
-export type Judge = (state: Uint8Array, isInstance: boolean) => Verdict;
+export interface Judge {
+  /** Takes the encoded value of a `StoredState`. Never throws. */
+  readonly verdictOn: (state: Uint8Array, isInstance: boolean) => Verdict;
+  readonly hasMigrate: boolean;
+}
 
 export interface Candidate extends DurableStateOptions {
   readonly constants: object;
@@ -103,7 +106,7 @@ export function judgeOf(exported: object, candidate: Candidate): Judge {
       '--module',
     );
   const resumers = new Map(archetypes.map((one) => [one.name, resumerOf(one, candidate)]));
-  return (bytes, isInstance) => {
+  const verdictOn: Judge['verdictOn'] = (bytes, isInstance) => {
     try {
       const value = decodeValue(bytes);
       const name = chosen ?? asString(fieldOf(value, 'archetype'));
@@ -113,6 +116,7 @@ export function judgeOf(exported: object, candidate: Candidate): Judge {
       return { outcome: 'fail', reasons: [reasonOf(error)] };
     }
   };
+  return { verdictOn, hasMigrate: candidate.migrate !== undefined };
 }
 
 function resumerOf(

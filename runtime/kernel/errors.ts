@@ -35,6 +35,15 @@ export class StoredStateError extends Error {
   }
 }
 
+/** The result of a host's function that cannot be awaited. Throws a TypeError for a promise. */
+export function synchronous<Result>(result: Result): Result {
+  const promise = result as Partial<PromiseLike<unknown>> | null | undefined;
+  if (typeof promise?.then !== 'function') return result;
+  // An unhandled rejection would end the process.
+  void promise.then(undefined, () => {});
+  throw new TypeError('it must not be async. Load the data that it needs beforehand.');
+}
+
 /** The message of whatever was thrown. An object without one is shown as JSON. Never throws. */
 export function reasonOf(thrown: unknown): string {
   try {

@@ -62,6 +62,21 @@ describe('mpcal-ts state --spec', () => {
     expect(await runIn(folder, 'state', 'data', '--json')).toEqual(before);
   });
 
+  it('warns of a migrate that never runs or drops an awaited task, and of a misspelt label', async () => {
+    const { folder, trial } = await site();
+    const tried = (version: number): ReturnType<typeof trial> => {
+      const module = `export const version = ${version}, migrate = (stored) => ({ ...stored, tasks: [] });`;
+      writeFileSync(join(folder, `v${version}.mjs`), module);
+      return trial(text, '--module', `v${version}.mjs`);
+    };
+    expect((await tried(1)).error).toContain('migrate never ran');
+    expect(await tried(2)).toMatchObject({
+      out: expect.stringMatching(/warn +1 +d +migrate has dropped a running task/u),
+      error: '',
+    });
+    expect(await trial(text, '--label', 'waits')).toMatchObject({ code: 1, out: '' });
+  });
+
   it("takes the program's constants and not the model's, and groups reasons that differ only in data", async () => {
     const { folder, trial } = await site();
     writeFileSync(join(folder, 'shop.cfg'), 'CONSTANT Plans = {"wait", "work", "fail"}');

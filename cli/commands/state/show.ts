@@ -131,8 +131,15 @@ async function tryOut(
   if (tally.isEmpty) {
     const nothing = `${withoutPasswords(query.source)} has no instance or durable archetype to try`;
     if (query.id !== undefined) throw new Error(`${nothing} with the id ${query.id}`);
+    // A misspelt label must not pass for a safe deployment.
+    if (query.label !== undefined)
+      throw new Error(`${nothing} at the label ${query.label}. Leave out --label to try them all.`);
     terminal.error(`${printable(nothing)}.\n`);
   }
   terminal.out(tally.text(query.json));
+  if (tally.isMigrateUnused)
+    terminal.error(
+      'Note: migrate never ran, because every stored state fits. Raise version to make it run\n',
+    );
   return tally.hasFailures ? exitCode.safety : exitCode.ok;
 }

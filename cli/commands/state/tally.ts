@@ -37,6 +37,12 @@ export class Tally {
     return [...this.counts.values()].some(({ fail }) => fail > 0);
   }
 
+  get isMigrateUnused(): boolean {
+    const counts = [...this.counts.values()];
+    const allFit = counts.every(({ migrate, fail }) => migrate + fail === 0);
+    return this.judge.hasMigrate && allFit && counts.some(({ fit }) => fit > 0);
+  }
+
   get isEmpty(): boolean {
     return this.counts.size === 0;
   }
@@ -56,7 +62,7 @@ export class Tally {
       doubts = [],
     }: Verdict = stored === undefined
       ? { outcome: 'fail', reasons: [error] }
-      : this.judge(encodeValue(stored), kind === 'instance');
+      : this.judge.verdictOn(encodeValue(stored), kind === 'instance');
     counts[outcome] += 1;
     if (outcome !== 'fit') this.note(item, outcome, reasons);
     if (doubts.length > 0) this.note(item, 'warn', doubts);

@@ -83,7 +83,7 @@ export class StateKeeper {
   readonly tasks: Tasks;
   /** True if `migrate` has made the state from which the archetype resumes. */
   readonly isMigrated: boolean;
-  /** One sentence for each stored return point that could not be verified. */
+  /** See `FittingState`. */
   readonly doubts: readonly string[];
   private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
@@ -183,8 +183,8 @@ export class StateKeeper {
     const fresh = this.doubts.filter((doubt) => known?.has(doubt) !== true);
     if (fresh.length === 0) return;
     warned.set(scheduler, new Set([...(known ?? []), ...fresh]));
-    const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)}, and any like it, at a return point that is not verified:`;
-    const remedy = 'If the steps around that call have changed, raise version and set the label in migrate.';
+    const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)}, and any like it, at a point that is not verified:`;
+    const remedy = 'If it must continue elsewhere, raise version and set the label in migrate.';
     scheduler.environment.warn?.(new StoredStateError(heading, fresh, remedy));
   }
 

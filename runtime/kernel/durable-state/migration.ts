@@ -14,7 +14,7 @@ import {
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Routine as RunningRoutine } from '../activations.ts';
 import type { MPCalModule } from '../archetype.ts';
-import { reasonOf, StoredStateError } from '../errors.ts';
+import { reasonOf, StoredStateError, synchronous } from '../errors.ts';
 import type { ReturnPoints, ReturnProblem } from './return-points.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
@@ -68,7 +68,7 @@ export function digestOfTypes(
 export interface FittingState {
   readonly state: StoredState<Value>;
   readonly isMigrated: boolean;
-  /** One sentence for each return point that could not be verified. */
+  /** One sentence for each return point that could not be verified, and for tasks that `migrate` has dropped. */
   readonly doubts: readonly string[];
 }
 
@@ -103,7 +103,7 @@ export function fittingState(
   try {
     // The version is ours to set: a state that `migrate` has returned is of the present version.
     const result = {
-      ...migrate(plainStateOf(stored, resumer.schemas), differences),
+      ...wholeState(synchronous(migrate(plainStateOf(stored, resumer.schemas), differences))),
       version: resumer.version,
     };
     migrated = storedStateOf(toValue(result as unknown as Plain, 'its result'), (value) => value);
@@ -115,12 +115,41 @@ export function fittingState(
   }
   migrated = withSitesOf(state, migrated, resumer);
   const remaining = differencesOf(migrated, resumer);
-  if (remaining.length === 0) return { state: migrated, isMigrated: true, doubts: doubtsOf(migrated) };
+  if (remaining.length === 0)
+    return {
+      state: migrated,
+      isMigrated: true,
+      doubts: [...doubtsOf(migrated), ...droppedTasks(state, migrated)],
+    };
   throw new StoredStateError(
     `${name} cannot resume from the state that migrate returned:`,
     remaining,
     untouched,
   );
+}
+
+/** Names the usual mistakes of a `migrate` in the host's terms, before its result becomes a TLA+ value. */
+function wholeState(result: StoredState): StoredState {
+  const requireFields = (part: unknown, place: string, fields: readonly string[]): void => {
+    const lacking = fields.filter((field) => (Object(part) as Record<string, unknown>)[field] === undefined);
+    if (lacking.length === 0) return;
+    const fault = part === undefined ? 'is undefined' : `lacks ${lacking.join(', ')}`;
+    throw new TypeError(`${place} ${fault}. Return the whole state, as in { ...stored, variables }.`);
+  };
+  requireFields(result, 'its result', ['archetype', 'self', 'label', 'variables', 'calls', 'tasks']);
+  for (const [level, call] of Object.entries(result.calls))
+    requireFields(call, `calls[${level}] of its result`, ['procedure', 'label', 'variables', 'references']);
+  return result;
+}
+
+/** A process that stays at its label may be waiting for the result. A renamed task leaves the count as it was. */
+function droppedTasks(before: StoredState<Value>, after: StoredState<Value>): readonly string[] {
+  const [from, to] = [before, after].map((state) => (state.calls.at(-1) ?? state).label);
+  return from === to && to !== 'Done' && after.tasks.length < before.tasks.length
+    ? [
+        `migrate has dropped a running task, but kept the label ${to}. A read of its result would block for ever`,
+      ]
+    : [];
 }
 
 /** A return point that `migrate` has left alone must still follow its call. One that it has set is its own choice. */

@@ -1,6 +1,6 @@
 /** The border between versions of a program. Data crosses it only through a function of the host. */
 import { plainStateOf } from '../../kernel/durable-state/migration.ts';
-import { reasonOf } from '../../kernel/errors.ts';
+import { reasonOf, synchronous } from '../../kernel/errors.ts';
 import { closedFault, rule } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { asInteger, encodeValue, fieldOf, fromValue, toValue } from '../../tla/index.ts';
@@ -73,12 +73,12 @@ export class Versions {
       if (request.op === 'start') {
         const plain = Object.entries(request.input).map(([name, value]) => [name, fromValue(value)] as const);
         const input = conversion.input ? conversion.input(Object.fromEntries(plain)) : request.input;
-        return { ...request, input: program.inputOf(self, input) };
+        return { ...request, input: program.inputOf(self, synchronous(input)) };
       }
       const { endpoint, value } = request;
       const given = conversion.request ? conversion.request(fromValue(value), endpoint) : value;
       const { requests } = program.typesOf(endpoint, self);
-      return { ...request, value: requests.toValue(given as never, 'the request') };
+      return { ...request, value: requests.toValue(synchronous(given) as never, 'the request') };
     } catch (cause) {
       throw refusal(`convert failed: ${reasonOf(cause)}`, { cause });
     }
@@ -90,7 +90,7 @@ export class Versions {
     if (conversion?.reply === undefined)
       return this.program.typesOf(endpoint, self).replies.toValue(reply as never);
     try {
-      return toValue(conversion.reply(reply, endpoint) as Plain, 'the reply');
+      return toValue(synchronous(conversion.reply(reply, endpoint)) as Plain, 'the reply');
     } catch (cause) {
       throw inDoubt(this.name, String(self), `convert failed: ${reasonOf(cause)}`, { cause });
     }
@@ -113,7 +113,7 @@ export class Versions {
     try {
       const difference = `it has version ${stored.version}, but the program has version ${this.own}`;
       const migrated = options.migrate(plainStateOf(stateOf(row), schemas), [difference]);
-      const state = encodeValue(toValue({ ...migrated, version: this.own } as unknown as Plain));
+      const state = encodeValue(toValue({ ...synchronous(migrated), version: this.own } as unknown as Plain));
       return { ...stored, version: this.own, variables: instanceOf({ ...row, state }, schemas).variables };
     } catch {
       // That may be why it has failed. Its `version` says that it is as it was stored.

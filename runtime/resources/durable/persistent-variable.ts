@@ -1,4 +1,4 @@
-import { reasonOf, StoredStateError } from '../../kernel/errors.ts';
+import { reasonOf, StoredStateError, synchronous } from '../../kernel/errors.ts';
 import type { Supplies, Takes } from '../../kernel/directions.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { rule } from '../../option-faults.ts';
@@ -84,7 +84,7 @@ function fitting<T>(
   if (migrate === undefined)
     throw refusal('Nothing was changed. Convert it with the option migrate.', problem);
   try {
-    return schema.toValue(migrate(fromValue(stored)), 'its result');
+    return schema.toValue(synchronous(migrate(fromValue(stored))), 'its result');
   } catch (cause) {
     throw refusal(`migrate failed: ${reasonOf(cause)}\nNothing was changed.`, cause);
   }

@@ -18,6 +18,18 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'task-dropped-in-silence',
+    promise: 'A migrate that drops an awaited task causes a warning.',
+    file: 'runtime/kernel/durable-state/migration.ts',
+    edit: ['after.tasks.length < before.tasks.length', 'false'],
+    caughtBy: [
+      [
+        'cli/state-trial.test.ts',
+        'warns of a migrate that never runs or drops an awaited task, and of a misspelt label',
+      ],
+    ],
+  },
+  {
     name: 'deployment-forgets-debts',
     promise: 'A temporal property sees the states before a deployment.',
     file: 'checker/deployment/arrivals.ts',

@@ -232,7 +232,9 @@ describe('the state that another spec stored', async () => {
   it.each<[string, NonNullable<rt.DurableOptions['migrate']>, string]>([
     ['leaves a difference', renamed, 'the parameter total of Twice points to 0.sum, which is gone'],
     ['returns no value', (state) => ({ ...state, variables: { total: 0.5 } }), '.variables.total is 0.5'],
-    ['returns no state', () => ({}) as rt.StoredState, 'migrate failed'],
+    ['returns no state', () => ({}) as rt.StoredState, 'its result lacks archetype, self, label'],
+    ['returns nothing', () => undefined as never, 'its result is undefined'],
+    ['is async, and rejects', () => Promise.reject(new Error('late')) as never, 'it must not be async'],
   ])('is refused if migrate %s', async (_, migrate, message) => {
     expect((await refusal(changed.newANested, { migrate })).message).toContain(message);
   });

@@ -246,6 +246,14 @@ describe('between two versions', () => {
     await expect(old.ask('a', 'get')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
   });
 
+  it('an async conversion fails its request, and leaves no rejection unhandled', async () => {
+    const late = (): Promise<never> => Promise.reject(new Error('late'));
+    const { old } = await beside({ 1: { input: late, request: late } });
+    const { old: other } = await beside({ 1: { reply: late } });
+    for (const send of [() => old.start('b'), () => old.ask('a', 'get'), () => other.ask('a', 'get')])
+      await expect(send()).rejects.toThrow('convert failed: it must not be async');
+  });
+
   it.each([
     { convert: { 2: {} } },
     { convert: { 1: { inputs: String } } },
