@@ -169,8 +169,18 @@ function prepareEarlier(texts: SpecTexts, config: Config): PhaseResult<PreparedM
   const isShared =
     config.values.length > 0 && (deployment.config ?? texts.config)?.text === texts.config?.text;
   const sharedConfig = isShared ? texts.config?.name : undefined;
+  const sharedModules = [
+    [source, texts.source] as const,
+    ...[...found].map(([name, file]) => [file, texts.findModule(name)] as const),
+  ].flatMap(([file, other]) => (file.name === other?.name ? file.name : []));
   return {
-    value: earlier && { ...deployment, earlier, sharedConfig, sources: [source, ...found.values()] },
+    value: earlier && {
+      ...deployment,
+      earlier,
+      sharedConfig,
+      sharedModules,
+      sources: [source, ...found.values()],
+    },
     diagnostics: diagnostics
       .filter(({ severity }) => severity === 'error')
       .map((each) => ({ ...each, message: `In the earlier spec: ${each.message}` })),

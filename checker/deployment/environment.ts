@@ -56,10 +56,35 @@ export class Environment {
     for (const to of globalsOf(later)) this.link(named(globals, to), to);
     for (const [{ bindings: old }, { bindings }] of pairs)
       bindings.forEach((to, position) => {
-        const from = old[position];
-        const isRenamed = from !== undefined && from.macro === to.macro && !named(bindings, from);
-        this.link(named(old, to) ?? (isRenamed ? from : undefined), to);
+        const only = (own: readonly Binding[], others: readonly Binding[]): readonly Binding[] =>
+          own.filter((each) => each.macro === to.macro && !named(others, each));
+        const [gone, added] = [only(old, bindings), only(bindings, old)];
+        const renamed =
+          gone.length === added.length
+            ? gone[added.indexOf(to)]
+            : gone.find((each) => each === old[position]);
+        this.link(named(old, to) ?? renamed, to);
       });
+  }
+
+  /**
+   * The link of a renamed parameter is a guess, and a wrong one would forget a task's effects. `before` and `after` are
+   * the running tasks that `migrate` got and returned. Throws DeploymentProblem if they contradict it.
+   */
+  confirmRenaming(from: Process, to: Process, before: readonly string[], after: readonly string[]): void {
+    const isAmong = (tasks: readonly string[], { name }: Binding): boolean =>
+      tasks.some((task) => task.split('[')[0] === name);
+    const [gone, ...more] = from.bindings.filter((each) => isAmong(before, each) && !isAmong(after, each));
+    const added = to.bindings.filter((each) => isAmong(after, each) && !isAmong(before, each));
+    if (gone === undefined || more.length > 0 || added.length === 0) return;
+    if (this.links.some(([a, b]) => a.slot === gone.slot && added.some(({ slot }) => slot === b.slot)))
+      return;
+    if (!hasEffects(this.earlier.initial[0]?.[gone.slot] as Value, gone.arity)) return;
+    throw new DeploymentProblem(
+      to.declaration.span,
+      `migrate renames the task ${gone.name} to ${added[0]?.name}, but the model would not carry its effects there.`,
+      'Keep a renamed parameter in its position, or map one global variable to the task in both specs.',
+    );
   }
 
   private link(from: Binding | undefined, to: Binding): void {
@@ -75,8 +100,8 @@ export class Environment {
     return isOfResources(span) ? settings.get(macro) : undefined;
   }
 
-  /** The names of the variables of the new model, by their fate. */
-  get names(): Readonly<Record<'kept' | 'reset' | 'added' | 'redefined', readonly string[]>> {
+  /** The names of the variables, by their fate. */
+  get names(): Readonly<Record<'kept' | 'reset' | 'added' | 'removed' | 'redefined', readonly string[]>> {
     const { earlier, later, links } = this;
     const isVolatile = (side: Side, { slot }: Binding): boolean =>
       side.processes.some(({ node }) => node?.volatile.some((part) => part.slot === slot));
@@ -89,13 +114,16 @@ export class Environment {
       this.settingsOf(to, later) === undefined &&
       to.macro !== 'Immutable' &&
       !later.initial.every((fresh) => occurs(fresh[to.slot], earlier, from));
+    const unlinked = (side: Side, end: 0 | 1): readonly string[] =>
+      [...globalsOf(side), ...side.processes.flatMap(({ bindings }) => bindings)]
+        .filter(({ slot }) => links.every((link) => link[end].slot !== slot))
+        .map(({ variable }) => variable.name);
     return {
       kept: namesOf(kept),
       reset: namesOf(links.filter((link) => !kept.includes(link))),
       redefined: namesOf(kept.filter(isRedefined)),
-      added: [...globalsOf(later), ...later.processes.flatMap(({ bindings }) => bindings)]
-        .filter(({ slot }) => links.every(([, to]) => to.slot !== slot))
-        .map(({ variable }) => variable.name),
+      added: unlinked(later, 1),
+      removed: unlinked(earlier, 0),
     };
   }
 
@@ -176,6 +204,13 @@ export class Environment {
 }
 
 type Fields = Record<string, Value>;
+
+function hasEffects(task: Value, arity: number): boolean {
+  if (!isFunctionLike(task)) return false;
+  return arity === 0
+    ? task.get('effects') !== undefined
+    : elements(domain(task)).some((key) => hasEffects(task.get(key) as Value, arity - 1));
+}
 
 /** True if the variable has the value in an initial state. */
 function occurs(value: Value | undefined, { initial }: Side, { slot }: Binding): boolean {

@@ -28,6 +28,8 @@ export interface Deployment extends DeploymentOptions {
   readonly earlier: BuiltModel;
   /** The configuration file that gives both specs their constants, if one does. */
   readonly sharedConfig?: string | undefined;
+  /** The modules that have one name and text in both specs. The earlier one may have found a new file. */
+  readonly sharedModules?: readonly string[];
 }
 
 /** A state of the earlier model, with the parts of its past that decide what is stored. */
@@ -154,6 +156,8 @@ export class DeploymentStep {
       const state = resumed.get(to)?.state;
       const lacking = to.setFrames(next, state ?? from.framesIn(values));
       if (state !== undefined) to.setTasks(next, state.tasks);
+      if (state !== undefined && resumed.get(to)?.isMigrated === true)
+        this.environment.confirmRenaming(from, to, from.tasksUnderWay(values), state.tasks);
       // Any other process is about to start again.
       if (lacking !== undefined && (state !== undefined || to.node === undefined))
         throw new DeploymentProblem(

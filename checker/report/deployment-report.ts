@@ -6,7 +6,7 @@ import { sentence } from './restart-report.ts';
 
 export function deploymentReport(step: DeploymentStep, states: number): DeploymentReport {
   const { earlier, later, pairs, versions, options } = step;
-  const { kept, reset, added, redefined } = step.environment.names;
+  const { kept, reset, added, removed, redefined } = step.environment.names;
   const archetypes = (test: (process: (typeof later.processes)[number]) => boolean): readonly string[] =>
     pairs.flatMap(([, to]) => (to.node !== undefined && test(to) ? to.declaration.body.name : []));
   const unpaired = ({ processes }: typeof later): readonly string[] =>
@@ -17,6 +17,11 @@ export function deploymentReport(step: DeploymentStep, states: number): Deployme
     ...sentence(
       options.sharedConfig === undefined ? [] : [options.sharedConfig],
       (name) => `Both specs have the constants of ${name}. If one has changed, give --from-config.`,
+    ),
+    ...sentence(
+      options.sharedModules ?? [],
+      (names) =>
+        `Both specs have the same text of ${names}. If that has changed, keep the earlier files in their own folder.`,
     ),
     ...sentence(
       archetypes((each) => each.isDurable && step.isInstance(each)),
@@ -37,7 +42,7 @@ export function deploymentReport(step: DeploymentStep, states: number): Deployme
     ),
     ...sentence(reset, (names) => `Reset, as by a crash: ${names}.`),
     ...sentence([...added, ...unpaired(later)], (names) => `New, and in their initial state: ${names}.`),
-    ...sentence(unpaired(earlier), (names) => `Removed: ${names}.`),
+    ...sentence([...removed, ...unpaired(earlier)], (names) => `Removed: ${names}.`),
     ...sentence(
       safetyChecksOf(later.model).actions.map(({ name }) => name),
       (names) => `The deployment itself need not satisfy the action in ${names}.`,
@@ -46,6 +51,9 @@ export function deploymentReport(step: DeploymentStep, states: number): Deployme
       [...earlier.model.constraints, ...earlier.model.actionConstraints].map(({ name }) => name),
       (names) => `The earlier spec stays within ${names}.`,
     ),
+    ...(later.model.checksDeadlock || safetyChecksOf(later.model).temporal.length > 0
+      ? []
+      : ['A process that hangs after the deployment goes unnoticed. Add a liveness property to find it.']),
     'Check the new spec by itself too, for the processes that start later.',
   ];
   const migrated = [...step.fitted.values()].filter(({ isMigrated }) => isMigrated).length;

@@ -156,6 +156,29 @@ describe('the check of a deployment', () => {
     expect((await checkIn(folder, { invariants: ['k = 6'] }, { single: ['A'] })).result).toBe('ok');
   });
 
+  it('never forgets the effects of a task that was renamed and moved', async () => {
+    const migrate = (stored: StoredState): StoredState => ({
+      ...stored,
+      tasks: stored.tasks.map(() => 'job'),
+    });
+    const behind = (initial: string, macro: string): Promise<CheckReport> =>
+      checkIn(
+        folderWith(
+          task,
+          ['ref work', 'ref other, ref work'],
+          ['work', 'job'],
+          ['A(New', `A(${initial}, New`],
+          ['@1', `@1 via ${macro} mapping @2`],
+        ),
+        { invariants: ['pc[1] # "a" => Len(Effects(job[1])) = 1'] },
+        { migrate },
+      );
+    expect(await behind('NewClock(1)', 'Clock').catch(String)).toMatchObject({ result: 'ok' });
+    await expect(behind('NewTaskWithEffects({Ok(1)})', 'Task')).rejects.toThrow(
+      'renames the task work to job',
+    );
+  });
+
   itInBulk('lets migrate rename or drop a task', async () => {
     const folder = folderWith(task, ['work', 'job']);
     const invariants = ['pc[1] # "a" => Len(Effects(job[1])) = 1'];
@@ -217,6 +240,17 @@ describe('the check of a deployment', () => {
 });
 
 describe('check --from', () => {
+  it('names shared modules and removed variables, and says if it cannot see a hang', async () => {
+    const folder = folderWith(steps, ['Resources', 'Rates, Resources']);
+    const text = readFileSync(join(folder, 's.tla'), 'utf8');
+    writeFileSync(join(folder, 'Rates.tla'), '---- MODULE Rates ----\n====');
+    writeFileSync(join(folder, 'before.tla'), text.replace(one, `variables gone = 0; ${one}`));
+    expect((await runIn(folder, ...from.with(3, 'before.tla'), '--no-deadlock')).out).toMatch(
+      /same text of Rates\.tla\.[^]*Removed: gone[^]*goes unnoticed/,
+    );
+    expect((await runIn(folder, ...from)).out).not.toMatch(/same text|Removed|goes unnoticed/);
+  });
+
   itInBulk('writes traces that it can replay', async () => {
     const folder = folderWith(
       steps,

@@ -30,6 +30,15 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'deployment-forgets-effects',
+    promise: 'A renamed task keeps its effects across a deployment.',
+    file: 'checker/deployment/environment.ts',
+    edit: ['gone.length === added.length', 'false'],
+    caughtBy: [
+      ['cli/check-deployment.test.ts', 'never forgets the effects of a task that was renamed and moved'],
+    ],
+  },
+  {
     name: 'deployment-forgets-debts',
     promise: 'A temporal property sees the states before a deployment.',
     file: 'checker/deployment/arrivals.ts',
