@@ -40,7 +40,7 @@ export function refuseTraceFiles({ itf, quint, traceTla, html }: TraceFiles, ter
 export function writeTraceFiles(
   trace: WritableTrace | undefined,
   { message, explanation, notes, deployment: assumed }: CheckReport,
-  { recipe, deployment }: PreparedModel,
+  { model, recipe, deployment }: PreparedModel,
   { itf, quint, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): void {
@@ -52,7 +52,8 @@ export function writeTraceFiles(
   }
   if (html !== undefined) {
     const diagram = diagramOfTrace(trace, explainedVerdict(message, explanation), filesOf(recipe.spec));
-    const files = [...(diagram.sources ?? []), ...(deployment?.sources ?? [])];
+    const bothSpecs = deployment ? [model.lowered.source, ...deployment.sources] : [];
+    const files = [...(diagram.sources ?? []), ...bothSpecs];
     const sources = [...new Map(files.map(({ name, text }) => [name, { name, text }])).values()];
     writePage(html, { ...diagram, sources, notes: [...notes, ...(assumed?.assumptions ?? [])] }, terminal);
   }

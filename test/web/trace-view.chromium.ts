@@ -73,7 +73,8 @@ describe('the trace page', { timeout: 120_000 }, () => {
     writeFileSync(join(folder, 'old/s.tla'), text(1));
     writeFileSync(join(folder, 's.tla'), text(2));
     await showCheck('check', join(folder, 's.tla'), '--from', join(folder, 'old/s.tla'), '--durable', 'A');
-    await use(page, 'Steps of the run', 'ArrowUp');
+    await page.click('.row b:text-is("a")');
+    await shows('aside .file').toContain('old/s.tla');
     await use(page, /old\/s\.tla:2$/);
     await shows('.source mark').toContain('n := 1');
   });
