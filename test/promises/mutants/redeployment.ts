@@ -24,8 +24,8 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     edit: ['after.tasks.length < before.tasks.length', 'false'],
     caughtBy: [
       [
-        'cli/state-trial.test.ts',
-        'warns of a migrate that never runs or drops an awaited task, and of a misspelt label',
+        'runtime/node/return-points.test.ts',
+        'a node warns if migrate drops a task, unless it also moves the label',
       ],
     ],
   },

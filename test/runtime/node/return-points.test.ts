@@ -121,3 +121,16 @@ describe('a stored return point', () => {
     expect(await deploy([plain, added], { old: 'module' })).toBe('ship warned');
   });
 });
+
+it('a node warns if migrate drops a task, unless it also moves the label', async () => {
+  const at = (label: string): Promise<string> =>
+    deploy([plain, plain], {
+      version: 2,
+      migrate: (stored) => ({
+        ...stored,
+        tasks: [],
+        calls: stored.calls.map((call) => ({ ...call, label })),
+      }),
+    });
+  expect([await at('hear'), await at('ask')]).toEqual(['warned', 'pay ship']);
+});
