@@ -1,14 +1,17 @@
 /**
  * `mpcal-ts/postgres`: a node's storage in PostgreSQL, and instances that several processes share.
  *
- * - database.ts loads `pg`, session.ts is one connection with its lease, and tables.ts creates the tables.
- * - locks.ts takes and gives up the locks that specs/handover models.
- * - named-storage.ts and entries.ts keep a node's own state.
- * - statements.ts adds the host's SQL to a commit. commit-queue.ts groups such commits and assigns their trouble.ts.
- *   shared-transaction.ts runs one group, as flights (flight.ts) of host-call.ts, on one of lanes.ts, behind fence.ts.
- * - instance-table.ts gives `node.instances` its table. member.ts balances the shards, rows.ts reads, and writer.ts writes.
- * - requests.ts forwards requests to their owners, over the notifications of post.ts.
- * - definitions.ts has the SQL of the tables and their grants. copying/ fills them from a data directory.
+ * Each of these folders imports only from earlier ones:
+ *
+ * - connection/: database.ts loads `pg`. session.ts is one connection with its lease, and flight.ts one round trip.
+ * - tables/: definitions.ts has their SQL and grants, and tables.ts creates them. The other files read and encode rows.
+ * - committing/: statements.ts adds the host's SQL to a commit. commit-queue.ts groups commits, and decides who is at
+ *   fault. shared-transaction.ts runs one group on a session of lanes.ts. writer.ts stores instances that way.
+ * - sharing/: instance-table.ts gives `node.instances` its table. member.ts balances the shards, with the locks that
+ *   specs/handover models. requests.ts forwards requests to their owners, over the notifications of post.ts.
+ * - copying/ fills the tables from a data directory.
+ *
+ * named-storage.ts keeps a node's own state.
  */
 export type { PostgresConfig, PostgresOptions, PostgresStorage, Statements, Transaction } from './api.ts';
 export { openPostgresStorage } from './storage.ts';

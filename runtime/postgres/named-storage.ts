@@ -3,15 +3,15 @@ import { setTimeout } from 'node:timers/promises';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { StorageOperation } from '../kernel/index.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
-import { CommitQueue } from './commit-queue.ts';
-import type { Change } from './commit-queue.ts';
-import { Entries } from './entries.ts';
-import { Evictor } from './evictor.ts';
-import { Locks } from './locks.ts';
-import { ignore } from './session.ts';
-import type { Changes, Session } from './session.ts';
-import type { HostWork } from './statements.ts';
-import { lockClassOf, numberOf } from './tables.ts';
+import { CommitQueue } from './committing/commit-queue.ts';
+import type { Change } from './committing/commit-queue.ts';
+import { Entries } from './tables/entries.ts';
+import { Evictor } from './sharing/evictor.ts';
+import { Locks } from './sharing/locks.ts';
+import { ignore } from './connection/session.ts';
+import type { Changes, Session } from './connection/session.ts';
+import type { HostWork } from './committing/statements.ts';
+import { lockClassOf, numberOf } from './tables/tables.ts';
 
 const pollMilliseconds = 200;
 

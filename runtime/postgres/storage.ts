@@ -5,12 +5,12 @@ import type { SharedStorage } from '../node/instances/table.ts';
 import { keyPrefixes } from '../resources/durable/durable-record.ts';
 import { ResourceError } from '../resources/errors.ts';
 import type { PostgresConfig, PostgresOptions, PostgresStorage } from './api.ts';
-import { Database, requireOptions } from './database.ts';
-import { PostgresTable, StayStorage } from './instance-table.ts';
+import { Database, requireOptions } from './connection/database.ts';
+import { PostgresTable, StayStorage } from './sharing/instance-table.ts';
 import { openNamedStorage } from './named-storage.ts';
-import { Session } from './session.ts';
-import { statementsFor } from './statements.ts';
-import { createTables } from './tables.ts';
+import { Session } from './connection/session.ts';
+import { statementsFor } from './committing/statements.ts';
+import { createTables } from './tables/tables.ts';
 
 /**
  * Opens a storage in a PostgreSQL database, and creates its tables if they are missing. Rejects with STORAGE_UNUSABLE if

@@ -9,7 +9,7 @@ import * as checker from '../../checker/index.ts';
 import * as compiler from '../../compiler/index.ts';
 import * as rt from '../../runtime/index.ts';
 import { openPostgresStorage } from '../../runtime/postgres/index.ts';
-import { statementsFor } from '../../runtime/postgres/statements.ts';
+import { statementsFor } from '../../runtime/postgres/committing/statements.ts';
 import * as testing from '../../simulation/index.ts';
 import * as raft from '../../systems/raftkvs/archetypes.ts';
 import { folderWith } from '../cli/check-spec.ts';

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { StorageOperation } from '../../runtime/index.ts';
-import { Session } from '../../runtime/postgres/session.ts';
+import { Session } from '../../runtime/postgres/connection/session.ts';
 import { shardOf } from '../../runtime/postgres/shards.ts';
 import { openLevelStorage } from '../../runtime/resources/durable/level-storage.ts';
 import { startPostgres } from '../postgres-server.ts';

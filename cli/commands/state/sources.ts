@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { EntryReader, instanceNames } from '../../../runtime/node/instances/entry-table.ts';
-import { openPostgresReader } from '../../../runtime/postgres/reader.ts';
+import { openPostgresReader } from '../../../runtime/postgres/tables/reader.ts';
 import { openLevelReader } from '../../../runtime/resources/durable/level-reader.ts';
 import { storedVariables } from '../../../runtime/resources/durable/stored-variables.ts';
 import type { StoredVariable } from '../../../runtime/resources/durable/stored-variables.ts';

@@ -3,13 +3,13 @@ import { instanceStatuses } from '../../node/instances/table.ts';
 import type { InstanceReader, InstanceRow } from '../../node/instances/table.ts';
 import { corrupt } from '../../resources/durable/durable-record.ts';
 import type { Identity } from '../../resources/durable/level-identity.ts';
-import { packed } from '../bytes.ts';
-import { Entries } from '../entries.ts';
+import { packed } from '../tables/bytes.ts';
+import { Entries } from '../tables/entries.ts';
 import { identify } from '../named-storage.ts';
-import { RowReader } from '../rows.ts';
-import type { Session } from '../session.ts';
+import { RowReader } from '../tables/rows.ts';
+import type { Session } from '../connection/session.ts';
 import { shardOf } from '../shards.ts';
-import { instanceTableOf } from '../tables.ts';
+import { instanceTableOf } from '../tables/tables.ts';
 import { rowsOf } from './source.ts';
 import type { Survey } from './source.ts';
 

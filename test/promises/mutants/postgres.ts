@@ -9,70 +9,70 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'postgres-statements-interleave',
     promise: 'The statements of two instances never interleave.',
-    file: `${folder}/shared-transaction.ts`,
+    file: `${folder}/committing/shared-transaction.ts`,
     edit: ['if (call !== this.calls.at(-1)) return false;', ''],
     caughtBy: [[statements, 'no update is lost if a function that usually %s goes on from what it has read']],
   },
   {
     name: 'postgres-tenant-leaks',
     promise: "A setting lasts for that instance's statements.",
-    file: `${folder}/shared-transaction.ts`,
+    file: `${folder}/committing/shared-transaction.ts`,
     edit: ["{ text: 'reset all' }", "{ text: 'select' }"],
     caughtBy: [[statements, "a setting or a role reaches no other instance's statements"]],
   },
   {
     name: 'postgres-lane-unfenced',
     promise: 'A replaced owner cannot commit.',
-    file: `${folder}/fence.ts`,
+    file: `${folder}/committing/fence.ts`,
     edit: ["'count(*) = cardinality($3::text[])'", "'true'"],
     caughtBy: [[statements, 'statements do not commit once another process has marked their shard']],
   },
   {
     name: 'postgres-doubt-repeated',
     promise: 'A commit in doubt is not repeated.',
-    file: `${folder}/lanes.ts`,
+    file: `${folder}/committing/lanes.ts`,
     edit: ["return status === 'aborted';", 'return true;'],
     caughtBy: [[statements, 'a commit whose answer is lost with its connection is not repeated']],
   },
   {
     name: 'postgres-cancelled-commit-repeated',
     promise: 'Statements commit once.',
-    file: `${folder}/shared-transaction.ts`,
+    file: `${folder}/committing/shared-transaction.ts`,
     edit: ['answers.length === steps.length', 'false'],
     caughtBy: [[statements, 'a commit that is cancelled too late is not repeated']],
   },
   {
     name: 'postgres-lock-parks',
     promise: 'Passing trouble is retried.',
-    file: `${folder}/trouble.ts`,
+    file: `${folder}/committing/trouble.ts`,
     edit: ["'55P03', ", ''],
     caughtBy: [[statements, 'a lock that outlasts the time limit ends the call, and parks nobody']],
   },
   {
     name: 'postgres-commit-unsynced',
     promise: '`off` becomes `on` for each of our commits.',
-    file: `${folder}/settings.ts`,
+    file: `${folder}/connection/settings.ts`,
     edit: ["'off', 'on')", "'off', 'off')"],
     caughtBy: [[tests, 'a crash loses no answered write after a reload turns synchronous_commit off']],
   },
   {
     name: 'postgres-reload-hidden',
     promise: 'A reloaded level applies from the next commit.',
-    file: `${folder}/settings.ts`,
+    file: `${folder}/connection/settings.ts`,
     edit: ["set_config('synchronous_commit', null, true)", '${currentLevel}'],
     caughtBy: [[tests, 'each commit follows the reloaded level, with and without statements']],
   },
   {
     name: 'postgres-trigger-keeps-settings',
     promise: 'A change to a setting of ours is undone before the commit.',
-    file: `${folder}/shared-transaction.ts`,
+    file: `${folder}/committing/shared-transaction.ts`,
     edit: ['declare mpcal_last cursor with hold for ', ''],
     caughtBy: [[tests, 'our settings outlast the statements and their deferred triggers']],
   },
   {
     name: 'version-elder-trusted',
     promise: 'A process of 0.2.0 gets no input of another version.',
-    file: 'runtime/postgres/member.ts',
+    file: 'runtime/postgres/sharing/member.ts',
     edit: ['this.lineage.eldersVersion === own', 'true'],
     caughtBy: [
       [
@@ -84,7 +84,7 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'blocked-lane-stays',
     promise: 'A process that falls silent in the middle of a request loses its locks.',
-    file: 'runtime/postgres/member.ts',
+    file: 'runtime/postgres/sharing/member.ts',
     edit: ['badgeOf(lockClass, self)', "'null'"],
     caughtBy: [
       [
@@ -96,7 +96,7 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'version-script-shares',
     promise: 'A script takes no share.',
-    file: 'runtime/postgres/roster.ts',
+    file: 'runtime/postgres/sharing/roster.ts',
     edit: ['!keys.includes(tags.guest)', 'true'],
     caughtBy: [
       [

@@ -33,7 +33,7 @@ export const storageToolMutants: readonly CodeMutant[] = [
   {
     name: 'copy-unfinished-runs',
     promise: 'Nodes refuse the names of an unfinished copy.',
-    file: 'runtime/postgres/tables.ts',
+    file: 'runtime/postgres/tables/tables.ts',
     edit: ['if (mark === undefined) return number;', 'return number;'],
     caughtBy: [
       [
@@ -52,7 +52,7 @@ export const storageToolMutants: readonly CodeMutant[] = [
   {
     name: 'reader-opens-to-write',
     promise: 'A role that may only read cannot open a storage.',
-    file: 'runtime/postgres/tables.ts',
+    file: 'runtime/postgres/tables/tables.ts',
     edit: ['if (lacking !== undefined)', 'if (false)'],
     caughtBy: [['cli/postgres-tables.postgres.ts', 'a role that may not write is refused when it opens']],
   },

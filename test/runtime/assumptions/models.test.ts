@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { resources as library } from '../../../compiler/resolve/library-resources.ts';
 import * as rt from '../../../runtime/index.ts';
-import { statementsFor } from '../../../runtime/postgres/statements.ts';
+import { statementsFor } from '../../../runtime/postgres/committing/statements.ts';
 import { simulate } from '../../../simulation/index.ts';
 import { temporaryFolder } from '../../cli/harness.ts';
 import { load } from '../../compiler/emit/harness.ts';

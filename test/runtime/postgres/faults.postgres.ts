@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import type { Order } from '../../../generated/orders/orders.ts';
-import { openPostgresReader } from '../../../runtime/postgres/reader.ts';
+import { openPostgresReader } from '../../../runtime/postgres/tables/reader.ts';
 import { instanceOf } from '../../../runtime/node/instances/rows.ts';
 import { shardCount, shardOf } from '../../../runtime/postgres/shards.ts';
 import { seededRandom } from '../../seeded-random.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { RowReader } from '../../../runtime/postgres/rows.ts';
-import type { Row } from '../../../runtime/postgres/session.ts';
+import { RowReader } from '../../../runtime/postgres/tables/rows.ts';
+import type { Row } from '../../../runtime/postgres/connection/session.ts';
 
 it('the gets that come during one query share the next', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

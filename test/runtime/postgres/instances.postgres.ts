@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { openPostgresReader } from '../../../runtime/postgres/reader.ts';
+import { openPostgresReader } from '../../../runtime/postgres/tables/reader.ts';
 import { eventually, idsUpTo, newAAccount, newASale, openAccounts } from './accounts.ts';
 import type { AccountsOptions, Booking } from './accounts.ts';
 import { testDatabase } from './database.ts';

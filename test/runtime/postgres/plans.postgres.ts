@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { Database } from '../../../runtime/postgres/database.ts';
-import { RowReader } from '../../../runtime/postgres/rows.ts';
-import { Session } from '../../../runtime/postgres/session.ts';
-import { createTables, instanceTableOf, numberOf } from '../../../runtime/postgres/tables.ts';
+import { Database } from '../../../runtime/postgres/connection/database.ts';
+import { RowReader } from '../../../runtime/postgres/tables/rows.ts';
+import { Session } from '../../../runtime/postgres/connection/session.ts';
+import { createTables, instanceTableOf, numberOf } from '../../../runtime/postgres/tables/tables.ts';
 import { testDatabase } from './database.ts';
 
 it.each([0, 20])(

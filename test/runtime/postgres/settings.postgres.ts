@@ -1,12 +1,12 @@
 /** These tests reconfigure and crash their server, so they have their own. */
 import pg from 'pg';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { Database } from '../../../runtime/postgres/database.ts';
-import { Habits } from '../../../runtime/postgres/host-call.ts';
+import { Database } from '../../../runtime/postgres/connection/database.ts';
+import { Habits } from '../../../runtime/postgres/committing/host-call.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
-import { Session } from '../../../runtime/postgres/session.ts';
-import { SharedTransaction } from '../../../runtime/postgres/shared-transaction.ts';
-import { createTables } from '../../../runtime/postgres/tables.ts';
+import { Session } from '../../../runtime/postgres/connection/session.ts';
+import { SharedTransaction } from '../../../runtime/postgres/committing/shared-transaction.ts';
+import { createTables } from '../../../runtime/postgres/tables/tables.ts';
 import { startPostgres } from '../../postgres-server.ts';
 import { eventually, openAccounts } from './accounts.ts';
 import { testDatabase } from './database.ts';

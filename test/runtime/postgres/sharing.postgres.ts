@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { openNode } from '../../../runtime/index.ts';
-import { leaseMilliseconds } from '../../../runtime/postgres/session.ts';
+import { leaseMilliseconds } from '../../../runtime/postgres/connection/session.ts';
 import { eventually, idsUpTo, newAAccount, openAccounts, sharesIn } from './accounts.ts';
 import { testDatabase } from './database.ts';
 import { startRelay } from './relay.ts';

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
-import { Flight } from '../../../runtime/postgres/flight.ts';
+import { Flight } from '../../../runtime/postgres/connection/flight.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { startPostgres } from '../../postgres-server.ts';
-import { Session } from '../../../runtime/postgres/session.ts';
+import { Session } from '../../../runtime/postgres/connection/session.ts';
 import { eventually, idsUpTo, openAccounts, sharesIn } from './accounts.ts';
 import type { AccountsOptions } from './accounts.ts';
 import { testDatabase } from './database.ts';

@@ -1,11 +1,11 @@
 /** Logs what the members of a process do with the shard of one bill, in the terms of specs/handover. */
 import { appendFileSync } from 'node:fs';
 import { instanceOf } from '../../../../runtime/node/instances/rows.ts';
-import { Locks } from '../../../../runtime/postgres/locks.ts';
-import { Member } from '../../../../runtime/postgres/member.ts';
-import type { MemberHome } from '../../../../runtime/postgres/member.ts';
+import { Locks } from '../../../../runtime/postgres/sharing/locks.ts';
+import { Member } from '../../../../runtime/postgres/sharing/member.ts';
+import type { MemberHome } from '../../../../runtime/postgres/sharing/member.ts';
 import { shardOf } from '../../../../runtime/postgres/shards.ts';
-import { Writer } from '../../../../runtime/postgres/writer.ts';
+import { Writer } from '../../../../runtime/postgres/committing/writer.ts';
 
 export const recordedId = 'recorded';
 

@@ -1,24 +1,29 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorOf } from '../kernel/errors.ts';
-import { DurableStore } from '../kernel/index.ts';
-import type { Storage, WriteBatch } from '../kernel/index.ts';
-import { titleOf } from '../node/instances/requests.ts';
-import { InstanceFault } from '../node/instances/table.ts';
-import type { InstanceFilter, InstanceHost, InstanceRow, InstanceStatus } from '../node/instances/table.ts';
-import type { InstanceTable, TimedId } from '../node/instances/table.ts';
-import { onAbort } from '../abort.ts';
-import { closedError, ResourceError } from '../resources/errors.ts';
+import { errorOf } from '../../kernel/errors.ts';
+import { DurableStore } from '../../kernel/index.ts';
+import type { Storage, WriteBatch } from '../../kernel/index.ts';
+import { titleOf } from '../../node/instances/requests.ts';
+import { InstanceFault } from '../../node/instances/table.ts';
+import type {
+  InstanceFilter,
+  InstanceHost,
+  InstanceRow,
+  InstanceStatus,
+} from '../../node/instances/table.ts';
+import type { InstanceTable, TimedId } from '../../node/instances/table.ts';
+import { onAbort } from '../../abort.ts';
+import { closedError, ResourceError } from '../../resources/errors.ts';
 import { blackBoxOf } from './black-box.ts';
-import type { Database } from './database.ts';
+import type { Database } from '../connection/database.ts';
 import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
-import { RowReader } from './rows.ts';
-import { ignore } from './session.ts';
-import type { Row, Session } from './session.ts';
-import { shardOf } from './shards.ts';
-import type { Tenure } from './shards.ts';
-import type { HostWork } from './statements.ts';
-import type { RowChange } from './writer.ts';
+import { RowReader } from '../tables/rows.ts';
+import { ignore } from '../connection/session.ts';
+import type { Row, Session } from '../connection/session.ts';
+import { shardOf } from '../shards.ts';
+import type { Tenure } from '../shards.ts';
+import type { HostWork } from '../committing/statements.ts';
+import type { RowChange } from '../committing/writer.ts';
 
 const [firstPauseMilliseconds, longestPauseMilliseconds] = [50, 500];
 const onlyRows =

@@ -1,6 +1,6 @@
 /** The reasons why a transaction does not commit. commit-queue.ts decides what follows from each. */
-import { reasonOf } from '../kernel/errors.ts';
-import { sqlStateOf } from './session.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { sqlStateOf } from '../connection/session.ts';
 
 /**
  * - `conflict`: another transaction is in the way.

@@ -2,7 +2,7 @@ import type { Post } from './post.ts';
 import type { Requests } from './requests.ts';
 import { isElder } from './roster.ts';
 import type { Peer } from './roster.ts';
-import { shardCount } from './shards.ts';
+import { shardCount } from '../shards.ts';
 
 /** An elder reads this as a goodbye, and any other member ignores it. */
 export const abstention = 'goodbye but staying';

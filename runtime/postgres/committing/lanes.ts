@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reasonOf } from '../kernel/errors.ts';
-import type { Warn } from './database.ts';
-import { Rounds } from './rounds.ts';
-import { ignore } from './session.ts';
-import type { Session } from './session.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import type { Warn } from '../connection/database.ts';
+import { Rounds } from '../rounds.ts';
+import { ignore } from '../connection/session.ts';
+import type { Session } from '../connection/session.ts';
 import { gate } from './shared-transaction.ts';
 
 export interface Lane {

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inDoubt } from '../node/instances/requests.ts';
-import type { InstanceHost } from '../node/instances/table.ts';
-import { ResourceError } from '../resources/errors.ts';
-import type { Database } from './database.ts';
+import { inDoubt } from '../../node/instances/requests.ts';
+import type { InstanceHost } from '../../node/instances/table.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import type { Database } from '../connection/database.ts';
 import { abstention, Elders } from './elders.ts';
 import { Evictor } from './evictor.ts';
 import { Lineage } from './lineage.ts';
@@ -12,12 +12,12 @@ import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
 import { announce, badgeOf, companionKeyOf, isElder, readRoster } from './roster.ts';
 import type { Peer } from './roster.ts';
-import { Rounds } from './rounds.ts';
-import { heartbeatMilliseconds, ignore, Session } from './session.ts';
-import { quotaOf, shardCount, shardOf } from './shards.ts';
-import type { Tenure } from './shards.ts';
-import { instanceTableOf, lockClassOf, numberOf } from './tables.ts';
-import { Writer } from './writer.ts';
+import { Rounds } from '../rounds.ts';
+import { heartbeatMilliseconds, ignore, Session } from '../connection/session.ts';
+import { quotaOf, shardCount, shardOf } from '../shards.ts';
+import type { Tenure } from '../shards.ts';
+import { instanceTableOf, lockClassOf, numberOf } from '../tables/tables.ts';
+import { Writer } from '../committing/writer.ts';
 
 export interface MemberHome {
   readonly database: Database;

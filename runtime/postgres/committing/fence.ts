@@ -1,6 +1,6 @@
-import type { Statement } from './flight.ts';
-import type { Session } from './session.ts';
-import type { Tenure } from './shards.ts';
+import type { Statement } from '../connection/flight.ts';
+import type { Session } from '../connection/session.ts';
+import type { Tenure } from '../shards.ts';
 import { assertion } from './trouble.ts';
 
 /**

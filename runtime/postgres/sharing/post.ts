@@ -1,4 +1,4 @@
-import type { Session } from './session.ts';
+import type { Session } from '../connection/session.ts';
 
 /** The address of all members. */
 export const everyone = 0;

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { onAbort } from '../abort.ts';
-import type { InstanceHost } from '../node/instances/table.ts';
+import { onAbort } from '../../abort.ts';
+import type { InstanceHost } from '../../node/instances/table.ts';
 import type { Post } from './post.ts';
 
 interface Asked {

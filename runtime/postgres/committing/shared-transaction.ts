@@ -1,9 +1,9 @@
-import type { Answer, Statement } from './flight.ts';
+import type { Answer, Statement } from '../connection/flight.ts';
 import { fromFirstWord, HostCall, rolledBack } from './host-call.ts';
 import type { CallHome, Habits } from './host-call.ts';
-import { ignore, sqlStateOf } from './session.ts';
-import type { Changes, Session } from './session.ts';
-import { currentLevel, setCommitLevel } from './settings.ts';
+import { ignore, sqlStateOf } from '../connection/session.ts';
+import type { Changes, Session } from '../connection/session.ts';
+import { currentLevel, setCommitLevel } from '../connection/settings.ts';
 import type { HostWork } from './statements.ts';
 import { assertion, isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
 import type { TroubleKind } from './trouble.ts';

@@ -2,9 +2,9 @@
  * The members of one name, as their advisory locks show them. Release 0.2.0 reads only the exclusive locks: a member's
  * number and its shards. Shared locks say the rest, so that too needs no table and ends with its session.
  */
-import type { InstanceHost } from '../node/instances/table.ts';
-import type { Session } from './session.ts';
-import { shardCount } from './shards.ts';
+import type { InstanceHost } from '../../node/instances/table.ts';
+import type { Session } from '../connection/session.ts';
+import { shardCount } from '../shards.ts';
 
 export interface Peer {
   readonly number: number;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { Storage, StorageOperation } from '../kernel/index.ts';
+import type { Storage, StorageOperation } from '../../kernel/index.ts';
 import { fromHex, packed } from './bytes.ts';
-import type { Changes, Session } from './session.ts';
+import type { Changes, Session } from '../connection/session.ts';
 
 /** An index cannot hold a long key. The column `key` has this many bytes of it, and `rest` has the others. */
 const indexedBytes = 1024;

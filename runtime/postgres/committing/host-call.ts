@@ -3,10 +3,10 @@
  * has read. To send many calls in one round trip all the same, we guess from a statement's habit what the function will
  * do next. A wrong guess is always noticed before the commit, and costs a rollback.
  */
-import type { Transaction } from './api.ts';
-import type { Answer, Statement } from './flight.ts';
-import { ignore } from './session.ts';
-import type { HostResult, Session } from './session.ts';
+import type { Transaction } from '../api.ts';
+import type { Answer, Statement } from '../connection/flight.ts';
+import { ignore } from '../connection/session.ts';
+import type { HostResult, Session } from '../connection/session.ts';
 import type { HostWork } from './statements.ts';
 
 /** What functions have done with the answer to a statement. */

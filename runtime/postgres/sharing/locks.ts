@@ -1,5 +1,5 @@
-import { leaseMilliseconds } from './session.ts';
-import type { Session } from './session.ts';
+import { leaseMilliseconds } from '../connection/session.ts';
+import type { Session } from '../connection/session.ts';
 
 /** The margin allows for clocks that run at different rates. */
 const takeoverMilliseconds = 1.1 * leaseMilliseconds;

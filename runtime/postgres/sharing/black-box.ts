@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
-import type { BlackBox } from '../node/instances/table.ts';
-import type { Database } from './database.ts';
-import { Session } from './session.ts';
-import { findName } from './tables.ts';
+import type { BlackBox } from '../../node/instances/table.ts';
+import type { Database } from '../connection/database.ts';
+import { Session } from '../connection/session.ts';
+import { findName } from '../tables/tables.ts';
 
 /** A charge need not outlast the server, and must not wait for a standby. */
 const open = `async ({ driver, config, table, number }) => {

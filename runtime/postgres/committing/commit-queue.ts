@@ -1,11 +1,11 @@
-import { reasonOf } from '../kernel/errors.ts';
-import { InstanceFault } from '../node/instances/table.ts';
-import type { Warn } from './database.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { InstanceFault } from '../../node/instances/table.ts';
+import type { Warn } from '../connection/database.ts';
 import { Habits } from './host-call.ts';
 import { hurry, isAborted } from './lanes.ts';
 import type { Lane, Lanes } from './lanes.ts';
-import { ignore, sqlStateOf } from './session.ts';
-import type { Changes, Session } from './session.ts';
+import { ignore, sqlStateOf } from '../connection/session.ts';
+import type { Changes, Session } from '../connection/session.ts';
 import { lockLimit, SharedTransaction } from './shared-transaction.ts';
 import type { Ending, Terms } from './shared-transaction.ts';
 import type { HostWork } from './statements.ts';

@@ -1,15 +1,15 @@
-import type { InstanceRow } from '../node/instances/table.ts';
-import { packed } from './bytes.ts';
+import type { InstanceRow } from '../../node/instances/table.ts';
+import { packed } from '../tables/bytes.ts';
 import { CommitQueue, mostBytes } from './commit-queue.ts';
 import type { Change } from './commit-queue.ts';
-import type { Warn } from './database.ts';
+import type { Warn } from '../connection/database.ts';
 import { Fence } from './fence.ts';
 import { LanePool } from './lanes.ts';
-import type { Changes, Session } from './session.ts';
-import { shardCount } from './shards.ts';
-import type { Tenure } from './shards.ts';
+import type { Changes, Session } from '../connection/session.ts';
+import { shardCount } from '../shards.ts';
+import type { Tenure } from '../shards.ts';
 import type { HostWork } from './statements.ts';
-import { instanceTableOf } from './tables.ts';
+import { instanceTableOf } from '../tables/tables.ts';
 
 /** The change of a row. A batch carries it as an attached change. */
 export interface RowChange {

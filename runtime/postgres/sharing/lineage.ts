@@ -1,11 +1,11 @@
 /** Decides which version owns the shards of a name. */
-import { versionOf } from '../node/instances/versions.ts';
-import { decodeValue } from '../tla/index.ts';
-import { fromHex } from './bytes.ts';
+import { versionOf } from '../../node/instances/versions.ts';
+import { decodeValue } from '../../tla/index.ts';
+import { fromHex } from '../tables/bytes.ts';
 import { isElder } from './roster.ts';
 import type { Peer } from './roster.ts';
-import type { Session } from './session.ts';
-import { instanceTableOf } from './tables.ts';
+import type { Session } from '../connection/session.ts';
+import { instanceTableOf } from '../tables/tables.ts';
 
 /** Two rows of `holders` have these as their shard. A role that does not own the schema could add no table. */
 const [highestRow, eldersRow] = [-1, -2];

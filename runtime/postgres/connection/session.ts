@@ -1,7 +1,7 @@
 import type { Client, ClientConfig, QueryConfig, QueryResult } from 'pg';
-import { errorOf } from '../kernel/errors.ts';
-import { FailureSignal } from '../kernel/failure-signal.ts';
-import { hasCode } from '../resources/errors.ts';
+import { errorOf } from '../../kernel/errors.ts';
+import { FailureSignal } from '../../kernel/failure-signal.ts';
+import { hasCode } from '../../resources/errors.ts';
 import type { Database } from './database.ts';
 import { Flight } from './flight.ts';
 import type { Answer, Prepared, Row, Statement } from './flight.ts';

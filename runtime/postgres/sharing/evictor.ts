@@ -1,7 +1,7 @@
-import type { Warn } from './database.ts';
+import type { Warn } from '../connection/database.ts';
 import type { Peer } from './roster.ts';
-import { sqlStateOf } from './session.ts';
-import type { Session } from './session.ts';
+import { sqlStateOf } from '../connection/session.ts';
+import type { Session } from '../connection/session.ts';
 
 const insufficientPrivilege = '42501';
 

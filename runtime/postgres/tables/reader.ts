@@ -1,11 +1,11 @@
 /** Reads a database for `mpcal-ts state`. It takes no lock and creates nothing, so it may run beside the nodes. */
-import type { Storage } from '../kernel/index.ts';
-import type { InstanceReader } from '../node/instances/table.ts';
-import type { PostgresConfig, PostgresOptions } from './api.ts';
-import { Database } from './database.ts';
+import type { Storage } from '../../kernel/index.ts';
+import type { InstanceReader } from '../../node/instances/table.ts';
+import type { PostgresConfig, PostgresOptions } from '../api.ts';
+import { Database } from '../connection/database.ts';
 import { Entries } from './entries.ts';
 import { RowReader } from './rows.ts';
-import { Session } from './session.ts';
+import { Session } from '../connection/session.ts';
 import { hasTables } from './tables.ts';
 
 export interface PostgresReader {

@@ -1,8 +1,8 @@
 /** Finds and creates the tables of a schema, and the names in them. docs/hosting/postgres.md describes them for users. */
 import { format, instanceTable, preparationSql } from './definitions.ts';
 import type { Preparation } from './definitions.ts';
-import type { Session } from './session.ts';
-import { ignore, sqlStateOf } from './session.ts';
+import type { Session } from '../connection/session.ts';
+import { ignore, sqlStateOf } from '../connection/session.ts';
 
 export type NameKind = 'node' | 'instances';
 

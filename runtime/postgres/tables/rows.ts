@@ -1,15 +1,15 @@
-import { instanceStatuses } from '../node/instances/table.ts';
+import { instanceStatuses } from '../../node/instances/table.ts';
 import type {
   InstanceFilter,
   InstanceReader,
   InstanceRow,
   InstanceStatus,
   TimedId,
-} from '../node/instances/table.ts';
+} from '../../node/instances/table.ts';
 import { fromHex } from './bytes.ts';
 import { inUnitOrder } from './id-order.ts';
-import { ignore } from './session.ts';
-import type { Row } from './session.ts';
+import { ignore } from '../connection/session.ts';
+import type { Row } from '../connection/session.ts';
 import { instanceTableOf } from './tables.ts';
 
 type Read = (text: string, values: readonly unknown[]) => Promise<Row[]>;

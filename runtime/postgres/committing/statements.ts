@@ -1,12 +1,12 @@
-import { ContextConfigError, Resource } from '../kernel/index.ts';
-import type { Attempt, CommitScope, Storage } from '../kernel/index.ts';
-import { reasonOf } from '../kernel/errors.ts';
-import { closedFault } from '../option-faults.ts';
-import { ResourceError } from '../resources/errors.ts';
-import type { Schema } from '../schema/index.ts';
-import { anyValue } from '../schema/index.ts';
-import type { Value } from '../tla/index.ts';
-import type { PostgresStorage, Transaction } from './api.ts';
+import { ContextConfigError, Resource } from '../../kernel/index.ts';
+import type { Attempt, CommitScope, Storage } from '../../kernel/index.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { closedFault } from '../../option-faults.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import type { Schema } from '../../schema/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { PostgresStorage, Transaction } from '../api.ts';
 
 /** The SQL for one written value. A batch carries it as an attached change. */
 export interface HostWork {

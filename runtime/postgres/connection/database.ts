@@ -1,11 +1,11 @@
 import type { Client, ClientConfig } from 'pg';
-import { loadFailure, reasonOf } from '../kernel/errors.ts';
-import { closedFault, numberFault, rule } from '../option-faults.ts';
-import type { Policy, Rules } from '../option-faults.ts';
-import { ResourceError } from '../resources/errors.ts';
-import type { ResourceErrorCode } from '../resources/errors.ts';
-import { checkResourceOptions } from '../resources/options.ts';
-import type { PostgresConfig, PostgresOptions } from './api.ts';
+import { loadFailure, reasonOf } from '../../kernel/errors.ts';
+import { closedFault, numberFault, rule } from '../../option-faults.ts';
+import type { Policy, Rules } from '../../option-faults.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import type { ResourceErrorCode } from '../../resources/errors.ts';
+import { checkResourceOptions } from '../../resources/options.ts';
+import type { PostgresConfig, PostgresOptions } from '../api.ts';
 import type { Parameter } from './flight.ts';
 
 /** pg has further settings. It would replace a misspelt one by its default, and so reach another database. */
