@@ -107,8 +107,8 @@ describe('the memory of a server', () => {
   it('is divided into the shares that the manual gives', () => {
     const sharesOf = (mebibytes: number) =>
       Object.values(memoryBudget(mebibytes * 2 ** 20)).map((bytes: number) => bytes / 2 ** 20);
-    expect(sharesOf(320)).toEqual([64, 10, 20, 20]);
-    expect(sharesOf(10_000)).toEqual([2_000, 32, 256, 160]);
+    expect(sharesOf(320)).toEqual([64, 10, 10, 20, 20]);
+    expect(sharesOf(10_000)).toEqual([2_000, 32, 128, 256, 160]);
   });
 
   it('counts overheads, and two bytes for each character of a text that is not ASCII', () => {
