@@ -258,7 +258,9 @@ export class Share {
   ): Sweep {
     const { name, clock, scheduler } = this.options;
     const warn = (cause: unknown): void => {
-      const message = `instances of ${name} cannot be resumed for now: ${reasonOf(cause)}`;
+      // Its advice to restart does not apply to the store of one stay.
+      const reason = reasonOf(cause instanceof DurabilityError ? (cause.cause ?? cause) : cause);
+      const message = `instances of ${name} cannot be resumed for now: ${reason}`;
       scheduler.environment.warn?.(new ResourceError('STORAGE_UNUSABLE', message, { cause }));
     };
     const visitOne = async (id: string): Promise<void> => {
