@@ -117,7 +117,7 @@ function canStart(model: Model): boolean {
   }
 }
 
-/** `gaps` say why the graph may lack states. A step that fails parks its process, so the search goes on without it. */
+/** `gaps` lists the reasons for missing states. The search skips a failing step, since that only parks its process. */
 async function searchEarlier(
   earlier: BuiltModel,
   options: ExploreOptions,

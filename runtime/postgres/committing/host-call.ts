@@ -9,7 +9,7 @@ import { ignore } from '../connection/session.ts';
 import type { HostResult, Session } from '../connection/session.ts';
 import type { HostWork } from './statements.ts';
 
-/** What functions have done with the answer to a statement. */
+/** Records how the host's functions have used a statement's result. */
 interface Habit {
   /** A call with this statement has ended. */
   isKnown: boolean;

@@ -270,7 +270,7 @@ export class Member {
     return this.session.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
   }
 
-  /** The number of shards that this member should hold. Elders are told or made to leave it that many. */
+  /** Returns this member's quota of shards, and asks or forces members of release 0.2.0 to free them. */
   private async settleQuota(): Promise<number> {
     if (this.peers.some(isElder)) await this.lineage.refresh();
     const { peers, elders, outdatedElders } = this;
