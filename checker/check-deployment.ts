@@ -13,7 +13,7 @@ import {
 } from './deployment/index.ts';
 import type { Deployment } from './deployment/index.ts';
 import { Refusal } from './deployment/step.ts';
-import { explore, supervised, supervisionOf } from './explore.ts';
+import { explore, supervisionOf } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import type { Work } from './liveness/index.ts';
 import { StepFailure, optionSpan } from './model/index.ts';
@@ -26,6 +26,7 @@ import { replayReport } from './report/replay-report.ts';
 import type { Replayed } from './report/replay-report.ts';
 import { findingOf, hasPassed } from './report/report.ts';
 import type { CheckReport, Finding } from './report/report.ts';
+import { isShortage, supervised } from './search/index.ts';
 import { replay } from './trace/index.ts';
 import type { RecordedTrace, TraceExpression } from './trace/index.ts';
 import { initialStatesOf } from './trace/moves.ts';
@@ -47,7 +48,8 @@ export async function checkDeployment(
     deployment: deploymentReport(step, outcome.statistics.distinct),
     seconds: (performance.now() - begin) / 1000,
   });
-  if (graph === undefined) return finished(reportWithoutSearch(model, finding));
+  if (graph === undefined || isShortage(outcome.verdict))
+    return finished(reportWithoutSearch(model, finding));
   const arrivals = new Arrivals(step, behavioursIn(graph));
   const end = await supervised(collecting(arrivals, options), supervisionOf(model, options));
   if (arrivals.failure !== undefined) return finished(failureReport(step, arrivals.failure));

@@ -57,7 +57,13 @@ export interface CheckOptions {
   readonly reduce?: boolean;
   /** Gives `incomplete` instead of `ok` if a label, a branch or an action never ran. */
   readonly requireCoverage?: boolean;
+  /** Returns the state graph. Temporal properties are then checked only at the end of the search. */
   readonly keepGraph?: boolean;
+  /**
+   * Temporal properties are first checked once the search has generated this many states, and again whenever that number
+   * has doubled. `Infinity` checks them only at the end. Default: 30,000.
+   */
+  readonly firstLivenessCheck?: number;
   /** Receives each line that the spec prints. Default: the hook of `setOutputHook`. */
   readonly onPrint?: (line: string) => void;
   /** Stops the search at its next pause. Unless it has found a violation, the result is `incomplete`. */
@@ -191,6 +197,7 @@ function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads:
     workerSpill: options.workerSpill,
     pool: options.pool ?? options.crew,
     keepGraph: options.keepGraph ?? false,
+    firstLivenessCheck: options.firstLivenessCheck,
     signal: options.signal,
     guard: options.guard,
     onProgress: options.onProgress,

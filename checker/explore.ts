@@ -1,15 +1,13 @@
 import { CheckerError } from './errors.ts';
-import { checkProperties } from './liveness/index.ts';
-import type { CheckedModel, LivenessResult, Work } from './liveness/index.ts';
-import type { TlcStatistics, Model, TemporalProperty } from './model/index.ts';
-import { Phase, readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
+import type { TlcStatistics, Model } from './model/index.ts';
+import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
 import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report/report.ts';
-import { findingOf, livenessFinding, livenessNotes } from './report/report.ts';
-import { starvationNotes } from './report/starvation.ts';
+import { findingOf } from './report/report.ts';
 import type {
   Checkpoint,
+  GraphMonitor,
   Guard,
   SearchOptions,
   SearchOutcome,
@@ -17,15 +15,8 @@ import type {
   Supervision,
   TimedProgress,
 } from './search/index.ts';
-import {
-  OutOfMemory,
-  Search,
-  runSlice,
-  safetyChecksOf,
-  saveAtEnd,
-  supervise,
-  describingOutOfMemory,
-} from './search/index.ts';
+import { Search, safetyChecksOf, saveAtEnd, supervise, describingOutOfMemory } from './search/index.ts';
+import { TemporalCheck } from './temporal-check.ts';
 
 export interface ExploreOptions {
   readonly order: 'breadth-first' | 'depth-first';
@@ -44,6 +35,8 @@ export interface ExploreOptions {
   readonly guard?: Guard | undefined;
   readonly onProgress: ((progress: TimedProgress) => void) | undefined;
   readonly checkpoint: Checkpoint | undefined;
+  /** The number of generated states at which temporal properties are first checked. */
+  readonly firstLivenessCheck?: number | undefined;
 }
 
 /** A search cannot be saved or resumed if it has temporal properties and its spec uses TLCGet or TLCSet. */
@@ -69,7 +62,7 @@ export interface Exploration {
   readonly isReduced?: boolean;
 }
 
-/** Explores the states, then checks the temporal properties on the state graph. */
+/** Explores the states, and checks the temporal properties on the state graph. */
 export async function explore(model: Model, options: ExploreOptions): Promise<Exploration> {
   const { temporal } = safetyChecksOf(model);
   const recordGraph = options.keepGraph || temporal.length > 0;
@@ -81,22 +74,27 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     throw new NotSaveable(temporal.map(({ name }) => name));
   const reason = options.workers > 1 ? whyOneThread(model, options) : undefined;
   const workers = reason === undefined ? options.workers : 1;
+  const check =
+    temporal.length === 0
+      ? undefined
+      : new TemporalCheck(model, temporal, supervisionOf(model, options), options);
+  // The caller wants every state of a graph. A formula that runs early could change the registers of later steps.
+  const monitor = options.keepGraph || setsRegisters(model) ? undefined : check;
   const outcome = await describingOutOfMemory(
     () => 'the visited states',
-    () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph),
+    () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph, monitor),
   );
-  const finding = findingOf(model, outcome.verdict);
   const ownNotes = reason === undefined ? [] : [`One thread searched: ${reason}`];
-  const { graph } = outcome;
-  if (graph === undefined || temporal.length === 0)
-    return { finding, outcome, graph, workers, notes: ownNotes, hasSeenCycles: false };
+  if (check === undefined) {
+    const finding = findingOf(model, outcome.verdict);
+    return { finding, outcome, graph: outcome.graph, workers, notes: ownNotes, hasSeenCycles: false };
+  }
   supplyStatistics(model, () => statisticsAfter(outcome, options.order, workers, undefined));
-  model.profiler?.enter(Phase.liveness);
   const checked = await describingOutOfMemory(
-    () => `the liveness check of ${graph.stateCount} states`,
-    () => checkTemporal(model, temporal, graph, finding, options),
+    () => `the liveness check of ${outcome.statistics.distinct} states`,
+    () => check.conclude(outcome),
   );
-  return { outcome, graph, workers, ...checked, notes: [...ownNotes, ...checked.notes] };
+  return { ...checked, graph: checked.outcome.graph, workers, notes: [...ownNotes, ...checked.notes] };
 }
 
 /** The values of TLCGet once a search has ended. */
@@ -172,6 +170,7 @@ async function searchByThreads(
   model: Model,
   options: ExploreOptions,
   recordGraph: boolean,
+  monitor: GraphMonitor | undefined,
 ): Promise<SearchOutcome> {
   const { checkpoint, pool, maximumDepth, workerSpill, workers, recipe } = options;
   // Only assumptions can call TLCGet here, and they run before the search starts.
@@ -183,6 +182,7 @@ async function searchByThreads(
     {
       workers,
       recordGraph,
+      monitor,
       ...(maximumDepth === undefined ? {} : { maximumDepth }),
       ...(workerSpill === undefined ? {} : { spill: workerSpill }),
       ...(pool === undefined ? {} : { pool }),
@@ -196,6 +196,7 @@ async function searchAlone(
   model: Model,
   options: ExploreOptions,
   recordGraph: boolean,
+  monitor: GraphMonitor | undefined,
 ): Promise<SearchOutcome> {
   const { checkpoint, maximumDepth, order, spill } = options;
   const search = new Search(model, {
@@ -207,100 +208,18 @@ async function searchAlone(
   if (checkpoint?.resumed !== undefined)
     search.resume(checkpoint.resumed, checkpoint.identity, checkpoint.inputs);
   supplyStatistics(model, figuresDuring(search, order));
-  const outcome = await supervise(search, supervisionOf(model, options), {
-    intervalSeconds: checkpoint?.intervalSeconds,
-    save: async () => checkpoint?.save?.(search.save(checkpoint.identity, checkpoint.inputs), true),
-  });
-  if (checkpoint !== undefined)
+  const outcome = await supervise(
+    search,
+    supervisionOf(model, options),
+    {
+      intervalSeconds: checkpoint?.intervalSeconds,
+      save: async () => checkpoint?.save?.(search.save(checkpoint.identity, checkpoint.inputs), true),
+    },
+    monitor && { monitor, collecting: search.collecting, snapshot: () => search.snapshot() },
+  );
+  if (checkpoint !== undefined && monitor?.hasFound !== true)
     await saveAtEnd(checkpoint, outcome.verdict, recordGraph, () =>
       search.save(checkpoint.identity, checkpoint.inputs),
     );
   return outcome;
-}
-
-/** After a stop, the search for cycles may take this long, which suffices for a small graph. */
-const graceMilliseconds = 1000;
-
-/** Does the work in slices. Returns undefined if it was stopped. */
-export async function supervised<Result>(
-  work: Work<Result>,
-  supervision: Supervision,
-): Promise<Result | undefined> {
-  let step: IteratorResult<void, Result> | undefined;
-  const advance = (): boolean => (step = work.next()).done === true;
-  let end = Infinity;
-  while (!runSlice(advance, supervision.now(), supervision) && supervision.now() < end) {
-    await supervision.pause();
-    if (supervision.stopIsRequested?.() === true) end = Math.min(end, supervision.now() + graceMilliseconds);
-  }
-  return step?.done === true ? step.value : undefined;
-}
-
-async function checkTemporal(
-  model: Model,
-  temporal: readonly TemporalProperty[],
-  graph: StateGraph,
-  finding: Finding,
-  options: ExploreOptions,
-): Promise<Pick<Exploration, 'finding' | 'notes' | 'hasSeenCycles'>> {
-  const isIncomplete = finding.result === 'incomplete';
-  // Skip liveness after a safety violation, or if there are no states.
-  if ((finding.result !== 'ok' && !isIncomplete) || graph.stateCount === 0)
-    return { finding, notes: [], hasSeenCycles: false };
-  let shortage: string | undefined;
-  const watchMemory = (growthBytes: number): void => {
-    shortage = options.spill?.shortage?.(0, growthBytes);
-    if (shortage !== undefined) throw new OutOfMemory(shortage);
-  };
-  let result: LivenessResult | undefined;
-  try {
-    const work = checkProperties(checkedFor(model, temporal), graph, { isIncomplete, watchMemory });
-    result = await supervised(work, supervisionOf(model, options));
-  } catch (error) {
-    if (shortage === undefined) throw error;
-  }
-  if (result === undefined) {
-    const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage });
-    return {
-      finding: stopped,
-      notes: ['The search for cycles did not finish, so liveness was not checked'],
-      hasSeenCycles: false,
-    };
-  }
-  const notes = livenessNotes(result);
-  const violation = livenessFinding(graph, result);
-  if (violation !== undefined)
-    return {
-      finding: violation,
-      notes: [...notes, ...starvationNotes(model, violation.path)],
-      hasSeenCycles: true,
-    };
-  const established = !result.warnings.includes('no-behaviour');
-  return {
-    finding: established ? finding : { ...finding, result: 'incomplete' },
-    notes,
-    hasSeenCycles: established,
-  };
-}
-
-/** The part of the model that liveness checking needs, with its properties replaced. */
-function checkedFor(model: Model, properties: readonly TemporalProperty[]): CheckedModel {
-  const { steps, fairness, assumedFormulas, hasSymmetry, hasView, hasFairChoices, context } = model;
-  return {
-    steps,
-    properties,
-    fairness,
-    assumedFormulas,
-    hasSymmetry,
-    hasView,
-    hasFairChoices,
-    context,
-    alternativesOf: (before, step) => model.alternativesOf?.(before, step),
-    successorsOf: (state, step, sink) => {
-      model.successorsOf(state, step, sink);
-    },
-    fingerprint: (state, into) => {
-      model.fingerprint(state, into);
-    },
-  };
 }

@@ -83,6 +83,7 @@ const searchRules: Rules<CheckOptions> = {
   reduce: flag,
   requireCoverage: flag,
   keepGraph: flag,
+  firstLivenessCheck: amount,
   checkpoint: {
     ...rule.object('an object with save and resumed', 'resume'),
     fields: { save: callback, resumed: true, intervalSeconds: amount } satisfies Rules<

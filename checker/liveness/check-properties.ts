@@ -1,11 +1,12 @@
 import type { TemporalProperty } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
-import { OUTSIDE } from '../search/state-graph.ts';
+import { OUTSIDE, expandedPart } from '../search/state-graph.ts';
 import type { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { CheckedModel } from './checked-model.ts';
 import type { Counterexample } from './counterexample.ts';
 import { finiteBehaviour } from './counterexample.ts';
 import { Emptiness } from './emptiness.ts';
+import type { Knowledge } from './emptiness.ts';
 import { excuseOf } from './excuses.ts';
 import type { Excuse } from './excuses.ts';
 import type { MemoryWatch } from './product.ts';
@@ -60,6 +61,10 @@ export interface LivenessResult {
 export interface LivenessOptions {
   /** The search ended before it had explored all states. */
   readonly isIncomplete?: boolean;
+  /** With `isIncomplete`: looks only at behaviours of expanded states, which spares it the steps of the others. */
+  readonly skipsUnexpanded?: boolean;
+  /** The knowledge from checks of the same graph at other sizes. */
+  readonly knowledge?: Knowledge;
   /** Continue after the first property that fails. */
   readonly checkAll?: boolean;
   /** Do not look for implications that are never triggered. */
@@ -79,8 +84,19 @@ export function* checkProperties(
   options: LivenessOptions = {},
 ): Work<LivenessResult> {
   if (model.properties.length === 0) return { verdicts: [], warnings: [] };
+  const { isIncomplete = false, skipsUnexpanded = false, watchMemory, knowledge } = options;
+  // The shortest paths take four numbers per state.
+  watchMemory?.(16 * graph.stateCount + (skipsUnexpanded ? graph.edgeTargets.byteLength : 0));
   const table = new TermTable();
-  const emptiness = new Emptiness(graph, table, model, options.isIncomplete === true, options.watchMemory);
+  const part = skipsUnexpanded ? expandedPart(graph) : graph;
+  const emptiness = new Emptiness(
+    part,
+    table,
+    model,
+    isIncomplete && !skipsUnexpanded,
+    watchMemory,
+    knowledge,
+  );
   const assumed = table.and(model.assumedFormulas.map((each) => termOf(table, each)));
   const verdicts: PropertyVerdict[] = [];
   for (const property of model.properties) {
@@ -88,7 +104,7 @@ export function* checkProperties(
     verdicts.push(verdict);
     if (verdict.kind !== 'holds' && options.checkAll !== true) break;
   }
-  return { verdicts, warnings: yield* warningsOf(model, emptiness, assumed, verdicts, options) };
+  return { verdicts, warnings: yield* warningsOf(graph, emptiness, assumed, verdicts, options) };
 }
 
 function* checkProperty(
@@ -170,14 +186,15 @@ function behaviourTo(emptiness: Emptiness, state: number, edge: number | undefin
 }
 
 function* warningsOf(
-  model: CheckedModel,
+  graph: StateGraph,
   emptiness: Emptiness,
   assumed: Term,
   verdicts: readonly PropertyVerdict[],
   options: LivenessOptions,
 ): Work<readonly LivenessWarning[]> {
   const warnings: LivenessWarning[] = [];
-  const isCut = emptiness.graph.edgeTargets.includes(OUTSIDE);
+  const { model } = emptiness;
+  const isCut = graph.edgeTargets.includes(OUTSIDE);
   if (isCut) warnings.push('constraint');
   if (model.hasSymmetry) warnings.push('symmetry');
   if (model.hasView) warnings.push('view');

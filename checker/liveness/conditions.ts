@@ -48,7 +48,7 @@ export class FairnessTable {
     yield* inRounds({ length: fairness.length === 0 ? 0 : graph.stateCount }, (state) => {
       const from = graph.firstEdge[state] ?? 0;
       const to = from + (graph.edgeCount[state] ?? 0);
-      if (from === to && isIncomplete) {
+      if (from === to && isIncomplete && graph.expanded?.[state] !== 1) {
         // The state may not have been expanded, so evaluate its steps on the model.
         fairness.forEach((each, set) => {
           if (isEnabled(model, graph.stateAt(state), each)) setBit(enabledBits[set], state);

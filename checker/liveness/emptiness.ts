@@ -12,7 +12,7 @@ import { FairChoices } from './fair-choices.ts';
 import { shortLasso } from './lasso.ts';
 import { ProductBuilder } from './product.ts';
 import type { MemoryWatch, Product } from './product.ts';
-import { Propositions } from './propositions.ts';
+import { Evaluations, Propositions } from './propositions.ts';
 import { ShortestPaths } from './shortest-paths.ts';
 import type { Term, TermTable } from './terms.ts';
 import { inRounds } from './work.ts';
@@ -23,6 +23,21 @@ interface Built {
   readonly key: string;
   readonly automaton: Automaton;
   readonly product: Product;
+}
+
+/** The parts of a check that outlive it. Checks of one growing graph may share them. */
+export interface Knowledge {
+  readonly evaluations: Evaluations;
+  readonly choices: FairChoices | undefined;
+}
+
+/** `now` is a clock in milliseconds, which times the evaluations. */
+export function newKnowledge(model: CheckedModel, now?: () => number): Knowledge {
+  const evaluations = new Evaluations(now);
+  return {
+    evaluations,
+    choices: model.hasFairChoices === true ? new FairChoices(model, evaluations) : undefined,
+  };
 }
 
 /** Decides whether a state graph has a behaviour that satisfies a formula under fairness, and finds one. */
@@ -46,15 +61,16 @@ export class Emptiness {
     model: CheckedModel,
     isIncomplete: boolean,
     watch?: MemoryWatch,
+    { evaluations, choices }: Knowledge = newKnowledge(model),
   ) {
     this.graph = graph;
     this.table = table;
-    this.propositions = new Propositions(graph, model);
+    this.propositions = new Propositions(graph, model, evaluations);
     this.builder = new ProductBuilder(graph, this.propositions, watch);
     this.paths = new ShortestPaths(graph);
     this.model = model;
     this.isIncomplete = isIncomplete;
-    this.choices = model.hasFairChoices === true ? new FairChoices(graph, model) : undefined;
+    this.choices = choices;
   }
 
   /** A fair behaviour that satisfies the formula; undefined if there is none. Throws LeafFailure. `maxBranches`: see branchesOf. */
@@ -101,7 +117,7 @@ export class Emptiness {
     let components = new FairComponents(product, conditions, dead);
     let fair = yield* components.find();
     if (this.choices !== undefined && fair.length > 0) {
-      conditions.push(...(yield* this.choices.conditionsOn(product, components, fair)));
+      conditions.push(...(yield* this.choices.conditionsOn(graph, product, components, fair)));
       components = new FairComponents(product, conditions, dead);
       fair = yield* components.find();
     }

@@ -4,6 +4,7 @@ import type { CheckedModel } from './checked-model.ts';
 import type { FairComponent, FairComponents } from './components.ts';
 import type { Condition } from './conditions.ts';
 import type { Product } from './product.ts';
+import type { Evaluations } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
@@ -16,50 +17,63 @@ interface Kind {
 
 /**
  * The conditions of `\* @fair`: an alternative that is offered infinitely often is taken infinitely often. The graph
- * does not record choices, so steps run again. Only the edges of components that are otherwise fair need that.
+ * does not record choices, so steps run again. Only the edges of components that are otherwise fair need that, and each
+ * only once while the graph grows.
  */
 export class FairChoices {
-  private readonly graph: StateGraph;
   private readonly model: CheckedModel;
+  private readonly evaluations: Evaluations;
   /** The fair alternatives of each edge of the graph, as an index into `kinds`. 0 means not yet known. */
-  private readonly kindOfEdge: Int32Array;
+  private kindOfEdge = new Int32Array(0);
   private readonly kinds: Kind[] = [{ offered: new Set(), taken: new Set() }];
   private readonly kindByKey = new Map<string, number>();
   private readonly numbers = new Map<Alternative, number>();
   private readonly offers = new Map<string, Offer>();
 
-  constructor(graph: StateGraph, model: CheckedModel) {
-    this.graph = graph;
+  constructor(model: CheckedModel, evaluations: Evaluations) {
     this.model = model;
-    this.kindOfEdge = new Int32Array(graph.edgeTargets.length);
+    this.evaluations = evaluations;
   }
 
   /** The conditions are valid on the edges inside `found` only. */
   *conditionsOn(
+    graph: StateGraph,
     product: Product,
     components: FairComponents,
     found: readonly FairComponent[],
   ): Work<Condition[]> {
     const { edgeStart, edgeSteps, states } = product;
+    const known = this.kindOfEdge;
+    if (known.length < graph.edgeTargets.length)
+      (this.kindOfEdge = new Int32Array(graph.edgeTargets.length)).set(known);
+    const met = new Set<number>();
     for (const { label, nodes } of found)
       for (const node of nodes) {
         const edges: number[] = [];
         for (let edge = edgeStart[node] ?? 0; edge < (edgeStart[node + 1] ?? 0); edge += 1)
           if (components.isInside(edge, label) && edgeSteps[edge] !== STUTTER)
             edges.push(edgeSteps[edge] ?? 0);
-        this.learn(states[node] ?? 0, edges);
+        const begin = this.evaluations.begin();
+        this.learn(graph, states[node] ?? 0, edges);
+        this.evaluations.end(begin);
+        for (const edge of edges) met.add(this.kindOfEdge[edge] as number);
         if (node % YIELD_INTERVAL === 0) yield;
       }
     const kindOf = (edge: number): Kind =>
       this.kinds[this.kindOfEdge[edgeSteps[edge] ?? STUTTER] ?? 0] as Kind;
-    return [...this.offers].map(([key, offer]) => ({
-      triggers: (edge) => kindOf(edge).offered.has(key),
-      fulfils: (edge) => offer.some((one) => kindOf(edge).taken.has(one)),
-    }));
+    // The order of the conditions shapes the lasso, so it must not depend on earlier checks.
+    const keys = new Set([...met].flatMap((kind) => [...(this.kinds[kind] as Kind).offered]));
+    return [...keys].map((key) => {
+      const offer = this.offers.get(key) as Offer;
+      return {
+        triggers: (edge) => kindOf(edge).offered.has(key),
+        fulfils: (edge) => offer.some((one) => kindOf(edge).taken.has(one)),
+      };
+    });
   }
 
-  private learn(state: number, edges: readonly number[]): void {
-    const { graph, model, kindOfEdge } = this;
+  private learn(graph: StateGraph, state: number, edges: readonly number[]): void {
+    const { model, kindOfEdge } = this;
     const byStep = new Map<number, ((after: State) => StepAlternatives) | undefined>();
     for (const edge of edges) {
       if (kindOfEdge[edge] !== 0) continue;

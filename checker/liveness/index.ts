@@ -16,4 +16,6 @@ export type {
 export type { CheckedModel } from './checked-model.ts';
 export type { Counterexample } from './counterexample.ts';
 export { describeFormula } from './describe.ts';
+export { newKnowledge } from './emptiness.ts';
+export type { Knowledge } from './emptiness.ts';
 export type { Work } from './work.ts';

@@ -30,12 +30,17 @@ export class LeafFailure extends Error {
 
 /** A cache of truth values, with two bits per entry. */
 class Verdicts {
-  private readonly known: Uint32Array;
-  private readonly values: Uint32Array;
+  private known = new Uint32Array(0);
+  private values = new Uint32Array(0);
 
-  constructor(size: number) {
-    this.known = new Uint32Array((size + 31) >>> 5);
-    this.values = new Uint32Array((size + 31) >>> 5);
+  /** Makes room for `size` entries. */
+  holding(size: number): this {
+    const length = (size + 31) >>> 5;
+    if (length <= this.known.length) return this;
+    const { known, values } = this;
+    (this.known = new Uint32Array(length)).set(known);
+    (this.values = new Uint32Array(length)).set(values);
+    return this;
   }
 
   get(at: number): boolean | undefined {
@@ -53,10 +58,42 @@ class Verdicts {
   }
 }
 
+/** The clock is read for one evaluation in so many. */
+const TIMED_ONE_IN = 16;
+
+/** The results of running the spec on a graph. They stay valid while that graph grows, so later checks share them. */
+export class Evaluations {
+  /** An estimate of the time that they took. */
+  milliseconds = 0;
+  private readonly now: () => number;
+  private readonly verdicts = { states: new Map<Leaf, Verdicts>(), edges: new Map<Leaf, Verdicts>() };
+  private count = 0;
+
+  constructor(now = (): number => 0) {
+    this.now = now;
+  }
+
+  of(leaf: Leaf, where: 'states' | 'edges'): Verdicts {
+    const verdicts = this.verdicts[where].get(leaf) ?? new Verdicts();
+    this.verdicts[where].set(leaf, verdicts);
+    return verdicts;
+  }
+
+  /** Pass the result to `end` after the evaluation. */
+  begin(): number | undefined {
+    return ++this.count % TIMED_ONE_IN === 0 ? this.now() : undefined;
+  }
+
+  end(begin: number | undefined): void {
+    if (begin !== undefined) this.milliseconds += (this.now() - begin) * TIMED_ONE_IN;
+  }
+}
+
 /** Evaluates propositional terms on a state graph. Each leaf runs at most once per state or step. Throws LeafFailure. */
 export class Propositions {
   private readonly graph: StateGraph;
   private readonly model: Pick<Model, 'context'>;
+  private readonly evaluations: Evaluations;
   private readonly ofStates: Verdicts[] = [];
   private readonly ofEdges: Verdicts[] = [];
   private readonly before: Value[] = [];
@@ -64,7 +101,8 @@ export class Propositions {
   private lastId = -1;
   private lastState: State = [];
 
-  constructor(graph: StateGraph, model: Pick<Model, 'context'>) {
+  constructor(graph: StateGraph, model: Pick<Model, 'context'>, evaluations: Evaluations) {
+    this.evaluations = evaluations;
     this.model = model;
     this.graph = graph;
   }
@@ -100,9 +138,12 @@ export class Propositions {
 
   /** Evaluates a state predicate in a state, or an action on the state's stuttering step. */
   private ofState(leaf: Leaf, index: number, id: number): boolean {
-    const verdicts = (this.ofStates[index] ??= new Verdicts(this.graph.stateCount));
+    const verdicts = (this.ofStates[index] ??= this.evaluations
+      .of(leaf, 'states')
+      .holding(this.graph.stateCount));
     const known = verdicts.get(id);
     if (known !== undefined) return known;
+    const begin = this.evaluations.begin();
     const state = this.stateAt(id);
     let value: boolean;
     try {
@@ -111,13 +152,17 @@ export class Propositions {
       throw failure(leaf, id, leaf.kind === 'state' ? undefined : STUTTER, error);
     }
     verdicts.set(id, value);
+    this.evaluations.end(begin);
     return value;
   }
 
   private ofEdge(leaf: Extract<Leaf, { kind: 'action' }>, index: number, id: number, edge: number): boolean {
-    const verdicts = (this.ofEdges[index] ??= new Verdicts(this.graph.edgeTargets.length));
+    const verdicts = (this.ofEdges[index] ??= this.evaluations
+      .of(leaf, 'edges')
+      .holding(this.graph.edgeTargets.length));
     const known = verdicts.get(edge);
     if (known !== undefined) return known;
+    const begin = this.evaluations.begin();
     const before = this.stateAt(id);
     const after = this.graph.stateAt(this.graph.edgeTargets[edge] ?? 0, this.after);
     let value: boolean;
@@ -127,6 +172,7 @@ export class Propositions {
       throw failure(leaf, id, edge, error);
     }
     verdicts.set(edge, value);
+    this.evaluations.end(begin);
     return value;
   }
 

@@ -1,6 +1,6 @@
 /** The state graph of a parallel search. Each worker records what it finds, and the main thread joins the shares. */
 import type { Model, State } from '../model/index.ts';
-import type { GraphRecorder, StateGraph } from '../search/index.ts';
+import type { GraphRecorder, Spill, StateGraph } from '../search/index.ts';
 import {
   GraphBuilder,
   NO_PARENT,
@@ -40,43 +40,93 @@ export class GraphShare implements GraphRecorder {
     this.addEdge(id, END_OF_EDGES);
   }
 
-  *statePieces(): Generator<Uint8Array<ArrayBuffer>> {
+  *statePieces(from: number): Generator<Uint8Array<ArrayBuffer>> {
     const codec = blockCodecOf(this.#model);
-    for (const { states } of this.states.blocks()) yield codec.encode(states);
+    for (const { states } of this.states.blocks(from)) if (states.length > 0) yield codec.encode(states);
   }
 }
 
-/**
- * `own` is the share of the first member, which is this thread. A member is undefined if it never joined. `earlier` has
- * the parents from the checkpoint.
- */
-export async function joinedGraph(
-  model: Model,
-  own: GraphShare,
-  members: readonly (Member | undefined)[],
-  numbering: Numbering,
-  earlier = new NumberList(),
-): Promise<StateGraph> {
-  const renumbered = numbering.withoutGaps(members.map((member) => member?.numbered ?? 0));
-  const joined = members.filter((member) => member !== undefined);
-  const graph = new GraphBuilder();
+/** The part of one worker's share that has been joined. */
+interface Joined {
+  states: number;
+  edgeWords: number;
+  /** For each join, latest first: the place of its first state in the worker's ancestry, and its id in the graph. */
+  readonly runs: { readonly place: number; readonly id: number }[];
+}
 
-  const parents = new NumberList();
-  for (let id = 0; id < earlier.length; id++) parents.push(earlier.get(id));
-  for (const member of joined)
-    for await (const piece of member.part('parents'))
-      wordsOf(piece).forEach((id) => parents.push(renumbered(id)));
+/** The graph on the main thread. Each join adds what the workers have found since the last, so states keep their ids. */
+export class JoinedGraph {
+  /** Set if a join ran out of memory. No further one is then possible. */
+  shortage: string | undefined;
+  readonly #model: Model;
+  readonly #own: GraphShare;
+  readonly #numbering: Numbering;
+  readonly #graph = new GraphBuilder();
+  readonly #parents = new NumberList();
+  readonly #joined: readonly Joined[];
+  #stateCount = 0;
 
-  let count = 0;
-  const add = (state: State): void => graph.addState(state, parents.get(count++) === NO_PARENT);
-  while (own.states.length > 0) add(own.states.shift() as State);
-  for (const member of joined.slice(1))
-    for await (const piece of member.part('states')) blockCodecOf(model).decode(piece, add);
-
-  for (const member of joined) {
-    // The last state of the member before may have been cut short by a violation.
-    graph.beginState();
-    for await (const pairs of edgesOf(member, renumbered)) addEdges(graph, pairs);
+  /** `own` is the share of the first member, which is this thread. `earlier` has the parents from the checkpoint. */
+  constructor(model: Model, own: GraphShare, numbering: Numbering, earlier: NumberList) {
+    this.#model = model;
+    this.#own = own;
+    this.#numbering = numbering;
+    this.#joined = Array.from({ length: numbering.workers }, () => ({ states: 0, edgeWords: 0, runs: [] }));
+    for (let id = 0; id < earlier.length; id++) this.#parents.push(earlier.get(id));
   }
-  return graph.build(parents.toArray());
+
+  /** A member is undefined if it has not entered the search. Returns undefined if `spill` finds the memory short. */
+  async join(members: readonly (Member | undefined)[], spill?: Spill): Promise<StateGraph | undefined> {
+    const graph = this.#graph;
+    const parents = this.#parents;
+    const shares = this.#joined.flatMap((joined, worker) => {
+      const member = members[worker];
+      return member === undefined ? [] : [{ member, joined, isOwn: worker === 0 }];
+    });
+    const ownFrom = this.#stateCount === 0 ? 0 : this.#numbering.before + (this.#joined[0] as Joined).states;
+    let id = parents.length;
+    for (const { member, joined } of shares) {
+      joined.runs.unshift({ place: joined.states, id });
+      id += member.numbered - joined.states;
+    }
+    const hasRoom = (): boolean =>
+      (this.shortage ??= spill?.shortage?.(undefined, graph.edgeBytes + 13 * id)) === undefined;
+    if (!hasRoom()) return undefined;
+    for (const { member, joined } of shares)
+      for await (const piece of member.part('parents', joined.states))
+        wordsOf(piece).forEach((parent) => parents.push(this.#renumbered(parent)));
+
+    const add = (state: State): void => graph.addState(state, parents.get(this.#stateCount++) === NO_PARENT);
+    for (const { states } of this.#own.states.blocks(ownFrom)) {
+      if (!hasRoom()) return undefined;
+      states.forEach(add);
+    }
+    for (const { member, joined } of shares.filter(({ isOwn }) => !isOwn))
+      for await (const piece of member.part('states', joined.states)) {
+        if (!hasRoom()) return undefined;
+        blockCodecOf(this.#model).decode(piece, add);
+      }
+
+    for (const { member, joined } of shares) {
+      joined.states = member.numbered;
+      // The last state of the member before may have been cut short by a violation.
+      graph.beginState();
+      for await (const pairs of edgesOf(member, this.#renumbered, joined.edgeWords)) {
+        if (!hasRoom()) return undefined;
+        addEdges(graph, pairs);
+        joined.edgeWords += pairs.length;
+      }
+    }
+    return graph.build(parents.toArray());
+  }
+
+  /** NO_PARENT and OUTSIDE, which are one number, stay. */
+  readonly #renumbered = (id: number): number => {
+    const numbering = this.#numbering;
+    if (numbering.isEarlier(id) || id === NO_PARENT) return id;
+    const { runs } = this.#joined[numbering.workerOf(id)] as Joined;
+    const place = numbering.placeOf(id);
+    for (const run of runs) if (place >= run.place) return run.id + place - run.place;
+    throw new Error(`state ${id} belongs to no share`);
+  };
 }

@@ -61,22 +61,30 @@ export class MainShare implements Supervised<Members> {
       (result, worker) =>
         result && {
           ...result,
-          part: (part) => (worker === 0 ? this.#searcher.part(part) : this.#pool.part(worker, part)),
+          part: (part, from) =>
+            worker === 0 ? this.#searcher.part(part, from) : this.#pool.part(worker, part, from),
         },
     );
   }
 
-  /** Stops all workers, runs the action, and restarts them. If one has its own reason to stop, the search ends instead. */
-  async interrupt(supervision: Supervision, action: (members: Members) => Promise<void>): Promise<void> {
+  /**
+   * Stops all workers, runs the action, and restarts them. If one has its own reason to stop, the search ends instead,
+   * and the result is undefined.
+   */
+  async interrupt<Result>(
+    supervision: Supervision,
+    action: (members: Members) => Promise<Result>,
+  ): Promise<Result | undefined> {
     this.stop();
     while (!this.advance(1, 1)) {
       await supervision.pause();
       this.#pool.throwIfFailed();
     }
     const members = await this.outcome();
-    if (members.some((member) => (member?.findingAt ?? member?.shortage) !== undefined)) return;
-    await action(members);
+    if (members.some((member) => (member?.findingAt ?? member?.shortage) !== undefined)) return undefined;
+    const result = await action(members);
     await this.#pool.restart(this.#control);
     this.#searcher.restart();
+    return result;
   }
 }

@@ -12,6 +12,8 @@ const MEGABYTE = 2 ** 20;
 /** Beyond this share of the heap, the garbage collector thrashes. At the second, V8 may abort the process. */
 const HEAP_SHARE_TO_SPILL = 0.5;
 const HEAP_SHARE_TO_STOP = 0.75;
+/** The search for cycles may follow a search that has filled the heap. It keeps its own data outside. */
+const HEAP_SHARE_TO_STOP_CYCLES = 0.8;
 /** The visited set cannot spill, so it gets most of the memory. */
 const MEMORY_SHARE_TO_SPILL = 0.25;
 const SAMPLE_MILLISECONDS = 10;
@@ -105,16 +107,18 @@ export class MemoryGuard implements Spill {
     return this.#diskFailure === undefined && (isOver || mayMove > free || heap > heapBytesPerWorker);
   }
 
-  shortage(visitedBytes: number, growthBytes: number): string | undefined {
-    this.#visitedBytes = visitedBytes;
+  shortage(visitedBytes: number | undefined, growthBytes: number): string | undefined {
+    const isOfSearch = visitedBytes !== undefined;
+    this.#visitedBytes = visitedBytes ?? this.#visitedBytes;
     const { resident, free, heap } = this.#measure();
     const disk =
-      this.#diskFailure === undefined
+      this.#diskFailure === undefined || !isOfSearch
         ? undefined
         : `Queued states cannot spill to ${this.#plan.directory}: ${this.#diskFailure}.\nSet TMPDIR to a folder with more room.`;
-    if (heap > this.#heapLimit * HEAP_SHARE_TO_STOP)
+    if (heap > this.#heapLimit * (isOfSearch ? HEAP_SHARE_TO_STOP : HEAP_SHARE_TO_STOP_CYCLES))
       return `Node's heap is full.\nRaise its limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.`;
-    if (free >= growthBytes) return this.#plan.processBytes === undefined ? undefined : disk;
+    if (free + (isOfSearch ? 0 : this.#reserve / 3) >= growthBytes)
+      return this.#plan.processBytes === undefined ? undefined : disk;
     const remedy = disk ?? 'Use a smaller model or a larger machine. TLC can keep visited states on disk.';
     return `The memory is nearly full: the process uses ${megabytes(resident)}.\n${remedy}`;
   }

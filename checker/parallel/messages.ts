@@ -99,5 +99,5 @@ export interface TaskMessage {
 /** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, or search on. */
 export type WorkerQuestion =
   | { readonly kind: 'origin'; readonly index: number }
-  | { readonly kind: 'piece'; readonly part: SharePart }
+  | { readonly kind: 'piece'; readonly part: SharePart; readonly from: number }
   | { readonly kind: 'restart' };

@@ -22,7 +22,10 @@ import type {
   Checkpoint,
   CheckpointHead,
   CheckpointPieces,
+  GraphMonitor,
   SearchOutcome,
+  SearchStatistics,
+  Snapshot,
   Supervision,
   Verdict,
 } from '../search/index.ts';
@@ -31,7 +34,7 @@ import type { Members } from './main-share.ts';
 import { MainShare } from './main-share.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
-import { joinedGraph } from './graph-share.ts';
+import { JoinedGraph } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
 import type { ModelRecipe } from './recipe.ts';
 import { savedByMany } from './saving.ts';
@@ -46,6 +49,8 @@ export interface ParallelOptions {
   readonly maximumDepth?: number;
   /** Returns the state graph too. Its ids are in no particular order. */
   readonly recordGraph?: boolean;
+  /** Examines the graph during the search. Once it has found a violation, the outcome has no graph. */
+  readonly monitor?: GraphMonitor | undefined;
   /** Storage for the frontier when memory runs low. */
   readonly spill?: SpillPlan;
   /** The delay before the other threads start, so that small searches finish without them. */
@@ -80,7 +85,7 @@ export async function parallelSearch(
   }
   const maximumDepth = options.maximumDepth ?? Infinity;
   const mode = modeOf('breadth-first', maximumDepth, recordsGraph);
-  const { checkpoint } = options;
+  const { checkpoint, monitor } = options;
   const earlier = new Ancestry();
   const head = checkpoint && restoreFirst(model, checkpoint, mode, visited, earlier);
   const controlMemory = newControlMemory(options.workers, head?.depth);
@@ -129,24 +134,45 @@ export async function parallelSearch(
         ancestry: earlier,
         members,
       });
-    const members = await supervise(share, supervision, {
-      intervalSeconds: checkpoint?.intervalSeconds,
-      save: () => share.interrupt(supervision, async (stopped) => checkpoint?.save?.(saved(stopped), true)),
-    });
+    const statisticsAt = (members: Members, isMeasured: boolean): SearchStatistics => {
+      const done = members.filter((member) => member !== undefined);
+      const counters = new Counters(model.steps.length);
+      for (const { counters: counted } of done) counters.add(counted);
+      const ancestryBytes = done.reduce((sum, message) => sum + message.ancestryBytes, earlier.bytes);
+      const hasInitial = head !== undefined || done.some((message) => message.hasInitial);
+      const depth = hasInitial ? control.level + (done.some(({ isLevelBegun }) => isLevelBegun) ? 1 : 0) : 0;
+      return statisticsOf(counters, visited, depth, ancestryBytes, isMeasured);
+    };
+    const joined = new JoinedGraph(model, searcher.graph, numbering, earlier.parents);
+    const snapshotAt = async (stopped: Members): Promise<Snapshot | undefined> => {
+      const graph = await joined.join(stopped, spill);
+      return graph && { statistics: statisticsAt(stopped, false), graph };
+    };
+    const members = await supervise(
+      share,
+      supervision,
+      {
+        intervalSeconds: checkpoint?.intervalSeconds,
+        save: () => share.interrupt(supervision, async (stopped) => checkpoint?.save?.(saved(stopped), true)),
+      },
+      monitor && {
+        monitor,
+        collecting: searcher.collecting,
+        snapshot: () => share.interrupt(supervision, snapshotAt),
+      },
+    );
     const done = members.filter((member) => member !== undefined);
     const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, pool, numbering }, id);
-    const verdict = await verdictOf(model, trace, done, control.isStopped, visited.size);
-    const counters = new Counters(model.steps.length);
-    for (const { counters: counted } of done) counters.add(counted);
-    const ancestryBytes = done.reduce((sum, message) => sum + message.ancestryBytes, earlier.bytes);
-    const hasInitial = head !== undefined || done.some((message) => message.hasInitial);
-    const depth = hasInitial ? control.level + (done.some(({ isLevelBegun }) => isLevelBegun) ? 1 : 0) : 0;
-    const statistics = statisticsOf(counters, visited, depth, ancestryBytes, verdict.kind === 'ok');
+    const ended = await verdictOf(model, trace, done, control.isStopped, visited.size);
+    const { shortage } = joined;
+    const verdict: Verdict =
+      shortage === undefined || 'path' in ended ? ended : { kind: 'incomplete', reason: 'stopped', shortage };
+    const statistics = statisticsAt(members, verdict.kind === 'ok');
+    if (monitor?.hasFound === true) return { verdict, statistics, graph: undefined };
     if (checkpoint !== undefined) await saveAtEnd(checkpoint, verdict, recordsGraph, () => saved(members));
-    const graph =
-      recordsGraph && !isShortage(verdict)
-        ? await joinedGraph(model, searcher.graph, members, numbering, earlier.parents)
-        : undefined;
+    const graph = recordsGraph
+      ? await joined.join(members, isShortage(verdict) ? spill : undefined)
+      : undefined;
     return { verdict, statistics, graph };
   } finally {
     control.stop();

@@ -13,8 +13,11 @@ export interface Member {
   readonly numbered: number;
   /** The number of its unexpanded states on the current level. */
   readonly leftInLevel: number;
-  /** Ancestry pieces hold 32-bit integers. Frontier pieces alternate between ids and states. */
-  part(part: SharePart): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  /**
+   * Ancestry pieces hold 32-bit integers. Frontier pieces alternate between ids and states. The parents, states and edges
+   * can be read `from` an index on.
+   */
+  part(part: SharePart, from?: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 }
 
 /** A parallel search that was stopped. */
@@ -73,9 +76,13 @@ export async function* savedByMany(search: StoppedSearch): AsyncGenerator<Uint8A
 export async function* edgesOf(
   member: Member,
   renumber: (id: number) => number,
+  from = 0,
 ): AsyncGenerator<Uint32Array> {
-  for await (const piece of member.part('edges'))
-    yield wordsOf(piece).map((each, index) => (index % 2 === 0 ? renumber(each) : each));
+  for await (const piece of member.part('edges', from)) {
+    const pairs = wordsOf(piece);
+    for (let at = 0; at < pairs.length; at += 2) pairs[at] = renumber(pairs[at] as number);
+    yield pairs;
+  }
 }
 
 function headOf(

@@ -34,13 +34,13 @@ export class Searcher {
   readonly ancestry = new Ancestry();
   /** Empty unless the task records the graph. */
   readonly graph: GraphShare;
+  readonly collecting: StateCollector;
   readonly #model: Model;
   readonly #task: WorkerTask;
   readonly #spill: Spill | undefined;
   readonly #control: Control;
   readonly #visited: FingerprintSet;
   readonly #explorer: Explorer;
-  readonly #collecting: StateCollector;
   #level: StateDeque;
   #nextLevel: StateDeque;
   /** Set while the worker is waiting. */
@@ -66,7 +66,7 @@ export class Searcher {
     this.graph = new GraphShare(model);
     this.#level = new StateDeque(model, spill);
     this.#nextLevel = new StateDeque(model, spill);
-    this.#collecting = collectorOf(model, (visit) => {
+    this.collecting = collectorOf(model, (visit) => {
       this.#level.forEachInMemory(visit);
       this.#nextLevel.forEachInMemory(visit);
       this.graph.states.forEachInMemory(visit);
@@ -83,7 +83,7 @@ export class Searcher {
 
   /** Visits the initial states. Exactly one worker calls this, before its first `advance`. */
   begin(): void {
-    this.#hasInitial = this.#collecting(() => this.#explorer.begin());
+    this.#hasInitial = this.collecting(() => this.#explorer.begin());
     this.#swapLevels();
     if (this.#explorer.finding !== undefined) this.#report(NO_PARENT);
   }
@@ -91,7 +91,7 @@ export class Searcher {
   /** Restores the counters, frontier and graph of a checkpoint. Exactly one worker calls this, instead of `begin`. */
   resume(head: CheckpointHead, pieces: Iterator<Uint8Array>): void {
     let leftInLevel = head.leftInLevel;
-    restoreWaiting(pieces, this.#model, this.#collecting, {
+    restoreWaiting(pieces, this.#model, this.collecting, {
       push: (state, id) => {
         (leftInLevel > 0 ? this.#level : this.#nextLevel).push(state, id);
         leftInLevel--;
@@ -99,7 +99,7 @@ export class Searcher {
     });
     // A share does not ask which states are initial, so it needs no parents.
     if (this.#task.recordsGraph)
-      restoreGraph(pieces, this.#model, this.#collecting, this.graph, new NumberList());
+      restoreGraph(pieces, this.#model, this.collecting, this.graph, new NumberList());
     this.#explorer.counters.add(head.counters);
     this.#hasInitial = true;
     this.#wasCut = head.wasCut;
@@ -112,22 +112,22 @@ export class Searcher {
   }
 
   /** Serialises one part for a checkpoint or the graph. The worker must have ended. */
-  part(part: SharePart): Generator<Uint8Array<ArrayBuffer>> {
+  part(part: SharePart, from = 0): Generator<Uint8Array<ArrayBuffer>> {
     switch (part) {
       case 'parents':
-        return this.ancestry.parents.parts();
+        return this.ancestry.parents.parts(from);
       case 'ordinals':
         return this.ancestry.ordinals.parts();
       case 'states':
-        return this.graph.statePieces();
+        return this.graph.statePieces(from);
       case 'savedStates':
-        return waitingPieces(this.#model, this.graph.states, this.#collecting);
+        return waitingPieces(this.#model, this.graph.states, this.collecting);
       case 'edges':
-        return this.graph.edges.parts();
+        return this.graph.edges.parts(from);
       case 'level':
-        return waitingPieces(this.#model, this.#level, this.#collecting);
+        return waitingPieces(this.#model, this.#level, this.collecting);
       case 'nextLevel':
-        return waitingPieces(this.#model, this.#nextLevel, this.#collecting);
+        return waitingPieces(this.#model, this.#nextLevel, this.collecting);
     }
   }
 
@@ -136,7 +136,7 @@ export class Searcher {
    * most `patienceMilliseconds`, which may be Infinity. Returns true when the search is finished or stopped.
    */
   advance(count: number, generated: number, patienceMilliseconds: number): boolean {
-    return this.#collecting(() => this.#slice(count, generated, patienceMilliseconds));
+    return this.collecting(() => this.#slice(count, generated, patienceMilliseconds));
   }
 
   #slice(count: number, generated: number, patienceMilliseconds: number): boolean {

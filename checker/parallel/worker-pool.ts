@@ -121,9 +121,9 @@ export class WorkerPool {
    * Fetches one part of a stopped worker's checkpoint data. A part that is fetched to its end can be fetched again.
    * @throws WorkerFailure
    */
-  async *part(worker: number, part: SharePart): AsyncGenerator<Uint8Array> {
+  async *part(worker: number, part: SharePart, from = 0): AsyncGenerator<Uint8Array> {
     for (;;) {
-      const answer = await this.#handle(worker).ask({ kind: 'piece', part });
+      const answer = await this.#handle(worker).ask({ kind: 'piece', part, from });
       if (answer.kind !== 'piece')
         throw new Error(`a worker was asked for a piece and gave an ${answer.kind}`);
       if (answer.piece === undefined) return;

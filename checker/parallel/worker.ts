@@ -44,8 +44,8 @@ function answer(searcher: Searcher, question: Extract<WorkerQuestion, { kind: 'o
     say({ kind: 'origin', ...searcher.ancestry.originOf(question.index) });
     return;
   }
-  const { part } = question;
-  const pieces = given.get(part) ?? searcher.part(part);
+  const { part, from } = question;
+  const pieces = given.get(part) ?? searcher.part(part, from);
   given.set(part, pieces);
   const { done, value } = pieces.next();
   if (done === true) given.delete(part);

@@ -44,11 +44,12 @@ export class NumberList {
     return all;
   }
 
-  /** Yields copies of the chunks, trimmed to the length of the list. */
-  *parts(): Generator<Uint8Array<ArrayBuffer>> {
+  /** Yields copies of the numbers from index `from` on, chunk by chunk. */
+  *parts(from = 0): Generator<Uint8Array<ArrayBuffer>> {
     for (const [index, chunk] of this.#chunks.entries()) {
-      const numbers = chunk.slice(0, this.#length - index * CHUNK_LENGTH);
-      yield new Uint8Array(numbers.buffer);
+      const start = index * CHUNK_LENGTH;
+      const numbers = chunk.slice(Math.max(0, from - start), this.#length - start);
+      if (numbers.length > 0) yield new Uint8Array(numbers.buffer);
     }
   }
 

@@ -13,8 +13,10 @@ import { NO_PARENT } from './state-graph.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
-const VERSION = 3;
-/** This version differs only in its fingerprints under a symmetry. */
+const VERSION = 4;
+/** This version differs only in its graph, which does not say which states were expanded. */
+const VERSION_WITH_OTHER_GRAPH = 3;
+/** This version also has other fingerprints under a symmetry. */
 const VERSION_WITH_OTHER_SYMMETRY = 2;
 
 /** Ends the identity of a search without optimisations. */
@@ -86,13 +88,15 @@ export interface CheckpointHead {
   readonly counters: CounterData;
 }
 
+const KEEPS_GRAPH = ' that keeps its graph';
+
 /** The value of `CheckpointHead.mode` for these options. */
 export function modeOf(
   order: 'breadth-first' | 'depth-first',
   maximumDepth: number,
   hasGraph = false,
 ): string {
-  return `${order} to depth ${maximumDepth}${hasGraph ? ' that keeps its graph' : ''}`;
+  return `${order} to depth ${maximumDepth}${hasGraph ? KEEPS_GRAPH : ''}`;
 }
 
 /** The data that a search keeps about visited states. */
@@ -167,7 +171,10 @@ export function readHead(
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
-  if (head.version !== VERSION && (head.version !== VERSION_WITH_OTHER_SYMMETRY || hasSymmetry))
+  const hasSameFingerprints =
+    head.version === VERSION_WITH_OTHER_GRAPH ||
+    (head.version === VERSION_WITH_OTHER_SYMMETRY && !hasSymmetry);
+  if (head.version !== VERSION && (!hasSameFingerprints || mode.endsWith(KEEPS_GRAPH)))
     throw new CheckpointMismatch('another version wrote it');
   if (head.identity === identity + UNOPTIMIZED || head.identity + UNOPTIMIZED === identity)
     throw new CheckpointMismatch('only one of the two searches has --no-optimize');

@@ -12,7 +12,7 @@ const MOST_EDGES = 2 ** 32 - 1;
 export const END_OF_EDGES = 0xffffffff;
 
 /** A typed array that doubles when it is full. */
-class Growing<T extends Uint32Array | Uint16Array> {
+class Growing<T extends Uint32Array | Uint16Array | Uint8Array> {
   array: T;
   length = 0;
   readonly #make: (length: number) => T;
@@ -42,6 +42,7 @@ export class GraphBuilder {
   readonly #initial: number[] = [];
   readonly #firstEdge = new NumberList();
   readonly #edgeCount = new NumberList();
+  readonly #expanded = new Growing((length) => new Uint8Array(length), MOST_EDGES);
   readonly #targets: Growing<Uint32Array>;
   readonly #steps: Growing<Uint16Array>;
   /** For each state, the one-based number of the last edge to it. */
@@ -72,6 +73,7 @@ export class GraphBuilder {
     this.#stateCount++;
     this.#firstEdge.push(0);
     this.#edgeCount.push(0);
+    this.#expanded.push(0);
     this.#lastEdgeTo.push(0);
   }
 
@@ -93,6 +95,7 @@ export class GraphBuilder {
   endState(id: number): void {
     this.#firstEdge.set(id, this.#edgesStart);
     this.#edgeCount.set(id, this.#targets.length - this.#edgesStart);
+    this.#expanded.array[id] = 1;
     this.beginState();
   }
 
@@ -128,12 +131,14 @@ export class GraphBuilder {
       const first = this.#firstEdge.get(id);
       for (let edge = first; edge < first + this.#edgeCount.get(id); edge++)
         pairs.push(this.#targets.array[edge] as number, this.#steps.array[edge] as number);
-      pairs.push(id, END_OF_EDGES);
-      if ((id + 1) % STATES_PER_BLOCK === 0 || id + 1 === this.#stateCount)
-        yield new Uint8Array(Uint32Array.from(pairs.splice(0)).buffer);
+      if (this.#expanded.array[id] === 1) pairs.push(id, END_OF_EDGES);
+      const endsBlock = (id + 1) % STATES_PER_BLOCK === 0 || id + 1 === this.#stateCount;
+      // An empty piece would end the list.
+      if (endsBlock && pairs.length > 0) yield new Uint8Array(Uint32Array.from(pairs.splice(0)).buffer);
     }
   }
 
+  /** The graph so far. Later additions do not change the result. */
   build(parents: Uint32Array): StateGraph {
     const blocks = this.#blocks;
     const stateCount = this.#stateCount;
@@ -150,8 +155,9 @@ export class GraphBuilder {
             ]),
       firstEdge: this.#firstEdge.toArray(),
       edgeCount: this.#edgeCount.toArray(),
-      edgeTargets: this.#targets.array,
-      edgeSteps: this.#steps.array,
+      expanded: this.#expanded.array.slice(0, stateCount),
+      edgeTargets: this.#targets.array.subarray(0, this.#targets.length),
+      edgeSteps: this.#steps.array.subarray(0, this.#steps.length),
       stateAt: (id, into) => {
         const block = blocks[Math.floor(id / STATES_PER_BLOCK)];
         if (block === undefined || id >= stateCount) throw new RangeError(`there is no state ${id}`);

@@ -9,6 +9,7 @@ export type {
   SearchOutcome,
   SearchProgress,
   SearchStatistics,
+  Snapshot,
   StatePath,
   StepCoverage,
   Verdict,
@@ -17,7 +18,7 @@ export type { SafetyChecks, StateCheck } from './safety.ts';
 export type { SearchOptions } from './search.ts';
 export type { BlockStore, Spill } from './state-deque.ts';
 export type { StateGraph } from './state-graph.ts';
-export type { Guard, Supervised, Supervision, TimedProgress } from './supervise.ts';
+export type { GraphMonitor, Guard, Supervised, Supervision, TimedProgress } from './supervise.ts';
 export type { Checkpoint, CheckpointPieces } from './checkpoint.ts';
 export { CheckpointMismatch, saveAtEnd } from './checkpoint.ts';
 export { NondeterministicModel } from './counterexample.ts';
@@ -28,8 +29,8 @@ export type { InputListener } from './inputs.ts';
 export type { InputDigests } from './checkpoint.ts';
 export { allHold, conjunctsOf, isStatePredicate, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';
-export { NO_PARENT, OUTSIDE } from './state-graph.ts';
-export { runSlice, supervise, unguarded } from './supervise.ts';
+export { NO_PARENT, OUTSIDE, expandedPart } from './state-graph.ts';
+export { runSlice, supervise, supervised, unguarded } from './supervise.ts';
 
 /** Building blocks for checker/parallel. */
 export type { Exclusion, FingerprintMemory } from './fingerprint-set.ts';

@@ -40,7 +40,7 @@ export function shortageOf(
   return spill?.shortage?.(visited.bytes + 8 * visited.size, visited.growthBytes + edgeBytes);
 }
 
-/** True if the search stopped because memory or disk ran out. Nothing large may be built afterwards. */
+/** True if the search stopped because memory or disk ran out. */
 export function isShortage(verdict: Verdict): boolean {
   return verdict.kind === 'incomplete' && verdict.shortage !== undefined;
 }

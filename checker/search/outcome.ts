@@ -98,6 +98,12 @@ export interface SearchOutcome {
   readonly graph: StateGraph | undefined;
 }
 
+/** The explored part of a search that may go on. */
+export interface Snapshot {
+  readonly statistics: SearchStatistics;
+  readonly graph: StateGraph;
+}
+
 export interface SearchProgress {
   readonly distinct: number;
   readonly generated: number;

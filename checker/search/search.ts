@@ -20,13 +20,21 @@ import { Explorer } from './explorer.ts';
 import { FingerprintSet } from './fingerprint-set.ts';
 import { GraphBuilder } from './graph-builder.ts';
 import { isShortage, shortageOf } from './memory.ts';
-import type { IncompleteReason, SearchOutcome, SearchProgress, Verdict } from './outcome.ts';
+import type {
+  IncompleteReason,
+  SearchOutcome,
+  SearchProgress,
+  SearchStatistics,
+  Snapshot,
+  Verdict,
+} from './outcome.ts';
 import { Remaining } from './remaining.ts';
 import type { SafetyChecks } from './safety.ts';
 import { safetyChecksOf } from './safety.ts';
 import type { Spill } from './state-deque.ts';
 import { StateDeque } from './state-deque.ts';
 import { NO_PARENT } from './state-graph.ts';
+import type { StateGraph } from './state-graph.ts';
 import { statisticsOf } from './statistics.ts';
 
 export interface SearchOptions {
@@ -47,6 +55,7 @@ export interface SearchOptions {
 export class Search {
   readonly model: Model;
   readonly checks: SafetyChecks;
+  readonly collecting: StateCollector;
   readonly #visited: FingerprintSet;
   readonly #ancestry = new Ancestry();
   readonly #queue: StateDeque;
@@ -55,7 +64,6 @@ export class Search {
   /** Depth-first search only. */
   readonly #depths: NumberList | undefined;
   readonly #explorer: Explorer;
-  readonly #collecting: StateCollector;
   readonly #maximumDepth: number;
   /** Only for a breadth-first search with no graph to process afterwards. */
   readonly #remaining: Remaining | undefined;
@@ -90,7 +98,7 @@ export class Search {
     this.#visited = new FingerprintSet({ numbered: this.#graph !== undefined || revisits });
     this.#spill = options.spill;
     this.#queue = new StateDeque(model, options.spill);
-    this.#collecting = collectorOf(model, (visit) => {
+    this.collecting = collectorOf(model, (visit) => {
       this.#queue.forEachInMemory(visit);
       this.#graph?.forEachState(visit);
     });
@@ -139,7 +147,7 @@ export class Search {
    * states. Returns true when the search is finished.
    */
   advance(count: number, generated = Infinity): boolean {
-    return this.#isFinished || this.#collecting(() => this.#slice(count, generated));
+    return this.#isFinished || this.collecting(() => this.#slice(count, generated));
   }
 
   #slice(count: number, generated: number): boolean {
@@ -172,10 +180,10 @@ export class Search {
       counters: this.#explorer.counters.toData(),
     };
     yield* foundPieces(head, this.#found());
-    yield* waitingPieces(this.model, this.#queue, this.#collecting);
+    yield* waitingPieces(this.model, this.#queue, this.collecting);
     yield lastPiece();
     if (this.#graph === undefined) return;
-    yield* waitingPieces(this.model, this.#graph, this.#collecting);
+    yield* waitingPieces(this.model, this.#graph, this.collecting);
     yield lastPiece();
     yield* this.#graph.edgePieces();
     yield lastPiece();
@@ -189,9 +197,9 @@ export class Search {
     if (this.#begun) throw new Error('the search has begun');
     const head = readHead(pieces, identity, this.#mode, this.model, inputs);
     restoreFound(pieces, this.#found());
-    restoreWaiting(pieces, this.model, this.#collecting, this.#queue);
+    restoreWaiting(pieces, this.model, this.collecting, this.#queue);
     if (this.#graph !== undefined)
-      restoreGraph(pieces, this.model, this.#collecting, this.#graph, this.#ancestry.parents);
+      restoreGraph(pieces, this.model, this.collecting, this.#graph, this.#ancestry.parents);
     this.#begun = true;
     this.#depth = head.depth;
     this.#leftInLevel = head.leftInLevel;
@@ -206,18 +214,36 @@ export class Search {
   /** Throws unless the search is finished. */
   outcome(): SearchOutcome {
     if (!this.#isFinished) throw new Error('the search is not finished');
-    const { finding, counters } = this.#explorer;
+    const { finding } = this.#explorer;
     const verdict =
       finding === undefined
         ? this.#verdictWithoutFinding()
         : pathOfFinding(this.model, finding, (id) => this.#ancestry.ordinalsTo(id));
-    const bytes = this.#ancestry.bytes;
-    const measured = verdict.kind === 'ok';
-    return {
-      verdict,
-      statistics: statisticsOf(counters, this.#visited, this.#deepest, bytes, measured),
-      graph: isShortage(verdict) ? undefined : this.#graph?.build(this.#ancestry.parents.toArray()),
-    };
+    // A graph copies the parent and three more numbers of each state.
+    const hasRoom =
+      !isShortage(verdict) || this.#spill?.shortage?.(undefined, 13 * this.#visited.size) === undefined;
+    const graph = hasRoom ? this.#graphSoFar() : undefined;
+    return { verdict, statistics: this.#statistics(verdict.kind === 'ok'), graph };
+  }
+
+  /** Call it between two calls of `advance`. Undefined without `recordGraph`. */
+  snapshot(): Snapshot | undefined {
+    const graph = this.#graphSoFar();
+    return graph && { statistics: this.#statistics(false), graph };
+  }
+
+  #graphSoFar(): StateGraph | undefined {
+    return this.#graph?.build(this.#ancestry.parents.toArray());
+  }
+
+  #statistics(isMeasured: boolean): SearchStatistics {
+    return statisticsOf(
+      this.#explorer.counters,
+      this.#visited,
+      this.#deepest,
+      this.#ancestry.bytes,
+      isMeasured,
+    );
   }
 
   #begin(): void {

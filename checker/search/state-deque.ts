@@ -20,10 +20,11 @@ export interface Spill {
   /** Called whenever a block fills up. */
   memoryIsShort(): boolean;
   /**
-   * Called between slices of a search, which cannot spill `visitedBytes` and may soon need `growthBytes` at once. Returns the cause and the remedy if
-   * the search must stop now, while it can still be saved.
+   * Called between slices of a search, which cannot spill `visitedBytes` and may soon need `growthBytes` at once. Returns
+   * the cause and the remedy if the search must stop now, while it can still be saved. The search for cycles passes no
+   * `visitedBytes`. It is never saved and never spills, so it may use more.
    */
-  shortage?(visitedBytes: number, growthBytes: number): string | undefined;
+  shortage?(visitedBytes: number | undefined, growthBytes: number): string | undefined;
   /** The number of states in a block. Default: 1024. */
   readonly blockLength?: number;
 }
@@ -123,11 +124,20 @@ export class StateDeque {
     }
   }
 
-  /** Yields all states in blocks, oldest first, without removing them. Garbage may be collected between blocks. */
-  *blocks(): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }, undefined> {
+  /**
+   * Yields the states in blocks, oldest first, without removing them. It leaves out the oldest `skipped` ones. Garbage
+   * may be collected between blocks.
+   */
+  *blocks(
+    skipped = 0,
+  ): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }, undefined> {
+    let left = skipped;
     for (const block of this.#blocks.slice(this.#head)) {
-      const states = block.states === undefined ? this.#peek(block) : allFrom(block.states, block.first);
-      yield { states, ids: [...block.ids.subarray(block.first, block.first + states.length)] };
+      const first = Math.min(block.first + left, block.states?.length ?? this.#blockLength);
+      left -= first - block.first;
+      const states =
+        block.states === undefined ? this.#peek(block).slice(first) : allFrom(block.states, first);
+      yield { states, ids: [...block.ids.subarray(first, first + states.length)] };
     }
   }
 

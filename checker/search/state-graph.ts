@@ -14,7 +14,7 @@ export const OUTSIDE = 0xffffffff;
  *
  * The edges of state s have the indices `firstEdge[s]` to `firstEdge[s] + edgeCount[s] - 1` in `edgeTargets` and
  * `edgeSteps`. Each pair of step and successor appears once. A step that changes nothing is a self-loop, but the
- * stuttering of a terminated algorithm is not an edge. The typed arrays may be longer than needed.
+ * stuttering of a terminated algorithm is not an edge.
  */
 export interface StateGraph {
   readonly stateCount: number;
@@ -27,6 +27,8 @@ export interface StateGraph {
   readonly parents: Uint32Array;
   readonly firstEdge: Uint32Array;
   readonly edgeCount: Uint32Array;
+  /** 1 for each state whose successors were visited. The others have no edges. Absent if that is not known. */
+  readonly expanded?: Uint8Array | undefined;
   /** The state an edge leads to, or OUTSIDE. */
   readonly edgeTargets: Uint32Array;
   /** The step of each edge, as an index into `Model.steps`. */
@@ -38,4 +40,19 @@ export interface StateGraph {
   readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
   /** May unpack the state into `into`. The caller must not modify the result. */
   stateAt(id: number, into?: State[number][]): State;
+}
+
+/**
+ * The graph without its unexpanded states. Steps to them lead OUTSIDE, so they still count as enabled. Every behaviour
+ * of the result is therefore one of the whole graph, and is just as fair there.
+ */
+export function expandedPart(graph: StateGraph): StateGraph {
+  const { expanded, initialStates } = graph;
+  if (expanded === undefined) return graph;
+  const edgeTargets = graph.edgeTargets.slice();
+  for (let edge = 0; edge < edgeTargets.length; edge += 1) {
+    const target = edgeTargets[edge] as number;
+    if (target < expanded.length && expanded[target] === 0) edgeTargets[edge] = OUTSIDE;
+  }
+  return { ...graph, edgeTargets, initialStates: initialStates.filter((state) => expanded[state] === 1) };
 }

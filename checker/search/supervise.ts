@@ -1,4 +1,5 @@
-import type { SearchProgress } from './outcome.ts';
+import type { StateCollector } from '../model/index.ts';
+import type { SearchProgress, Snapshot } from './outcome.ts';
 
 /** The progress and speed of a search. */
 export interface TimedProgress extends SearchProgress {
@@ -46,6 +47,25 @@ export interface PeriodicSaving {
   save(): Promise<void>;
 }
 
+/** Examines the graph while a search builds it. */
+export interface GraphMonitor {
+  /** It wants a snapshot once the search has generated this many states. */
+  readonly nextSize: number;
+  /** True once it has found a violation. The search then ends, and is not saved. */
+  readonly hasFound: boolean;
+  add(snapshot: Snapshot): void;
+  /** Works for a moment, inside `collecting`. Returns false if it is the search's turn instead. */
+  advance(collecting: StateCollector): boolean;
+}
+
+/** Connects a search to its monitor. */
+export interface Monitoring {
+  readonly monitor: GraphMonitor;
+  readonly collecting: StateCollector;
+  /** Undefined if the search is about to end. */
+  snapshot(): Snapshot | undefined | Promise<Snapshot | undefined>;
+}
+
 /** After a save, the search runs at least this many times as long as the save took. So saving takes at most a tenth. */
 const SEARCHING_PER_SAVING = 9;
 
@@ -84,11 +104,15 @@ export function runSlice(
   });
 }
 
-/** Runs a search to its end or until a stop is requested, reports its progress, and saves it regularly. */
+/**
+ * Runs a search to its end or until a stop is requested, reports its progress, and saves it regularly. The monitor takes
+ * turns with it.
+ */
 export async function supervise<Outcome>(
   search: Supervised<Outcome>,
   supervision: Supervision,
   saving?: PeriodicSaving,
+  monitoring?: Monitoring,
 ): Promise<Outcome> {
   const interval = supervision.progressIntervalMilliseconds ?? 1000;
   const start = supervision.now();
@@ -108,15 +132,30 @@ export async function supervise<Outcome>(
     reportedAt = now;
     generatedBefore = progress.generated;
   };
-  const advance = (): boolean => search.advance(SLICE_STATES, SLICE_GENERATED);
+  let isOver = false as boolean;
+  let isStopped = false;
+  const wantsSnapshot = (): boolean =>
+    monitoring !== undefined && !isStopped && search.progress.generated >= monitoring.monitor.nextSize;
+  // A snapshot ends the slice, so that its size does not depend on the clock.
+  const advance = (): boolean => {
+    if (!isStopped && monitoring?.monitor.advance(monitoring.collecting) === true)
+      return monitoring.monitor.hasFound;
+    isOver = search.advance(SLICE_STATES, SLICE_GENERATED);
+    return isOver || wantsSnapshot();
+  };
   try {
-    while (!runSlice(advance, pausedAt, supervision)) {
+    for (runSlice(advance, pausedAt, supervision); !isOver; runSlice(advance, pausedAt, supervision)) {
       const now = supervision.now();
       if (now - reportedAt >= interval) report(now);
       await supervision.pause();
       search.tend?.(now - start);
-      if (supervision.stopIsRequested?.() === true) search.stop();
-      else if (now >= savesAt) {
+      isStopped ||= supervision.stopIsRequested?.() === true || monitoring?.monitor.hasFound === true;
+      if (isStopped) search.stop();
+      else if (wantsSnapshot()) {
+        const snapshot = await monitoring?.snapshot();
+        if (snapshot === undefined) isStopped = true;
+        else monitoring?.monitor.add(snapshot);
+      } else if (now >= savesAt) {
         await saving?.save();
         const savedAt = supervision.now();
         savesAt = savedAt + Math.max(savingInterval, (savedAt - now) * SEARCHING_PER_SAVING);
@@ -128,4 +167,22 @@ export async function supervise<Outcome>(
     report(supervision.now());
     throw error;
   }
+}
+
+/** After a stop, work such as the search for cycles may take this long. */
+const GRACE_MILLISECONDS = 1500;
+
+/** Does the work in slices. Returns undefined if it was stopped. */
+export async function supervised<Result>(
+  work: Iterator<void, Result, void>,
+  supervision: Supervision,
+): Promise<Result | undefined> {
+  let step: IteratorResult<void, Result> | undefined;
+  const advance = (): boolean => (step = work.next()).done === true;
+  let end = Infinity;
+  while (!runSlice(advance, supervision.now(), supervision) && supervision.now() < end) {
+    await supervision.pause();
+    if (supervision.stopIsRequested?.() === true) end = Math.min(end, supervision.now() + GRACE_MILLISECONDS);
+  }
+  return step?.done === true ? step.value : undefined;
 }

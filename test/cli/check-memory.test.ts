@@ -16,6 +16,7 @@ Init == path = <<>>
 Next == Len(path) < 6 /\\ \\E k \\in 1..6 : path' = Append(path, [branch |-> k])
 Many == path \\in 1..5000000
 Ends == <>(Len(path) >= 0)
+Grows == <>(Len(path) > 0)
 ====
 `,
   'Many.cfg': 'INIT Many NEXT Next',
@@ -47,16 +48,32 @@ describe('a search that runs out of memory', () => {
     expect(report).toMatchObject({ result: 'ok', distinct: 55_987 });
   });
 
-  it('does not go on to check liveness', async () => {
+  it.each(['1', '2'])('checks liveness on the states that it has (--workers %s)', async (workers) => {
     inContainer(0.9 * gigabyte);
-    const { code, report } = await jsonOf(folderWith(tree), ...check, '--prop', 'Ends');
-    expect([code, report['result'], report['notes']]).toEqual([1, 'incomplete', []]);
+    const { report } = await jsonOf(folderWith(tree), ...check, '--prop', 'Grows', '--workers', workers);
+    expect(report).toMatchObject({ result: 'property', violated: 'Grows' });
+    expect(report['distinct']).toBeLessThan(1000);
+  });
+
+  it.each(['1', '2'])('says so if there is no room for that (--workers %s)', async (workers) => {
+    inContainer(0.93 * gigabyte);
+    const { code, report } = await jsonOf(
+      folderWith(tree),
+      ...check,
+      '--prop',
+      'Grows',
+      '--workers',
+      workers,
+    );
+    expect([code, report['result']]).toEqual([1, 'incomplete']);
+    expect(report['notes']).toEqual([expect.stringContaining('liveness was not checked')]);
+    expect(report['checked']).toMatchObject({ skippedProperties: ['Grows'] });
   });
 
   it('stops while it looks for cycles', async () => {
     const watch = vi.spyOn(MemoryGuard.prototype, 'shortage');
     // Only the liveness check has no visited set.
-    watch.mockImplementation((visitedBytes) => (visitedBytes === 0 ? 'It is full.' : undefined));
+    watch.mockImplementation((visitedBytes) => (visitedBytes === undefined ? 'It is full.' : undefined));
     const { code, report } = await jsonOf(folderWith(tree), ...check, '--prop', 'Ends');
     expect([code, report['result'], report['distinct']]).toEqual([1, 'incomplete', 55_987]);
     expect(report['notes']).toEqual([expect.stringContaining('liveness was not checked')]);

@@ -75,7 +75,7 @@ const named: readonly Campaign[] = [
   { name: 'random-systems', files: ['test/agreement/run.ts'], count: 250 },
   { name: 'random-reductions', files: ['test/checker/reduction/random.long.ts'], count: 300 },
   { name: 'random-expressions', files: ['test/naive/random.long.ts'], count: 500 },
-  { name: 'random-liveness', files: ['test/checker/liveness/random.long.ts'] },
+  { name: 'random-liveness', files: ['test/checker/liveness/random.long.ts'], count: 100 },
   { name: 'random-logs', files: ['test/checker/conformance/search/search.test.ts'], count: 2000 },
   { name: 'oracle-editor', files: ['test/editor/answers.long.ts'], count: 10 },
   {

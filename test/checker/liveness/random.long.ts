@@ -24,6 +24,7 @@ import {
   weak,
 } from './toy.ts';
 import type { Toy, ToyEdge } from './toy.ts';
+import { compareEarlyChecks } from './early-checks.ts';
 import { checkProperties, finished } from './finished.ts';
 
 const STATES = 4;
@@ -170,6 +171,14 @@ describe('liveness on random state graphs', () => {
       ),
       { seed: seed + 17, numRuns: 300 },
     );
+  });
+});
+
+describe('liveness on random specs', () => {
+  const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 60) }, (_, index) => seed + index);
+
+  it.each(seeds)('checks during the search and at stops agree with one at the end: seed %i', async (each) => {
+    await compareEarlyChecks(each);
   });
 });
 

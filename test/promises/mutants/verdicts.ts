@@ -4,14 +4,58 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'depth-ends-behaviour',
     promise: 'A search that a limit has cut short does not claim that no behaviour is fair.',
-    file: 'checker/explore.ts',
-    edit: ['isIncomplete, ', 'isIncomplete: false, '],
+    file: 'checker/temporal-check.ts',
+    edit: ["isIncomplete: verdict.kind === 'incomplete'", 'isIncomplete: false'],
     caughtBy: [
       [
         'checker/check.test.ts',
         'does not take the limit on depth for the end of a behaviour, with %i workers',
       ],
     ],
+  },
+  {
+    name: 'liveness-checked-once',
+    promise: 'Liveness is checked again whenever the search has doubled.',
+    file: 'checker/temporal-check.ts',
+    edit: ['generated + Math.max(this.#firstSize, generated - initial)', 'Infinity'],
+    caughtBy: [['checker/liveness/early.test.ts', 'later checks find a violation that the first cannot see']],
+  },
+  {
+    name: 'frontier-ends-behaviour',
+    promise: 'A counterexample in a partial graph is a fair behaviour.',
+    file: 'checker/search/state-graph.ts',
+    edit: ['expanded[target] === 0', 'false'],
+    caughtBy: [['checker/liveness/early.test.ts', 'an unexpanded state is not the end of a behaviour: %s']],
+  },
+  {
+    name: 'search-overtakes-liveness',
+    promise: 'The report does not depend on how far the search has run ahead of the liveness checks.',
+    file: 'checker/temporal-check.ts',
+    edit: ['if (isStopped || !hasPassed(finding))', 'if (isStopped)'],
+    caughtBy: [
+      ['checker/liveness/early.test.ts', 'the report is the same if the search runs ahead of the checks: %s'],
+    ],
+  },
+  {
+    name: 'merged-cycle-believed',
+    promise: 'A cycle of merged states in a partial graph counts only if it is a behaviour.',
+    file: 'checker/trace/real-behaviour.ts',
+    edit: ['isAllowed && !holdsOn(formula, lasso)', 'isAllowed'],
+    caughtBy: [['checker/liveness/early.test.ts', 'is not reported if no behaviour matches it']],
+  },
+  {
+    name: 'shortage-skips-liveness',
+    promise: 'Liveness is checked on the explored states when memory runs short.',
+    file: 'checker/search/search.ts',
+    edit: ['hasRoom ? this', '!isShortage(verdict) ? this'],
+    caughtBy: [['cli/check-memory.test.ts', 'checks liveness on the states that it has (--workers %s)']],
+  },
+  {
+    name: 'later-join-misnumbers',
+    promise: 'Several workers record the same graph as one, in every snapshot.',
+    file: 'checker/parallel/graph-share.ts',
+    edit: ['run.id + place - run.place', 'run.id + place'],
+    caughtBy: [['checker/liveness/early.test.ts', 'each snapshot of several threads extends the one before']],
   },
   {
     name: 'channel-survives-crash',

@@ -1,0 +1,268 @@
+/**
+ * Checks temporal properties during a search and after it.
+ *
+ * The search leaves a snapshot of its graph whenever it has doubled in size. The result is that of the first snapshot
+ * with a violation, figures included, so it does not depend on the clock. The clock only decides how far the search runs
+ * ahead of these checks. They share their evaluations with the check at the end, and their other work is rationed.
+ */
+import { grouped } from '../compiler/internals.ts';
+import { checkProperties, newKnowledge } from './liveness/index.ts';
+import type { CheckedModel, Knowledge, LivenessOptions, LivenessResult, Work } from './liveness/index.ts';
+import { Phase, during } from './model/index.ts';
+import type { Model, StateCollector, TemporalProperty } from './model/index.ts';
+import { findingOf, hasPassed, livenessFinding, livenessNotes } from './report/report.ts';
+import type { Finding } from './report/report.ts';
+import { starvationNotes } from './report/starvation.ts';
+import { OutOfMemory, isAllocationFailure, supervised } from './search/index.ts';
+import type {
+  GraphMonitor,
+  SearchOutcome,
+  Snapshot,
+  Spill,
+  StateGraph,
+  Supervision,
+} from './search/index.ts';
+import { realBehaviour } from './trace/index.ts';
+
+/** A smaller search ends within moments, so it may as well report complete counts. */
+const FIRST_SIZE = 30_000;
+
+/** The share of the time that early checks may spend on work which the last check repeats. */
+const REPEATED_SHARE = 0.06;
+/** The time that a command takes before its search begins. */
+const START_MILLISECONDS = 200;
+/** The length of a turn. Shorter ones would spend their time on refilling the processor's caches. */
+const TURN_MILLISECONDS = 4;
+
+export interface TemporalOptions {
+  readonly firstLivenessCheck?: number | undefined;
+  readonly spill: Spill | undefined;
+}
+
+export interface Conclusion {
+  readonly finding: Finding;
+  /** That of the search, or of the snapshot that has the violation. */
+  readonly outcome: SearchOutcome;
+  readonly notes: readonly string[];
+  /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
+  readonly hasSeenCycles: boolean;
+}
+
+export class TemporalCheck implements GraphMonitor {
+  nextSize: number;
+  readonly #model: Model;
+  readonly #checked: CheckedModel;
+  readonly #supervision: Supervision;
+  readonly #spill: Spill | undefined;
+  readonly #firstSize: number;
+  readonly #knowledge: Knowledge;
+  readonly #begin: number;
+  /** The snapshots that have not been checked, oldest first. */
+  readonly #waiting: Snapshot[] = [];
+  /** The check of the first of them. */
+  #work: Work<LivenessResult | undefined> | undefined;
+  #repeatedMilliseconds = 0;
+  #found: Conclusion | undefined;
+  /** The number of expanded states in the last snapshot that passed. */
+  #passedStates = 0;
+  /** The reason why the latest check gave up. */
+  #shortage: string | undefined;
+
+  constructor(
+    model: Model,
+    properties: readonly TemporalProperty[],
+    supervision: Supervision,
+    { firstLivenessCheck = FIRST_SIZE, spill }: TemporalOptions,
+  ) {
+    this.#model = model;
+    this.#checked = checkedFor(model, properties);
+    this.#supervision = supervision;
+    this.#spill = spill;
+    this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
+    this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
+    this.#begin = supervision.now() - START_MILLISECONDS;
+  }
+
+  get hasFound(): boolean {
+    return this.#found !== undefined;
+  }
+
+  add(snapshot: Snapshot): void {
+    const { generated, initial } = snapshot.statistics;
+    this.#waiting.push(snapshot);
+    // Initial states add no cycles, however many there are.
+    this.nextSize = generated + Math.max(this.#firstSize, generated - initial);
+  }
+
+  advance(collecting: StateCollector): boolean {
+    if (this.#waiting.length === 0) return false;
+    const supervision = this.#supervision;
+    const start = supervision.now();
+    if (this.#repeatedMilliseconds > (start - this.#begin) * REPEATED_SHARE) return false;
+    const { evaluations } = this.#knowledge;
+    const before = evaluations.milliseconds;
+    during(this.#model.profiler, Phase.liveness, () => {
+      this.#checkOldest(collecting, () => supervision.now() - start < TURN_MILLISECONDS);
+    });
+    this.#repeatedMilliseconds += Math.max(
+      0,
+      supervision.now() - start - (evaluations.milliseconds - before),
+    );
+    return true;
+  }
+
+  /** Judges a search that has ended. */
+  async conclude(outcome: SearchOutcome): Promise<Conclusion> {
+    const model = this.#model;
+    model.profiler?.enter(Phase.liveness);
+    const concluded = this.#found ?? (await supervised(this.#concluding(outcome), this.#supervision));
+    // The time may have run out just after a violation was found.
+    const known = concluded ?? this.#found;
+    if (known !== undefined) return known;
+    const finding = findingOf(model, outcome.verdict);
+    if (!hasPassed(finding) || outcome.statistics.distinct === 0)
+      return { finding, outcome, notes: [], hasSeenCycles: false };
+    const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage: this.#shortage });
+    const scope =
+      this.#passedStates === 0
+        ? 'was not checked'
+        : `was checked only on the behaviours within the first ${grouped(this.#passedStates)} expanded states`;
+    return {
+      finding: finding.ranOutOfRoom === true ? finding : stopped,
+      outcome,
+      notes: [`The search for cycles did not finish, so liveness ${scope}`],
+      hasSeenCycles: false,
+    };
+  }
+
+  /** Gives undefined if the verdict of the search stands, and its whole graph was not checked. */
+  *#concluding(outcome: SearchOutcome): Work<Conclusion | undefined> {
+    const { verdict, graph } = outcome;
+    const isStopped = verdict.kind === 'incomplete' && verdict.reason === 'stopped';
+    const finding = findingOf(this.#model, verdict);
+    // After a stop, time or memory may not suffice for the whole graph. A safety violation comes after all snapshots.
+    if (isStopped || !hasPassed(finding)) yield* this.#checkWaiting();
+    if (this.#found !== undefined || !hasPassed(finding) || graph === undefined || graph.stateCount === 0)
+      return this.#found;
+    this.#work = undefined;
+    const result = yield* this.#check(graph, { isIncomplete: verdict.kind === 'incomplete' });
+    const whole = result && this.#conclusionOf(outcome, graph, result);
+    if (whole?.hasSeenCycles === true && hasPassed(whole.finding)) return whole;
+    // A stop from here on must not lose the violation.
+    const stopIsRequested = (): boolean =>
+      whole !== undefined && this.#supervision.stopIsRequested?.() === true;
+    yield* this.#checkWaiting(stopIsRequested);
+    return this.#found ?? whole;
+  }
+
+  *#checkWaiting(givesUp = (): boolean => false): Work<void> {
+    while (this.#waiting.length > 0 && !givesUp()) {
+      this.#checkOldest(
+        (slice) => slice(),
+        () => false,
+      );
+      yield;
+    }
+  }
+
+  /** Works on the oldest snapshot, at least for a moment. */
+  #checkOldest(collecting: StateCollector, mayGoOn: () => boolean): void {
+    const { graph, statistics } = this.#waiting[0] as Snapshot;
+    const work = (this.#work ??= this.#check(graph, { isIncomplete: true, skipsUnexpanded: true }));
+    const step = collecting(() => {
+      let next = work.next();
+      while (next.done !== true && mayGoOn()) next = work.next();
+      return next;
+    });
+    if (step.done !== true) return;
+    this.#work = undefined;
+    this.#waiting.shift();
+    const result = step.value;
+    // The check at the end reports a lack of memory or a failing formula, unless it can do without that evaluation.
+    if (result === undefined || result.verdicts.some(({ kind }) => kind === 'error')) {
+      this.#endEarlyChecks();
+      return;
+    }
+    const early = this.#conclusionOf(
+      { verdict: { kind: 'incomplete', reason: 'stopped' }, statistics, graph },
+      graph,
+      result,
+    );
+    if (!hasPassed(early.finding)) {
+      const note = 'The search ended at this violation, so not all states were explored';
+      this.#found = { ...early, notes: [note, ...early.notes] };
+      this.#endEarlyChecks();
+    } else if (early.hasSeenCycles)
+      this.#passedStates = graph.expanded?.reduce((sum, one) => sum + one, 0) ?? 0;
+  }
+
+  #endEarlyChecks(): void {
+    this.#waiting.length = 0;
+    this.nextSize = Infinity;
+  }
+
+  /** Gives undefined if the memory does not suffice. */
+  *#check(graph: StateGraph, options: LivenessOptions): Work<LivenessResult | undefined> {
+    const watchMemory = (growthBytes: number): void => {
+      this.#shortage = this.#spill?.shortage?.(undefined, growthBytes);
+      if (this.#shortage !== undefined) throw new OutOfMemory(this.#shortage);
+    };
+    try {
+      return yield* checkProperties(this.#checked, graph, {
+        ...options,
+        knowledge: this.#knowledge,
+        watchMemory,
+      });
+    } catch (error) {
+      const isShort = error instanceof OutOfMemory && this.#shortage !== undefined;
+      if (isShort || (options.isIncomplete === true && isAllocationFailure(error))) return undefined;
+      throw error;
+    }
+  }
+
+  #conclusionOf(outcome: SearchOutcome, graph: StateGraph, result: LivenessResult): Conclusion {
+    const model = this.#model;
+    const finding = findingOf(model, outcome.verdict);
+    const violation = livenessFinding(graph, result);
+    if (violation?.path === undefined) {
+      const hasSeenCycles = !result.warnings.includes('no-behaviour');
+      const told: Finding = hasSeenCycles ? finding : { ...finding, result: 'incomplete' };
+      return { finding: told, outcome, notes: livenessNotes(result), hasSeenCycles };
+    }
+    // A path through merged states may not be a behaviour. Only a complete search reports one, with a warning.
+    const isDoubtful =
+      (model.hasSymmetry || model.hasView) && finding.result !== 'ok' && violation.result === 'property';
+    const failed = result.verdicts.at(-1)?.property as TemporalProperty;
+    const path = isDoubtful ? realBehaviour(model, violation.path, failed.formula) : violation.path;
+    if (path === undefined) {
+      const note = `Property ${failed.name} fails on a cycle of merged states, but no behaviour was found to match it. Check it without ${model.hasView ? 'VIEW' : 'SYMMETRY'}`;
+      return { finding, outcome, notes: [...livenessNotes(result), note], hasSeenCycles: false };
+    }
+    const settled: readonly string[] = isDoubtful ? ['incomplete', 'symmetry', 'view'] : ['incomplete'];
+    const warnings = result.warnings.filter((warning) => !settled.includes(warning));
+    const notes = [...livenessNotes({ ...result, warnings }), ...starvationNotes(model, path)];
+    return { finding: { ...violation, path }, outcome, notes, hasSeenCycles: true };
+  }
+}
+
+/** The part of the model that liveness checking needs, with its properties replaced. */
+function checkedFor(model: Model, properties: readonly TemporalProperty[]): CheckedModel {
+  const { steps, fairness, assumedFormulas, hasSymmetry, hasView, hasFairChoices, context } = model;
+  return {
+    steps,
+    properties,
+    fairness,
+    assumedFormulas,
+    hasSymmetry,
+    hasView,
+    hasFairChoices,
+    context,
+    alternativesOf: (before, step) => model.alternativesOf?.(before, step),
+    successorsOf: (state, step, sink) => {
+      model.successorsOf(state, step, sink);
+    },
+    fingerprint: (state, into) => {
+      model.fingerprint(state, into);
+    },
+  };
+}
