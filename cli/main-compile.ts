@@ -1,6 +1,6 @@
 /** The program with `compile` alone. The built command runs it for that verb, because it is a smaller script to load. */
 import { compileCommand } from './commands/compile.ts';
-import { setInlining } from './inlining.ts';
+import { tuneForCompiling } from './engine-settings.ts';
 import { runProcess, runVerbs } from './run.ts';
 import { verb } from './verb.ts';
 
@@ -9,6 +9,8 @@ function withoutProgram(): never {
 }
 
 runProcess((args, terminal) => {
-  setInlining(false);
-  return runVerbs([verb(compileCommand(withoutProgram))], args, terminal).finally(() => setInlining(true));
+  tuneForCompiling(true);
+  return runVerbs([verb(compileCommand(withoutProgram))], args, terminal).finally(() =>
+    tuneForCompiling(false),
+  );
 });

@@ -42,6 +42,18 @@ function levelsOf(node: Node): number {
   return node.kind === 'with' ? (node as WithStatement).bindings.length : 1;
 }
 
+const commonExpressions: ReadonlySet<string> = new Set([
+  'application',
+  'infix',
+  'record',
+  'functionApplication',
+]);
+
+/** Most expressions are too short to reach any limit. Each character adds at most a node, a wrapper and a name. */
+function mostLevelsIn({ kind, span }: Node): number {
+  return commonExpressions.has(kind) ? 3 * (span.end - span.start) : Infinity;
+}
+
 /** Generated code nests once for each item of these lists. */
 const longestLists: Readonly<Record<string, readonly [field: string, name: string, most: number]>> = {
   case: ['arms', 'CASE', 2000],
@@ -78,6 +90,7 @@ export function depthProblem(
       const hint = 'Split it up with operators or LET. Write a long /\\ or \\/ as a list with bullets.';
       return errorAt('MP109', node.span, message, { hint });
     }
+    if (node !== undefined && inside + mostLevelsIn(node) <= treeDepthLimit) continue;
     const tooLong = node && lengthProblem(node);
     if (tooLong !== undefined) return tooLong;
     const children: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);

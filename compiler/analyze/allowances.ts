@@ -2,7 +2,7 @@ import { diagnosticTitles, hasErrors, warningAt } from '../diagnostics/index.ts'
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { nodesIn } from '../syntax/index.ts';
+import { walk } from '../syntax/index.ts';
 import type { Allowance, Module } from '../syntax/index.ts';
 
 /** The nodes that a comment can cover: units, sections of an algorithm, variables and statements. */
@@ -67,8 +67,9 @@ function problem(span: Span, message: string, hint: string): readonly Diagnostic
 
 /** In source order, each before the items inside it. */
 function itemsIn(module: Module): readonly Span[] {
-  const items = nodesIn(module)
-    .filter((node) => itemKinds.has(node.kind))
-    .flatMap((node) => ('span' in node ? [node.span as Span] : []));
+  const items: Span[] = [];
+  walk(module, (node) => {
+    if (itemKinds.has(node.kind) && 'span' in node) items.push(node.span as Span);
+  });
   return items.sort((a, b) => a.start - b.start || b.end - a.end);
 }

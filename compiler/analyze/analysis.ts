@@ -113,9 +113,14 @@ export function branchesOf(statement: Statement): readonly (readonly Statement[]
   return statement.kind === 'block' ? [] : listsIn(statement);
 }
 
+const nested = new WeakMap<readonly Statement[], readonly Step[]>();
+
 /** Every statement, including nested ones, in source order. */
 export function allSteps(statements: readonly Statement[]): readonly Step[] {
+  const known = nested.get(statements);
+  if (known !== undefined) return known;
   const steps: Step[] = [];
+  nested.set(statements, steps);
   const add = (sequence: readonly Statement[]): void => {
     stepsOf(sequence).forEach((step) => {
       steps.push(step);

@@ -47,12 +47,21 @@ interface Given {
   readonly level: Level;
 }
 
+/** The result of checking one top-level definition. */
+interface Checked {
+  readonly found: Map<string, LevelProblem>;
+  /** The definitions and parameters whose levels and limits it has read. */
+  readonly inputs: Set<Symbol>;
+  /** The number of changes before it began. */
+  readonly time: number;
+}
+
 const logical: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 const writeBox = 'Write [][A]_v or <><<A>>_v, where v lists the variables of the action.';
 
 /**
  * Reports expressions whose level is too high for their context. A pass may discover facts that earlier definitions
- * needed, so passes repeat until nothing changes.
+ * needed, so passes repeat until nothing changes. A later pass skips the definitions whose inputs are unchanged.
  *
  * Unlike `lower/levels.ts`, this runs on syntax trees that may contain errors, and it computes a lower bound so that it
  * never rejects a legal spec. For example, a primed constant is constant here.
@@ -61,6 +70,10 @@ export class LevelChecker {
   /** True if this pass made a discovery that calls for another pass. */
   needsAnotherPass = false;
   private found = new Map<string, LevelProblem>();
+  private inputs = new Set<Symbol>();
+  private readonly checked = new Map<DefinitionSymbol, Checked>();
+  /** The definitions and parameters whose level or limit has changed after a use, in that order. */
+  private readonly changes: Symbol[] = [];
   private readonly bindings: Bindings;
   private readonly levels = new Map<DefinitionSymbol, Level>();
   private readonly limits = new Map<OperatorParameterSymbol, Limit>();
@@ -96,7 +109,26 @@ export class LevelChecker {
     this.found = new Map();
   }
 
-  definitions(symbols: readonly DefinitionSymbol[]): void {
+  topLevel(symbols: readonly DefinitionSymbol[]): void {
+    const all = this.found;
+    for (const symbol of symbols) {
+      let checked = this.checked.get(symbol);
+      if (checked === undefined || this.isOutdated(checked)) {
+        checked = { found: new Map(), inputs: new Set(), time: this.changes.length };
+        this.checked.set(symbol, checked);
+        ({ found: this.found, inputs: this.inputs } = checked);
+        this.definition(symbol);
+      }
+      for (const [key, problem] of checked.found) if (!all.has(key)) all.set(key, problem);
+    }
+    [this.found, this.inputs] = [all, new Set()];
+  }
+
+  private isOutdated({ inputs, time }: Checked): boolean {
+    return this.changes.some((symbol, index) => index >= time && inputs.has(symbol));
+  }
+
+  private definitions(symbols: readonly DefinitionSymbol[]): void {
     for (const symbol of symbols) this.definition(symbol);
   }
 
@@ -151,7 +183,9 @@ export class LevelChecker {
       const known = this.limits.get(param);
       if (limit === levelOf.temporal || (known !== undefined && known.max <= limit)) continue;
       this.limits.set(param, { max: limit, span });
-      if (this.passed.has(param)) this.needsAnotherPass = true;
+      if (!this.passed.has(param)) continue;
+      this.changes.push(param);
+      this.needsAnotherPass = true;
     }
     if (level.base <= max) return;
     const message = `${what} must be ${levelWords[max]}, but ${inWords(span)} is ${levelWords[level.base]}.`;
@@ -172,7 +206,10 @@ export class LevelChecker {
         ? this.of(definition.body)
         : joined([...this.ofBounds(definition.bounds), this.of(definition.body)]);
     if (!wasAssumed && this.assumed.has(symbol)) this.selfAssumed.add(symbol);
-    const isNew = this.assumed.has(symbol) && !sameLevel(this.levels.get(symbol) ?? constantLevel, level);
+    const before = this.levels.get(symbol) ?? (this.assumed.has(symbol) ? constantLevel : level);
+    const isChanged = before !== level && !sameLevel(before, level);
+    if (isChanged || before.cause !== level.cause) this.changes.push(symbol);
+    const isNew = isChanged && this.assumed.has(symbol);
     this.levels.set(symbol, level);
     if (isNew && this.selfAssumed.has(symbol)) this.definition(symbol);
     else if (isNew) this.needsAnotherPass = true;
@@ -219,6 +256,7 @@ export class LevelChecker {
       case 'standard':
         return joined(args.map(({ level }) => level));
       case 'parameter':
+        if (args.length === 0) return levelOfParameter(symbol);
         return joined([levelOfParameter(symbol), ...args.map(({ level }) => level)]);
       case 'bound':
         return this.flexible.has(symbol) ? fixedLevel(levelOf.state, at ?? symbol.span) : constantLevel;
@@ -233,6 +271,7 @@ export class LevelChecker {
   }
 
   private known(symbol: DefinitionSymbol): Level {
+    this.inputs.add(symbol);
     const level = this.levels.get(symbol);
     if (level !== undefined) return level;
     this.assumed.add(symbol);
@@ -248,11 +287,13 @@ export class LevelChecker {
     const body = most === undefined || known.base <= most ? known : { ...known, base: most };
     if (symbol.params.length === 0) return body;
     const given = new Map<OperatorParameterSymbol, Level>();
-    for (const [index, param] of symbol.params.entries()) {
+    for (let index = 0; index < symbol.params.length; index++) {
+      const param = symbol.params[index] as OperatorParameterSymbol;
       const argument = args[index];
       const level = argument?.level ?? constantLevel;
       given.set(param, level);
       this.passed.add(param);
+      this.inputs.add(param);
       const limit = this.limits.get(param);
       if (limit === undefined || argument === undefined) continue;
       const what = `Argument ${param.name} of ${symbol.name}`;
@@ -265,6 +306,12 @@ export class LevelChecker {
 
   private of(expression: Expression): Level {
     switch (expression.kind) {
+      case 'application':
+        return this.ofName(expression);
+      case 'infix':
+        return this.ofInfix(expression);
+      case 'fieldAccess':
+        return this.of(expression.record);
       case 'number':
       case 'decimal':
       case 'string':
@@ -275,10 +322,6 @@ export class LevelChecker {
         return constantLevel;
       case 'mappingSpecial':
         return fixedLevel(levelOf.state, expression.span);
-      case 'application':
-        return this.ofName(expression);
-      case 'infix':
-        return this.ofInfix(expression);
       case 'prefix':
       case 'postfix':
         return this.ofUnary(expression);
@@ -314,8 +357,6 @@ export class LevelChecker {
         ]);
         return this.all([expression.base, ...parts]);
       }
-      case 'fieldAccess':
-        return this.of(expression.record);
       case 'quantifier':
         return this.ofQuantifier(expression);
       case 'choose':
@@ -359,6 +400,7 @@ export class LevelChecker {
     const symbol = this.bindings.references.get(application);
     const { steps, args, name } = application;
     if (symbol === undefined) return constantLevel;
+    if (steps.length + args.length === 0) return this.ofSymbol(symbol, undefined, name.span);
     const own =
       symbol.kind === 'standard' || steps.length === 0
         ? args
@@ -369,8 +411,9 @@ export class LevelChecker {
 
   /** Long chains such as `1 + 2 + ...` nest to the left, so this iterates instead of recursing. */
   private ofInfix(chain: Infix): Level {
+    if (chain.left.kind !== 'infix') return this.ofLink(chain, undefined);
     const links = [chain];
-    for (let { left } = chain; left.kind === 'infix'; { left } = left) links.push(left);
+    for (let left: Expression = chain.left; left.kind === 'infix'; { left } = left) links.push(left);
     let level: Level | undefined;
     for (const link of links.reverse()) level = this.ofLink(link, level);
     return level ?? constantLevel;

@@ -36,8 +36,13 @@ export function levelOfParameter(param: OperatorParameterSymbol): Level {
 /** The level of an expression whose parts have these levels. */
 export function joined(levels: readonly Level[]): Level {
   let result = constantLevel;
-  for (const level of levels) {
+  for (let index = 0; index < levels.length; index++) {
+    const level = levels[index] as Level;
     if (level.params.size === 0 && level.base <= result.base) continue;
+    if (result === constantLevel && level.base === 0 && level.cause === undefined) {
+      result = level;
+      continue;
+    }
     const { base, cause } = level.base > result.base ? level : result;
     result = { base, cause, params: joinedParams(result.params, level.params) };
   }
@@ -62,7 +67,7 @@ function greater(a: FormulaLevel, b: FormulaLevel | undefined): FormulaLevel {
 
 /** Applies an effect to an operand's level. `span` becomes the cause if the level rises. */
 export function through(effect: Effect, level: Level, span: Span): Level {
-  if (effect === same && level.base > 0) return level;
+  if (effect === same && (level.base > 0 || level.cause === undefined)) return level;
   const base = effect[level.base];
   const params = new Map<OperatorParameterSymbol, Effect>();
   for (const [param, inner] of level.params) params.set(param, composed(effect, inner));

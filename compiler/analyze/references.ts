@@ -32,6 +32,16 @@ export function accessesIn(tree: unknown, symbolOf: Analysis['symbolOf']): reado
   return accesses;
 }
 
+const accessesOfBodies = new WeakMap<Body, readonly Access[]>();
+
+/** The accesses in a body's initial values and statements. Several rules need them. */
+export function accessesOf(body: Body, symbolOf: Analysis['symbolOf']): readonly Access[] {
+  let accesses = accessesOfBodies.get(body);
+  if (accesses === undefined)
+    accessesOfBodies.set(body, (accesses = accessesIn([body.variables, body.statements], symbolOf)));
+  return accesses;
+}
+
 function accessOf(expression: Expression, symbolOf: Analysis['symbolOf']): Access | undefined {
   const { kind } = expression;
   if (kind !== 'application' && kind !== 'functionApplication' && kind !== 'fieldAccess') return undefined;

@@ -7,12 +7,11 @@ import { unavailableOperators, unsupportedInBody } from './program/availability.
 import type { Unavailable } from './program/availability.ts';
 import { withoutProceduresOfProcesses } from './program/called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
-import { render } from '../layout/index.ts';
-import { moduleDocument } from './program/module.ts';
+import { modulePassages } from './program/module.ts';
 import { specDigest } from './spec-digest.ts';
 import { assertSyntax } from './text/morph.ts';
 import { fileNameOf } from './program/landmarks.ts';
-import { MappingWriter } from './text/source-map.ts';
+import { sourceMapOf, textOf } from './text/source-map.ts';
 import { SpecTypes } from './types/derive.ts';
 
 export interface EmitOptions {
@@ -50,11 +49,11 @@ export function emitTypeScript(
   const diagnostics = [...unsupportedConstructs(spec, unavailable), ...types.diagnostics];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   const { fileName, pathFromMap } = options;
-  const writer = new MappingWriter(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
-  render(moduleDocument(spec, types, main, digest), writer);
-  const typescript = `${writer.text}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
+  const passages = modulePassages(spec, types, main, digest);
+  const typescript = `${textOf(passages)}\n//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
   if (options.checksSyntax !== false) assertSyntax(fileName, typescript, options.checksSyntax);
-  return { value: { typescript, sourceMap: writer.sourceMap() }, diagnostics: [] };
+  const sourceMap = sourceMapOf(passages, fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
+  return { value: { typescript, sourceMap }, diagnostics: [] };
 }
 
 function compiledPart(spec: LoweredSpec, unavailable: Unavailable): LoweredSpec {

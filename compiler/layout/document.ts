@@ -16,8 +16,18 @@ export type Doc =
   | { readonly kind: 'align'; readonly loose: boolean; readonly doc: Doc }
   /** Packs as many items on a line as fit, separated by `separator` and a space or newline. */
   | { readonly kind: 'fill'; readonly separator: string; readonly doc: readonly Doc[] }
+  /** A group of items with commas between brackets. Most of generated code is lists, so they know their flat width. */
+  | List
   /** `doc` comes from `span` of the spec: the beginning of its text is mapped there. */
   | { readonly kind: 'mark'; readonly span: Span; readonly doc: Doc };
+
+export interface List {
+  readonly kind: 'list';
+  readonly open: string;
+  readonly items: readonly Doc[];
+  readonly close: string;
+  readonly width: number;
+}
 
 export const line: Doc = { kind: 'line', flat: ' ' };
 export const softLine: Doc = { kind: 'line', flat: '' };
@@ -66,7 +76,29 @@ export function join(docs: readonly Doc[], separator: Doc): Doc {
 /** `open` item, item, ... `close`, on one line or one item per line. */
 export function list(open: string, items: readonly Doc[], close: string): Doc {
   if (items.length === 0) return open + close;
-  return group(open, indent([softLine, join(items, commaLine)]), softLine, close);
+  const width = open.length + flatWidth(items) + ', '.length * (items.length - 1) + close.length;
+  return { kind: 'list', open, items, close, width };
+}
+
+/** A list with its possible line breaks. */
+export function spelledOut({ open, items, close }: List): Doc {
+  return [open, indent([softLine, join(items, commaLine)]), softLine, close];
+}
+
+/** The width of a document on one line. It is infinite if the document has a hard line. */
+function flatWidth(doc: Doc): number {
+  if (typeof doc === 'string') return doc.length;
+  if (isSequence(doc)) {
+    let width = 0;
+    for (let index = 0; index < doc.length && width < Infinity; index++) {
+      const part = doc[index] as Doc;
+      width += typeof part === 'string' ? part.length : flatWidth(part);
+    }
+    return width;
+  }
+  if (doc.kind === 'list') return doc.width;
+  if (doc.kind === 'line') return doc.flat?.length ?? Infinity;
+  return flatWidth(doc.kind === 'fill' ? join(doc.doc, [doc.separator, line]) : doc.doc);
 }
 
 export function callOf(name: Doc, args: readonly Doc[]): Doc {
@@ -80,23 +112,3 @@ export function blockOf(statements: readonly Doc[]): Doc {
 }
 
 export const isSequence = Array.isArray as (doc: Doc) => doc is readonly Doc[];
-
-/** All words and names in the documents, except in those that are a line comment. */
-export function wordsIn(docs: readonly Doc[]): Set<string> {
-  const texts = new Set<string>();
-  const pending = [docs];
-  for (let parts = pending.pop(); parts !== undefined; parts = pending.pop())
-    for (let index = 0; index < parts.length; index++) {
-      let doc = parts[index] ?? '';
-      if (doc === commaLine || doc === softLine || doc === hardLine || doc === '(' || doc === ')') continue;
-      while (typeof doc !== 'string' && !isSequence(doc)) doc = doc.kind === 'line' ? '' : doc.doc;
-      if (typeof doc === 'string') texts.add(doc);
-      else pending.push(doc);
-    }
-  return new Set(
-    [...texts]
-      .filter((text) => !text.startsWith('// '))
-      .join(' ')
-      .match(/[\w$]+/g),
-  );
-}

@@ -1,5 +1,5 @@
 import type { Span } from '../source/index.ts';
-import { fill, group, isSequence, join, line } from './document.ts';
+import { fill, group, isSequence, join, line, spelledOut } from './document.ts';
 import type { Doc } from './document.ts';
 
 export interface Page {
@@ -80,26 +80,30 @@ export function render(whole: Doc, sink: LayoutSink, page = codePage, rightmost 
       tasks.pop();
       continue;
     }
-    const { indent } = task;
-    const doc = task.docs[task.next++] ?? '';
+    let { indent } = task;
+    let doc = task.docs[task.next++] ?? '';
+    while (typeof doc !== 'string' && !isSequence(doc) && (doc.kind === 'mark' || doc.kind === 'nest')) {
+      if (doc.kind === 'mark') sink.mark?.(doc.span);
+      else indent += doc.by;
+      ({ doc } = doc);
+    }
     if (typeof doc === 'string') {
       sink.write(doc);
       column += doc.length;
     } else if (isSequence(doc)) {
-      begin(doc, indent);
+      tasks.push({ docs: doc, next: 0, indent });
     } else if (doc.kind === 'line') {
       sink.newLine(indent);
       column = indent;
-    } else if (doc.kind === 'group') {
-      if (fits(doc.doc, page.width - column, tasks, page.after)) column += writeFlat(doc.doc, sink);
-      else begin(doc.doc, indent);
-    } else if (doc.kind === 'nest') {
-      begin(doc.doc, indent + doc.by);
+    } else if (doc.kind === 'list' || doc.kind === 'group') {
+      const width = page.width - column;
+      const left = widthAfter(doc, width, true);
+      if (fits(left, tasks, page.after)) {
+        writeFlat(doc, sink);
+        column += width - left;
+      } else begin(doc.kind === 'list' ? spelledOut(doc) : doc.doc, indent);
     } else if (doc.kind === 'align') {
       begin(doc.doc, doc.loose && column > rightmost ? indent + looseIndent : column);
-    } else if (doc.kind === 'mark') {
-      sink.mark?.(doc.span);
-      begin(doc.doc, indent);
     } else if (doc.doc.length < 2) {
       begin(doc.doc, indent);
     } else {
@@ -112,24 +116,28 @@ export function render(whole: Doc, sink: LayoutSink, page = codePage, rightmost 
   }
 }
 
-/** Writes a document that fits on one line. Returns its width. */
-function writeFlat(doc: Doc, sink: LayoutSink): number {
-  if (typeof doc === 'string') {
-    sink.write(doc);
-    return doc.length;
+/** Writes a document that fits on one line. */
+function writeFlat(doc: Doc, sink: LayoutSink): void {
+  if (typeof doc === 'string') sink.write(doc);
+  else if (isSequence(doc))
+    for (let index = 0; index < doc.length; index++) writeFlat(doc[index] ?? '', sink);
+  else if (doc.kind === 'list') {
+    const { items } = doc;
+    for (let index = 0; index < items.length; index++) {
+      sink.write(index === 0 ? doc.open : ', ');
+      writeFlat(items[index] ?? '', sink);
+    }
+    sink.write(doc.close);
+  } else if (doc.kind === 'line') sink.write(doc.flat ?? '');
+  else {
+    if (doc.kind === 'mark') sink.mark?.(doc.span);
+    writeFlat(doc.kind === 'fill' ? join(doc.doc, [doc.separator, line]) : doc.doc, sink);
   }
-  if (isSequence(doc)) {
-    let width = 0;
-    for (let index = 0; index < doc.length; index++) width += writeFlat(doc[index] ?? '', sink);
-    return width;
-  }
-  if (doc.kind === 'line') return writeFlat(doc.flat ?? '', sink);
-  if (doc.kind === 'mark') sink.mark?.(doc.span);
-  return writeFlat(doc.kind === 'fill' ? join(doc.doc, [doc.separator, line]) : doc.doc, sink);
 }
 
-function fits(doc: Doc, width: number, rest: readonly Task[], after: string | undefined): boolean {
-  let left = widthAfter(doc, width, true);
+/** True if `width`, which remains after a group, has room for the text up to the next possible break. */
+function fits(width: number, rest: readonly Task[], after: string | undefined): boolean {
+  let left = width;
   if (after === undefined) return left >= 0;
   for (let index = rest.length - 1; index >= 0 && left >= 0 && left < Infinity; index--) {
     const { docs, next } = rest[index] as Task;
@@ -152,6 +160,7 @@ function widthAfter(doc: Doc, width: number, flat: boolean, first = 0): number {
     }
     return left;
   }
+  if (doc.kind === 'list') return flat ? width - doc.width : widthAfter(spelledOut(doc), width, flat);
   if (doc.kind === 'line') return !flat ? Infinity : doc.flat === undefined ? -1 : width - doc.flat.length;
   return widthAfter(doc.kind === 'fill' ? join(doc.doc, [doc.separator, line]) : doc.doc, width, flat);
 }

@@ -291,7 +291,8 @@ export function definitionChildren(definition: CoreDefinition): readonly Core[] 
 /** The symbol that a node applies or passes as an argument, if any. */
 export function operatorUsedBy(node: CoreArgument): OperatorSymbol | undefined {
   if (node.kind !== 'apply' && node.kind !== 'operatorReference') return undefined;
-  return typeof node.operator === 'string' ? undefined : node.operator;
+  const { operator } = node;
+  return typeof operator === 'string' ? undefined : operator;
 }
 
 /** Like `operatorUsedBy`, for definitions only. */

@@ -205,7 +205,7 @@ export function coreNodes(
 const references = new WeakMap<CoreArgument, readonly CoreArgument[]>();
 
 /**
- * The nodes among `coreNodes` that use an operator or a constant, and the LETs. Many analyses of the same definitions
+ * The nodes among `coreNodes` that use an operator, a constant or a resource, and the LETs. Many analyses of the same definitions
  * need only these, so they are found once for each expression.
  */
 export function referencesIn(cores: readonly CoreArgument[]): readonly CoreArgument[] {
@@ -228,9 +228,10 @@ function addReferences(core: CoreArgument, found: CoreArgument[]): CoreArgument[
   if (
     kind === 'name'
       ? core.symbol.kind === 'constant'
-      : kind === 'apply' || kind === 'operatorReference' || kind === 'let'
+      : kind === 'apply' || kind === 'operatorReference' || kind === 'let' || kind === 'nestedRead'
   )
     found.push(core);
+  if (kind === 'name') return found;
   const children = coreChildren(core);
   for (let index = 0; index < children.length; index += 1)
     addReferences(children[index] as CoreArgument, found);

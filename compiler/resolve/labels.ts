@@ -1,10 +1,19 @@
 import { innerStatements } from '../syntax/index.ts';
 import type { Name, Statement } from '../syntax/index.ts';
 
+/** Several phases ask for the labels of each body. */
+const found = new WeakMap<readonly Statement[], readonly Name[]>();
+
 /** The labels of some statements, including nested ones, in source order. */
 export function labelsIn(statements: readonly Statement[]): readonly Name[] {
-  return statements.flatMap((statement) => [
-    ...(statement.label === undefined ? [] : [statement.label.name]),
-    ...labelsIn(innerStatements(statement)),
-  ]);
+  const labels = found.get(statements);
+  if (labels !== undefined) return labels;
+  const names: Name[] = [];
+  const add = (statement: Statement): void => {
+    if (statement.label !== undefined) names.push(statement.label.name);
+    innerStatements(statement).forEach(add);
+  };
+  statements.forEach(add);
+  found.set(statements, names);
+  return names;
 }

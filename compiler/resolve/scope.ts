@@ -77,7 +77,8 @@ export class Scope {
   }
 
   own(name: string): Slot | undefined {
-    return this.sees(name) ? this.slots.get(name) : undefined;
+    const slot = this.slots.get(name);
+    return slot !== undefined && this.sees(name) ? slot : undefined;
   }
 
   private sees(name: string): boolean {

@@ -55,8 +55,12 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** Parses an algorithm, starting after the keyword `algorithm` or `mpcal`. */
   parseAlgorithm(text: TokenText, start: AlgorithmStart, options: readonly string[]): Algorithm {
     this.begin(text, true);
-    const count = (type: TokenType): number =>
-      text.tokens.filter(({ tokenType }) => tokenType === type).length;
+    const types = text.tokens.map(({ tokenType }) => tokenType);
+    const count = (type: TokenType): number => {
+      let found = 0;
+      for (let at = types.indexOf(type); at >= 0; at = types.indexOf(type, at + 1)) found += 1;
+      return found;
+    };
     const isWordy = count(t.BeginWord) + count(t.EndWord) > 0;
     this.hasLostBrace = count(t.RightBrace) > count(t.LeftBrace);
     this.braces = this.next(t.LeftBrace, 1) || start.dialect === 'mpcal' || !isWordy;

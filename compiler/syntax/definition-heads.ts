@@ -14,7 +14,7 @@ function closersIn(text: TokenText): ReadonlyMap<number, number> {
   const closers = new Map<number, number>();
   const parentheses: number[] = [];
   const brackets: number[] = [];
-  for (const { tokenType, index } of text.tokens) {
+  text.tokens.forEach(({ tokenType, index }) => {
     if (tokenType === t.LeftParenthesis) parentheses.push(index);
     if (tokenType === t.LeftBracket) brackets.push(index);
     const isBracket = tokenType === t.RightBracket || tokenType === t.RightBracketSubscript;
@@ -24,7 +24,7 @@ function closersIn(text: TokenText): ReadonlyMap<number, number> {
         ? parentheses.pop()
         : undefined;
     if (opened !== undefined) closers.set(opened, index);
-  }
+  });
   closersOf.set(text, closers);
   return closers;
 }

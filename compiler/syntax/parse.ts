@@ -12,7 +12,7 @@ import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import type { Expression } from './expressions.ts';
 import { readTokens } from './lexer.ts';
-import type { Comment, TokenText, Window } from './lexer.ts';
+import type { Comment, Token, TokenText, Window } from './lexer.ts';
 import { ModuleReader } from './module-units.ts';
 import type { PlacedAlgorithm } from './module-units.ts';
 import type { Module, Unit } from './modules.ts';
@@ -169,7 +169,8 @@ function algorithmAround(
 /** The offset of the first module's `====`, or Infinity if it is missing. */
 function endOfModule({ tokens }: TokenText): number {
   let depth = 0;
-  for (const [index, token] of tokens.entries()) {
+  for (let index = 0; index < tokens.length; index++) {
+    const token = tokens[index] as Token;
     if (token.tokenType === Dashes && tokens[index + 1]?.tokenType === ModuleWord) depth += 1;
     if (token.tokenType !== ModuleEnd) continue;
     depth -= 1;

@@ -11,21 +11,32 @@ export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefine
     for (let index = 0; index < tree.length; index++) walk(tree[index], visit);
     return;
   }
-  const { kind } = tree as Partial<TreeNode>;
-  if (kind !== undefined) {
-    if (visit(tree as TreeNode) === 'skip' || kind === 'name') return;
-    // Half of all nodes are plain names.
-    if (
-      kind === 'application' &&
-      (tree as Application).args.length + (tree as Application).steps.length === 0
-    ) {
-      visit((tree as Application).name);
+  const node = tree as TreeNode;
+  const { kind } = node as Partial<TreeNode>;
+  if (kind !== undefined && visit(node) === 'skip') return;
+  // Nine in ten nodes are of these kinds, and enumerating their keys would take most of the time.
+  switch (kind) {
+    case 'application': {
+      const { steps, name, args } = node as Application;
+      if (steps.length > 0) break;
+      visit(name);
+      if (args.length > 0) walk(args, visit);
       return;
     }
-    if (kind === 'infix') {
-      walkChain(tree as Infix, visit);
+    case 'infix':
+      return walkChain(node as Infix, visit);
+    case 'fieldAccess':
+      walk((node as FieldAccess).record, visit);
+      visit((node as FieldAccess).field);
       return;
-    }
+    case 'functionApplication':
+      walk((node as FunctionApplication).function, visit);
+      return walk((node as FunctionApplication).args, visit);
+    case 'name':
+    case 'number':
+    case 'string':
+      return;
+    default:
   }
   for (const key in tree) {
     if (key === 'kind' || key === 'span') continue;
@@ -46,8 +57,12 @@ export function nodesIn(tree: unknown): readonly TreeNode[] {
 
 /** Long chains such as `1 + 2 + ...` nest to the left, so this iterates over the operands from left to right. */
 function walkChain(chain: Infix, visit: (node: TreeNode) => 'skip' | undefined): void {
-  const links = [chain];
   let first = chain.left;
+  if (first.kind !== 'infix') {
+    walk(first, visit);
+    return walk(chain.right, visit);
+  }
+  const links = [chain];
   while (first.kind === 'infix') {
     if (visit(first) === 'skip') break;
     links.push(first);

@@ -1,7 +1,7 @@
 import { warningAt } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
-import { accessesIn, callsIn, refTargetsOf } from '../references.ts';
+import { accessesOf, callsIn, refTargetsOf } from '../references.ts';
 
 /** `@reads` is about a parameter that is read, and `@writes` about one that is written. */
 export const annotationsHaveEffect: Rule = (analysis) =>
@@ -30,8 +30,7 @@ function isAccessed(
   const { declarations } = spec.bindings;
   const body = bodies.find(({ params }) => params.some(({ name }) => declarations.get(name) === parameter));
   if (body === undefined) return true;
-  const accesses =
-    role === 'reads' ? accessesIn([body.variables, body.statements], symbolOf) : refTargetsOf(body, symbolOf);
+  const accesses = role === 'reads' ? accessesOf(body, symbolOf) : refTargetsOf(body, symbolOf);
   if (accesses.some(({ param }) => param === parameter)) return true;
   return callsIn(body).some((call) => {
     const callee = bodies.find(({ kind, name }) => kind === 'procedure' && name === call.procedure.text);

@@ -13,7 +13,7 @@ export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
   const checker = new LevelChecker(spec.bindings);
   do {
     checker.begin();
-    checker.definitions(spec.operators);
+    checker.topLevel(spec.operators);
     for (const assumption of spec.assumptions)
       checker.require(
         assumption,

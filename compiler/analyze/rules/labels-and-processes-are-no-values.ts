@@ -2,7 +2,7 @@ import { closest, errorAt, nameHint, warningAt } from '../../diagnostics/index.t
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { labelsIn } from '../../resolve/index.ts';
 import { spanText } from '../../source/index.ts';
-import { nodesIn } from '../../syntax/index.ts';
+import { walk } from '../../syntax/index.ts';
 import type { Expression, Name } from '../../syntax/index.ts';
 import { statementLists } from '../analysis.ts';
 import type { Analysis, Rule } from '../analysis.ts';
@@ -44,16 +44,22 @@ export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
       inner.kind === 'application' && (analysis.symbolOf(inner)?.kind ?? 'translation') === 'translation'
     );
   };
-  const suspects = (nodesIn(trees) as readonly Expression[]).filter((node) => {
-    if (node.kind === 'infix') return isSuspect(node.left) || isSuspect(node.right);
-    if (node.kind === 'fieldAccess') return isSuspect(node.record);
-    return node.kind === 'functionApplication' && (isSuspect(node.function) || node.args.some(isSuspect));
+  const hasSuspect = (node: Expression): boolean => {
+    const { kind } = node;
+    if (kind === 'infix')
+      return comparisons.has(node.operator) && (isSuspect(node.left) || isSuspect(node.right));
+    if (kind === 'fieldAccess') return isSuspect(node.record);
+    return kind === 'functionApplication' && (isSuspect(node.function) || node.args.some(isSuspect));
+  };
+  const suspects: Expression[] = [];
+  walk(trees, (node) => {
+    if (hasSuspect(node as Expression)) suspects.push(node as Expression);
   });
   return suspects.flatMap((node) => {
     if (node.kind === 'fieldAccess') return processIn(node.record);
     if (node.kind === 'functionApplication')
       return [node.function, ...node.args].flatMap((e) => processIn(e));
-    if (node.kind !== 'infix' || !comparisons.has(node.operator)) return [];
+    if (node.kind !== 'infix') return [];
     return [
       ...[node.left, node.right].flatMap((side) => processIn(side, true)),
       ...labelProblems(node.left, node.right, analysis),

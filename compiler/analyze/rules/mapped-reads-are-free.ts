@@ -4,7 +4,7 @@ import { byName, nodesIn } from '../../syntax/index.ts';
 import type { Name, Parameter } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { mappedPositions } from './mappings-apply-to-references.ts';
-import { accessesIn, callsIn } from '../references.ts';
+import { accessesOf, callsIn } from '../references.ts';
 
 /**
  * The indices of a mapped reference use no name bound by a quantifier, a constructor or a LET parameter. The mapping
@@ -13,7 +13,7 @@ import { accessesIn, callsIn } from '../references.ts';
 export const mappedReadsAreFree: Rule = (analysis) => {
   const mapped = mappedParameters(analysis);
   return analysis.bodies.flatMap((body) =>
-    accessesIn([body.variables, body.statements], analysis.symbolOf).flatMap((access) => {
+    accessesOf(body, analysis.symbolOf).flatMap((access) => {
       if (!mapped.has(access.param.declaration)) return [];
       const culprit = boundNameIn(access.indices.slice(0, access.param.arity), analysis, new Set());
       if (culprit === undefined) return [];

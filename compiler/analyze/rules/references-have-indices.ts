@@ -4,7 +4,7 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import { spanText } from '../../source/index.ts';
 import type { AssignmentTarget } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
-import { accessesIn, refTargetsOf, withPlaceholders } from '../references.ts';
+import { accessesOf, refTargetsOf, withPlaceholders } from '../references.ts';
 
 /**
  * A read of a `ref` parameter of arity k has at least k indices, and any others apply to the value read. An assignment
@@ -12,8 +12,7 @@ import { accessesIn, refTargetsOf, withPlaceholders } from '../references.ts';
  */
 export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
   bodies.flatMap((body) => {
-    const inStatements = [body.variables, body.statements].flatMap((part) => accessesIn(part, symbolOf));
-    const reads = inStatements
+    const reads = accessesOf(body, symbolOf)
       .filter(({ param, indices }) => indices.length < param.arity)
       .map(({ param, name, indices }) =>
         tooFew(name.span, param.name, param.arity, indices.length, param.span),

@@ -38,10 +38,11 @@ export class Block {
   statements: Doc[] = [];
   /** The binding of `@`. */
   atSign: ValueBinding | undefined;
-  private readonly names = new Set<string>();
-  private readonly nextNumbers = new Map<string, number>();
+  /** Most blocks declare and bind nothing, so these tables are created at first use. */
+  private names: Set<string> | undefined;
+  private nextNumbers: Map<string, number> | undefined;
+  private bindings: Map<Bindable, Binding> | undefined;
   private readonly used: Set<string>;
-  private readonly bindings = new Map<Bindable, Binding>();
   private readonly isTaken: (name: string) => boolean;
 
   /** `isTaken` identifies module-level names that must not be shadowed. */
@@ -54,38 +55,40 @@ export class Block {
 
   /** Declares a fresh name based on `hint`. */
   declare(hint: string): string {
-    const name = uniqueName(identifierFor(hint), (candidate) => this.isUsed(candidate), this.nextNumbers);
-    this.names.add(name);
+    let name = identifierFor(hint);
+    if (this.isUsed(name))
+      name = uniqueName(name, (candidate) => this.isUsed(candidate), (this.nextNumbers ??= new Map()));
+    (this.names ??= new Set()).add(name);
     return name;
   }
 
   private isUsed(name: string): boolean {
     if (this.isTaken(name)) return true;
     for (let block: Block | undefined = this; block !== undefined; block = block.parent)
-      if (block.names.has(name)) return true;
+      if (block.names?.has(name) === true) return true;
     return false;
   }
 
   bind(symbol: Bindable, text: string, type: StaticType = 'value', lazy = false): ValueBinding {
     const binding: ValueBinding = { kind: 'value', text, lazy, type, uses: 0 };
-    this.bindings.set(symbol, binding);
+    this.alias(symbol, binding);
     return binding;
   }
 
   bindFunction(symbol: Bindable, text: string, lazyText: string): FunctionBinding {
     const binding: FunctionBinding = { kind: 'function', text, lazyText, uses: 0, lazyUses: 0 };
-    this.bindings.set(symbol, binding);
+    this.alias(symbol, binding);
     return binding;
   }
 
   /** Gives a symbol an existing binding. */
   alias(symbol: Bindable, binding: Binding): void {
-    this.bindings.set(symbol, binding);
+    (this.bindings ??= new Map()).set(symbol, binding);
   }
 
   lookup(symbol: Bindable): Binding | undefined {
     for (let block: Block | undefined = this; block !== undefined; block = block.parent) {
-      const binding = block.bindings.get(symbol);
+      const binding = block.bindings?.get(symbol);
       if (binding !== undefined) return binding;
     }
     return undefined;

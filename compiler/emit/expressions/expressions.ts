@@ -64,7 +64,9 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     this.nesting = isTooDeep ? 0 : outside + 1;
     const emitted = isTooDeep ? this.named(core, block) : this.dispatch(core, block);
     this.nesting = outside;
-    return { ...emitted, doc: mark(core.span, emitted.doc) };
+    // A name or a literal cannot fail, so no stack trace points to it.
+    if (typeof emitted.doc === 'string' && !emitted.doc.endsWith(')')) return emitted;
+    return { doc: mark(core.span, emitted.doc), type: emitted.type, level: emitted.level };
   }
 
   /** Moves the expression to a separate function and emits a call to it. */

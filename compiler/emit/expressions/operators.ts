@@ -34,6 +34,14 @@ export class OperatorEmitter {
     return this.memoised.length;
   }
 
+  /** Declares the indices that a module's code uses for `iface.memo`. */
+  memoIndices(): readonly Doc[] {
+    const indices = this.memoised.map(
+      (symbol) => `const memo$of$${this.module.operator(symbol).name} = next$memo++;`,
+    );
+    return indices.length === 0 ? [] : [join(['let next$memo = 0;', ...indices], hardLine)];
+  }
+
   /** `isExported` makes the function available to host programs. */
   emit(operator: LoweredOperator, isExported: boolean): Doc {
     const { definition } = operator;
@@ -74,7 +82,9 @@ export class OperatorEmitter {
     const block = new Block(undefined, module.isTaken);
     const isPlain = definition.kind === 'operator' && isLiteral(definition.body);
     const memoised = isConstant && !isPlain && !module.isImpure(definition);
-    const index = memoised ? this.memoised.length : 0;
+    const { name } = module.operator(definition.symbol);
+    // In a module, a number would change with each new definition above.
+    const index = module.typed ? `memo$of$${name}` : this.memoised.length;
     if (memoised) {
       this.memoised.push(definition.symbol);
       block.use('iface');
@@ -90,7 +100,7 @@ export class OperatorEmitter {
         `if (iface.memo[${index}] !== undefined) return iface.memo[${index}]${docText(type)};`,
       );
     }
-    return this.function(definition, module.operator(definition.symbol).name, [], block, isExported);
+    return this.function(definition, name, [], block, isExported);
   }
 
   private memoType(definition: CoreDefinition, memoised: boolean): Doc {

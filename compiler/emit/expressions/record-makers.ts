@@ -9,6 +9,9 @@ import { quote } from '../text/names.ts';
  * runtime's order at compile time.
  */
 export function recordMakerFor(names: readonly string[], module: ModuleContext): string {
+  const key = `record ${names.join(', ')}`;
+  const known = module.hoisted.get(key);
+  if (known !== undefined) return known.name;
   // Names of fields are ASCII, so that this is the runtime's order, by code point.
   const sorted = [...names].sort();
   const shapeNames = sorted.map(quote);
@@ -27,10 +30,5 @@ export function recordMakerFor(names: readonly string[], module: ModuleContext):
       ']',
     ),
   ]);
-  return module.hoist('record', `record ${names.join(', ')}`, [
-    list('(', parameters, ')'),
-    module.valueAnnotation(),
-    ' => ',
-    made,
-  ]);
+  return module.hoist('record', key, [list('(', parameters, ')'), module.valueAnnotation(), ' => ', made]);
 }

@@ -21,6 +21,7 @@ export class Strictness {
   /** The operators given for each parameter. */
   private readonly given = new Map<OperatorParameterSymbol, CoreArgument[]>();
   private known = new Map<CoreArgument, Symbols>();
+  private readonly singletons = new Map<object, Symbols>();
   private readonly underWay = new Set<object>();
 
   /** `cores` must include every application that passes an operator as an argument. */
@@ -102,13 +103,23 @@ export class Strictness {
     return this.strict.get(operator)?.[position] ?? true;
   }
 
-  /** The names and definitions that evaluating `core` certainly evaluates. */
+  /** The names and LET definitions that evaluating `core` certainly evaluates. */
   evaluatedBy(core: CoreArgument): Symbols {
+    const { kind } = core;
+    if (kind === 'name') return this.only(core.symbol);
+    if (kind === 'field') return this.evaluatedBy(core.record);
+    if (kind === 'string' || kind === 'integer') return nothing;
     const before = this.known.get(core);
     if (before !== undefined) return before;
     const found = this.compute(core);
     this.known.set(core, found);
     return found;
+  }
+
+  private only(symbol: object): Symbols {
+    let set = this.singletons.get(symbol);
+    if (set === undefined) this.singletons.set(symbol, (set = new Set([symbol])));
+    return set;
   }
 
   private all(cores: readonly CoreArgument[]): Symbols {
@@ -126,8 +137,6 @@ export class Strictness {
 
   private compute(core: CoreArgument): Symbols {
     switch (core.kind) {
-      case 'name':
-        return new Set([core.symbol]);
       case 'lambda':
       case 'operatorReference':
         return nothing;
@@ -173,14 +182,15 @@ export class Strictness {
     if (operator.kind !== 'operator' && operator.kind !== 'function') return this.all(args);
     const strictArgs =
       operator.kind === 'operator' ? args.filter((_, position) => this.isStrict(operator, position)) : [];
-    return union(union(new Set([operator]), this.all(strictArgs)), this.fromBody(operator));
+    if (operator.level === 'top') return this.all(strictArgs);
+    return union(union(this.only(operator), this.all(strictArgs)), this.fromBody(operator));
   }
 
   /** The names besides its parameters that a definition always evaluates. This matters for LET definitions. */
   private fromBody(operator: Extract<Core, { kind: 'apply' }>['operator']): Symbols {
     if (operator.kind !== 'operator' && operator.kind !== 'function') return nothing;
     const definition = this.definitions.get(operator);
-    if (operator.level === 'top' || definition === undefined || this.underWay.has(operator)) return nothing;
+    if (definition === undefined || this.underWay.has(operator)) return nothing;
     this.underWay.add(operator);
     const found =
       definition.kind === 'operator'
@@ -192,8 +202,10 @@ export class Strictness {
 }
 
 function union(a: Symbols, b: Symbols): Symbols {
-  if (a.size === 0 || b.size === 0) return a.size === 0 ? b : a;
-  const result = new Set(a);
-  b.forEach((symbol) => result.add(symbol));
-  return result;
+  if (a === b || a.size === 0 || b.size === 0) return a.size === 0 ? b : a;
+  let result: Set<object> | undefined;
+  b.forEach((symbol) => {
+    if (!a.has(symbol)) (result ??= new Set(a)).add(symbol);
+  });
+  return result ?? a;
 }

@@ -9,6 +9,7 @@ import type {
   NameSymbol,
 } from '../../lower/index.ts';
 import {
+  anyCore,
   coreChildren,
   definitionUsedBy,
   findInCore,
@@ -81,9 +82,9 @@ export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
 
 /** Reports the constructs in an archetype or procedure that cannot run. */
 export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailable): readonly Diagnostic[] {
-  const diagnostics = bodyExpressions(body.variables, body.sections).flatMap((core) =>
-    unsupported(core, unavailable),
-  );
+  const diagnostics = bodyExpressions(body.variables, body.sections)
+    .filter((core) => anyCore(core, (node) => bodyObstacle(node, unavailable) !== undefined))
+    .flatMap((core) => unsupported(core, unavailable));
   if (body.kind === 'archetype') return diagnostics;
   const choosing = body.variables.filter(({ initial }) => initial?.relation === '\\in');
   return [
@@ -139,7 +140,7 @@ function bodyObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | 
       hint: `Add a bounding set: \`${core.construct} x \\in S : ...\`.`,
     };
   if (core.kind === 'name' && isOwn(core.symbol)) return undefined;
-  const what = ownDependency(core, new Map());
+  const what = ownDependency(core, unavailable);
   return what === undefined
     ? undefined
     : { what, core, hint: 'Move primes, temporal operators and translation variables to a property.' };

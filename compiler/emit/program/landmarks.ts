@@ -4,9 +4,10 @@
  */
 import type { Doc } from '../../layout/index.ts';
 import type { LoweredSpec } from '../../lower/index.ts';
+import { spanText } from '../../source/index.ts';
 import type { Span } from '../../source/index.ts';
 import { lines } from '../text/literals.ts';
-import { identifierFor, quote, uniqueName } from '../text/names.ts';
+import { identifierFor, quote, tagOf, uniqueName } from '../text/names.ts';
 
 export interface Landmark {
   readonly name: string;
@@ -16,9 +17,13 @@ export interface Landmark {
 /** TLA+ names contain no `$`, so this name is always free. */
 const tableName = 'line$';
 
+const fileNames = new WeakMap<Span['source'], string>();
+
 /** `specs/raftkvs/raftkvs.tla` -> `raftkvs.tla` */
-export function fileNameOf({ name }: Span['source']): string {
-  return name.slice(Math.max(name.lastIndexOf('/'), name.lastIndexOf('\\')) + 1);
+export function fileNameOf(source: Span['source']): string {
+  let file = fileNames.get(source);
+  if (file === undefined) fileNames.set(source, (file = source.name.replace(/^.*[/\\]/s, '')));
+  return file;
 }
 
 export class Landmarks {
@@ -53,7 +58,7 @@ export class Landmarks {
     for (const { sections } of bodies) for (const { label, span } of sections) add(label, span);
     for (const { name, span } of [...bodies, ...macros, ...instances, ...processes]) add(name, span);
     for (const { symbol } of globals) add(symbol.name, symbol.span);
-    for (const { span } of spec.assumptions) add('ASSUME', span);
+    for (const { span } of spec.assumptions) add(`ASSUME_${tagOf(spanText(span))}`, span);
   }
 
   above(file: string, line: number): Landmark | undefined {

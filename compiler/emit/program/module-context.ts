@@ -5,7 +5,7 @@ import { definitionChildren } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import type { Doc } from '../../layout/index.ts';
-import { checksumOf, functionNameFor, identifierFor, uniqueName } from '../text/names.ts';
+import { functionNameFor, identifierFor, tagOf, uniqueName } from '../text/names.ts';
 import { Landmarks } from './landmarks.ts';
 import { SiteTable } from './site-table.ts';
 import { standardFunctionsIn } from '../expressions/standard-operators.ts';
@@ -200,8 +200,7 @@ export class ModuleContext {
   hoist(kind: string, key: string, initializer: Doc): string {
     const known = this.hoisted.get(key);
     if (known !== undefined) return known.name;
-    // A counter would rename all later constants when the spec gets a new one.
-    const name = this.declare(`${kind}$${checksumOf(key).slice(0, 4)}`);
+    const name = this.declare(`${kind}$${tagOf(key)}`);
     this.hoisted.set(key, { name, initializer });
     return name;
   }

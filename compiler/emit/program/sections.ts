@@ -91,7 +91,7 @@ class SectionEmitter implements Caller {
   private mappedChanges = false;
   private keepsValues: boolean | undefined;
   /** The macro that the last comment lies in. */
-  private macro: string | undefined;
+  private macro: { readonly name: string; readonly span: Span } | undefined;
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
     this.section = section;
@@ -276,9 +276,10 @@ class SectionEmitter implements Caller {
   /** The text of a statement, with its macro if the statement before it is not of that macro. */
   private comment(span: Span): string {
     const previous = this.macro;
-    this.macro = this.context.macros?.find((macro) => startsIn(span, macro.span))?.name;
-    const isNew = this.macro !== undefined && this.macro !== previous;
-    return isNew ? `${statementComment(span)}  (macro ${this.macro})` : statementComment(span);
+    if (previous !== undefined && startsIn(span, previous.span)) return statementComment(span);
+    const { body, macros } = this.context;
+    this.macro = startsIn(span, body.span) ? undefined : macros?.find((macro) => startsIn(span, macro.span));
+    return statementComment(span) + (this.macro === undefined ? '' : `  (macro ${this.macro.name})`);
   }
 
   private nested(steps: readonly Step[], block: Block, assigned: Set<StateSymbol>): Doc {

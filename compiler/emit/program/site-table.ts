@@ -1,6 +1,6 @@
 import { spanText } from '../../source/index.ts';
 import type { Span } from '../../source/index.ts';
-import { quote } from '../text/names.ts';
+import { quote, tagOf } from '../text/names.ts';
 import { fileNameOf } from './landmarks.ts';
 import type { Landmark, Landmarks } from './landmarks.ts';
 
@@ -17,16 +17,19 @@ export function shortText(span: Span): string {
 interface Site {
   readonly name: string;
   readonly span: Span;
+  readonly text: string;
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** The sites a module uses. Each is a constant that is named after its landmark: `$Send_3` is the third in Send. */
+/** The sites a module uses. Each is a constant that is named after its landmark and its text, as in `$Send_3f2a`. */
 export class SiteTable {
   readonly landmarks: Landmarks;
   private readonly byStart = new Map<number, Site[]>();
   private readonly byLandmark = new Map<Landmark | undefined, Site[]>();
+  /** The number of sites that would have each name. */
+  private readonly namesakes = new Map<string, number>();
 
   constructor(landmarks: Landmarks) {
     this.landmarks = landmarks;
@@ -42,27 +45,39 @@ export class SiteTable {
     const file = fileNameOf(source);
     const landmark = this.landmarks.above(file, line);
     const siblings = listIn(this.byLandmark, landmark);
-    const site = { name: `$${landmark?.name ?? ''}_${siblings.length + 1}`, span, file, line, column };
+    const text = shortText(span);
+    const name =
+      landmark === undefined ? `$_${siblings.length + 1}` : this.distinct(`$${landmark.name}_${tagOf(text)}`);
+    const site = { name, span, text, file, line, column };
     rivals.push(site);
     siblings.push(site);
-    return site.name;
+    return name;
+  }
+
+  /** A `$` cannot be part of a landmark's name, so the number makes no other site's name. */
+  private distinct(name: string): string {
+    const count = (this.namesakes.get(name) ?? 0) + 1;
+    this.namesakes.set(name, count);
+    return count === 1 ? name : `${name}$${count}`;
   }
 
   /** Declares the sites in use. `maker` is the local name of the runtime's `site`. */
   declarations(maker: string, isUsed: (name: string) => boolean = () => true): readonly string[] {
-    return [...this.byLandmark].flatMap(([landmark, sites]) =>
-      sites
-        .filter(({ name }) => isUsed(name))
-        .map(
-          ({ name, span, file, line, column }) =>
-            `const ${name} = ${maker}(${quote(file)}, ${this.landmarks.lineCode(line, landmark)}, ${column}, ${quote(shortText(span))});`,
-        ),
+    const lines: string[] = [];
+    this.byLandmark.forEach((sites, landmark) =>
+      sites.forEach(({ name, text, file, line, column }) => {
+        if (!isUsed(name)) return;
+        const place = `${quote(file)}, ${this.landmarks.lineCode(line, landmark)}, ${column}`;
+        lines.push(`const ${name} = ${maker}(${place}, ${quote(text)});`);
+      }),
     );
+    return lines;
   }
 
   clear(): void {
     this.byStart.clear();
     this.byLandmark.clear();
+    this.namesakes.clear();
   }
 
   get isEmpty(): boolean {

@@ -72,7 +72,8 @@ export class Bindings {
   private readonly types: SpecTypes;
   private readonly computable: Computable;
   private readonly layout: ModelLayout;
-  private readonly uses = new Map<unknown, readonly VariableUse[]>();
+  /** By instance and parameter. */
+  private readonly uses = new Map<unknown, ReadonlyMap<unknown, readonly VariableUse[]>>();
   private readonly users = new Map<unknown, MappedParameter[]>();
 
   constructor(spec: LoweredSpec, algorithm: LoweredAlgorithm, types: SpecTypes, computable: Computable) {
@@ -85,7 +86,9 @@ export class Bindings {
     }
     this.environment = this.layout.declarations.flatMap((declaration) => {
       const uses = this.usesIn(declaration);
-      this.uses.set(declaration.instance, uses);
+      const byParameter = new Map<unknown, VariableUse[]>(uses.map(({ parameter }) => [parameter, []]));
+      for (const use of uses) byParameter.get(use.parameter)?.push(use);
+      this.uses.set(declaration.instance, byParameter);
       const changes = new Set(uses.flatMap(({ isWrite, variable }) => (isWrite ? variable.name : [])));
       return declaration.instance === undefined ? [{ declaration, changes: [...changes] }] : [];
     });
@@ -119,7 +122,7 @@ export class Bindings {
   }
 
   private usesOf({ instance, parameter }: MappedParameter): readonly VariableUse[] {
-    return this.uses.get(instance)?.filter((use) => use.parameter === parameter) ?? [];
+    return this.uses.get(instance)?.get(parameter) ?? [];
   }
 
   private readsOf(one: MappedParameter): readonly (string | undefined)[] {

@@ -72,13 +72,22 @@ export function functionNameFor(name: string): string {
 
 /** The FNV-1a hash of the code points, as eight hexadecimal digits. */
 export function checksumOf(text: string): string {
+  return hashOf(text).toString(16).padStart(8, '0');
+}
+
+/** A short tag for a generated name. A counter would rename all later things when the spec gets a new one. */
+export function tagOf(text: string): string {
+  return (hashOf(text) >>> 16).toString(16).padStart(4, '0');
+}
+
+function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) {
     const point = text.codePointAt(at) as number;
     if (point > 0xffff) at += 1;
     hash = Math.imul(hash ^ point, 0x01000193);
   }
-  return (hash >>> 0).toString(16).padStart(8, '0');
+  return hash >>> 0;
 }
 
 export function capitalised(name: string): string {

@@ -1,61 +1,93 @@
 import { GenMapping, maybeAddSegment, setSourceContent, toEncodedMap } from '@jridgewell/gen-mapping';
-import type { LayoutSink } from '../../layout/index.ts';
+import { render } from '../../layout/index.ts';
+import type { Doc, LayoutSink } from '../../layout/index.ts';
 import type { Source, Span } from '../../source/index.ts';
 
-/** Collects generated text, and maps each mark to its source. Empty lines are not indented. */
-export class MappingWriter implements LayoutSink {
-  /** Joining each line at its end leaves the garbage collector one string to move, and not all its parts. */
-  private readonly lines: string[] = [];
-  private parts: string[] = [];
-  private readonly map: GenMapping;
-  private readonly pathOf: (source: Source) => string;
-  private readonly paths = new Map<Source, string>();
+/** A position in generated text, counted from 0, and the part of the spec that it comes from. */
+interface Mark {
+  readonly line: number;
+  readonly column: number;
+  readonly span: Span;
+}
+
+/** Whole lines of generated text. Documents take far more memory, so each declaration becomes a passage at once. */
+export interface Passage {
+  readonly text: string;
+  readonly lineCount: number;
+  readonly marks: readonly Mark[];
+}
+
+export function passageOf(doc: Doc): Passage {
+  const writer = new PassageWriter();
+  render(doc, writer);
+  return { text: writer.parts.join(''), lineCount: writer.line + 1, marks: writer.marks };
+}
+
+export function plainPassage(lines: readonly string[]): Passage {
+  return { text: lines.join('\n'), lineCount: lines.length, marks: [] };
+}
+
+/** The passages with an empty line between them. */
+export function textOf(passages: readonly Passage[]): string {
+  return passages.map(({ text }) => text).join('\n\n');
+}
+
+/** The source map of `textOf(passages)` as JSON, with the specs embedded. `pathOf` gives the path from the map to a spec. */
+export function sourceMapOf(
+  passages: readonly Passage[],
+  file: string,
+  pathOf: (source: Source) => string,
+): string {
+  const map = new GenMapping({ file });
+  const paths = new Map<Source, string>();
+  let firstLine = 0;
+  const add = ({ line, column, span: { source, start } }: Mark): void => {
+    const origin = source.positionAt(start);
+    let path = paths.get(source);
+    if (path === undefined) paths.set(source, (path = pathOf(source)));
+    maybeAddSegment(map, firstLine + line, column, path, origin.line - 1, origin.column - 1);
+  };
+  for (const { marks, lineCount } of passages) {
+    marks.forEach(add);
+    firstLine += lineCount + 1;
+  }
+  for (const [source, path] of paths) setSourceContent(map, path, source.text);
+  return JSON.stringify(toEncodedMap(map));
+}
+
+/** A newline and the indentation after it, by its width. */
+const lineStarts: string[] = [];
+
+/** Empty lines are not indented. */
+class PassageWriter implements LayoutSink {
+  readonly parts: string[] = [];
+  readonly marks: Mark[] = [];
+  line = 0;
+  private column = 0;
+  private isLineEmpty = false;
   /** The innermost mark before the next text, which is the most precise. */
   private pending: Span | undefined = undefined;
-  /** Lines and columns count from 0. */
-  private line = 0;
-  private column = 0;
-
-  /** `file` is the name of the generated file, `pathOf` the path from the map to a spec. */
-  constructor(file: string, pathOf: (source: Source) => string) {
-    this.map = new GenMapping({ file });
-    this.pathOf = pathOf;
-  }
-
-  get text(): string {
-    return [...this.lines, this.parts.join('')].join('\n');
-  }
 
   write(text: string): void {
     if (text === '') return;
-    if (this.pending !== undefined) this.mapTo(this.pending);
+    if (this.pending !== undefined)
+      this.marks.push({ line: this.line, column: this.column, span: this.pending });
     this.pending = undefined;
-    if (this.parts.length === 0) this.parts.push(' '.repeat(this.column));
+    this.isLineEmpty = false;
     this.parts.push(text);
     this.column += text.length;
   }
 
   newLine(indent: number): void {
-    this.lines.push(this.parts.join(''));
-    this.parts = [];
+    const { parts } = this;
+    if (this.isLineEmpty) parts[parts.length - 1] = '\n';
+    parts.push((lineStarts[indent] ??= `\n${' '.repeat(indent)}`));
+    this.isLineEmpty = true;
     this.line += 1;
     this.column = indent;
   }
 
   mark(span: Span): void {
     this.pending = span;
-  }
-
-  /** The map as JSON, with the text of the specs embedded. */
-  sourceMap(): string {
-    for (const [source, path] of this.paths) setSourceContent(this.map, path, source.text);
-    return JSON.stringify(toEncodedMap(this.map));
-  }
-
-  private mapTo({ source, start }: Span): void {
-    const { line, column } = source.positionAt(start);
-    let path = this.paths.get(source);
-    if (path === undefined) this.paths.set(source, (path = this.pathOf(source)));
-    maybeAddSegment(this.map, this.line, this.column, path, line - 1, column - 1);
   }
 }

@@ -7,7 +7,7 @@ import { atom } from '../expressions/emitted.ts';
 import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
 import { standardUsedBy } from '../expressions/standard-operators.ts';
 import type { ModuleContext } from '../program/module-context.ts';
-import { fieldNameFor, quote } from '../text/names.ts';
+import { fieldNameFor, quote, uniqueName } from '../text/names.ts';
 import { loopParts } from './loops.ts';
 
 /** Undefined for an expression without a mark. */
@@ -74,14 +74,12 @@ function loopArguments(
     ...(map === undefined ? [] : ['overDomain: true']),
     `rates: [${inputs.map(({ rate }) => rate).join(', ')}]`,
   ];
+  const text = `{ ${fields.join(', ')} }`;
+  // The runtime tells loops apart by the identity of this object.
+  const key = uniqueName(`loop ${text}`, (one) => module.hoisted.has(one));
   return [
     block.use('iface'),
-    // The runtime tells loops apart by the identity of this object.
-    module.hoist(
-      'loop',
-      `loop ${[...module.hoisted.keys()].filter((key) => key.startsWith('loop ')).length}`,
-      `{ ${fields.join(', ')} }`,
-    ),
+    module.hoist('loop', key, text),
     map === undefined ? set() : emitter.value(map, block),
     [
       '() => ',

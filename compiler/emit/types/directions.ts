@@ -1,4 +1,4 @@
-import { coreNodes } from '../../lower/index.ts';
+import { referencesIn } from '../../lower/index.ts';
 import type { LoweredArchetype } from '../../lower/index.ts';
 import { bodyExpressions, stepsWithin } from '../definitions.ts';
 
@@ -15,7 +15,7 @@ export function directionsIn(bodies: readonly LoweredArchetype[]): Directions {
   const sources = new Map<object | undefined, object[]>();
   const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
   for (const { variables, sections } of bodies) {
-    for (const node of coreNodes(bodyExpressions(variables, sections)))
+    for (const node of referencesIn(bodyExpressions(variables, sections)))
       if (node.kind === 'nestedRead') reads.add(node.parameter);
     for (const step of sections.flatMap(({ body }) => stepsWithin(body))) {
       if (step.kind === 'read' || step.kind === 'write')

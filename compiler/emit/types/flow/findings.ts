@@ -53,6 +53,8 @@ export class Findings {
   private suspicions: (() => Diagnostic | undefined)[] = [];
   /** For each field of each annotated union, its tags in all variants. */
   private tagGroups: readonly (readonly Shape[])[] | undefined;
+  /** The records among the alternatives of each annotated type. */
+  private variants: readonly (readonly Shape[])[] | undefined;
   private tags: readonly string[] | undefined;
   private occurrences: Occurrence[] | undefined;
 
@@ -66,7 +68,7 @@ export class Findings {
     const found = this.suspicions
       .flatMap((judge) => judge() ?? [])
       .filter(({ span }) => !isOfLibrary(span.source));
-    [this.visits, this.suspicions] = [new Map(), []];
+    [this.visits, this.suspicions, this.variants] = [new Map(), [], undefined];
     return found.filter((one, at) => found.findIndex(({ span }) => isSame(span, one.span)) === at);
   }
 
@@ -173,10 +175,10 @@ export class Findings {
   private variantsBeside(shapes: readonly Shape[]): readonly Shape[] {
     const { pool } = this;
     const families = shapes.map((shape) => pool.familyOf(shape));
-    return [...pool.declared]
+    this.variants ??= [...pool.declared]
       .map((type) => pool.shapesOf(type).filter(({ kind }) => kind === 'record'))
-      .filter((variants) => variants.some((one) => families.includes(one)))
-      .flat();
+      .filter(({ length }) => length > 0);
+    return this.variants.filter((variants) => variants.some((one) => families.includes(one))).flat();
   }
 
   private occursOnce(word: string): boolean {
