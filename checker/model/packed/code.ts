@@ -15,6 +15,8 @@ interface Block {
   readonly varying: readonly string[];
   /** True if the results of enclosing blocks are out of reach, except those in `Code.caches`. */
   readonly isSealed: boolean;
+  /** The variable of the loop whose body this is. */
+  readonly element?: string;
 }
 
 /** A position in the code. */
@@ -36,6 +38,11 @@ export interface Outline {
 /** The variables that occur in a text, each once. */
 export function namesIn(text: string): readonly string[] {
   return [...new Set(text.match(LOCAL_NAME))];
+}
+
+/** Variables are numbered in the order of their declarations. Parameters come first. */
+function numberIn(name: string): number {
+  return name.startsWith('v') ? Number(name.slice(1)) : 0;
 }
 
 /** Replaces the variables in a text by their positions among `names`, so that texts that differ only in these are equal. */
@@ -184,8 +191,28 @@ export class Code {
 
   /** Writes `head { ... }`. */
   block<T>(head: string, write: () => T, varying = this.varying): T {
+    return this.nested(head, write, { known: new Map(), varying, isSealed: false });
+  }
+
+  /** Writes a loop that has a new value in the variable `element` each time. */
+  loop(head: string, element: string, write: () => void): void {
+    this.nested(head, write, {
+      known: new Map(),
+      varying: [...this.varying, element],
+      isSealed: false,
+      element,
+    });
+  }
+
+  /** True if one of these texts may change while the innermost loop runs. */
+  changesInLoop(texts: readonly string[]): boolean {
+    const element = this.blocks.findLast((block) => block.element !== undefined)?.element;
+    return element !== undefined && namesIn(texts.join()).some((name) => numberIn(name) >= numberIn(element));
+  }
+
+  private nested<T>(head: string, write: () => T, block: Block): T {
     this.add(`${head} {`);
-    this.blocks.push({ known: new Map(), varying, isSealed: false });
+    this.blocks.push(block);
     const result = write();
     this.blocks.pop();
     this.add('}');
@@ -210,9 +237,8 @@ export class Code {
    */
   outline(mark: Mark, result = ''): Outline {
     const lines = this.lines.splice(mark.line).join('\n');
-    const isOuter = (name: string): boolean => !name.startsWith('v') || Number(name.slice(1)) <= mark.names;
     const names = namesIn(`${lines} ${result}`);
-    const free = names.filter(isOuter);
+    const free = names.filter((name) => numberIn(name) <= mark.names);
     const fills = free.filter((name) => lines.includes(`\n${name} = `));
     const ending = fills.map((name, position) => `filled[${position}] = ${name};`).join(' ');
     const source = normalised(`(${free.join(', ')}) {\n${lines}\n${ending} return ${result};\n}`, names);

@@ -11,7 +11,7 @@ import { elementOf, except } from './functions.ts';
 import { armsOf, conditional, shortCircuit } from './logic.ts';
 import { choose, functionLiteral, quantifier, setFilter, setMap, unionOfMembers } from './loops.ts';
 import { areEqual } from './equality.ts';
-import { isMember, isSubset } from './membership.ts';
+import { isSubset, membership } from './membership.ts';
 import {
   bail,
   bool,
@@ -196,7 +196,7 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
       );
     case '\\in':
     case '\\notin':
-      return bool((operator === '\\in' ? '' : '!') + isMember(compileExpression(left, scope), right, scope));
+      return bool((operator === '\\in' ? '' : '!') + membership(left, right, scope));
     case 'DOMAIN':
       return lazy(scope.code.compute(`domain(heap, ${lazyOf(left, scope)})`));
     case "'":

@@ -57,27 +57,18 @@ export function iterable(set: Operand, scope: Scope, most = MOST_VISITED): Opera
 export function forEach(items: Operand, scope: Scope, body: (element: Scalar) => void): void {
   const { code } = scope;
   const element = code.name();
-  const varying = [...code.varying, element];
   code.checkCeiling();
   if (items.type === 'interval') {
-    code.block(
-      `for (let ${element} = ${items.low}; ${element} <= ${items.high}; ${element}++)`,
-      () => body(int(element)),
-      varying,
-    );
-    return;
+    const head = `for (let ${element} = ${items.low}; ${element} <= ${items.high}; ${element}++)`;
+    return code.loop(head, element, () => body(int(element)));
   }
   const list = toLazy(items, scope);
   const at = code.name();
   const end = code.compute(`${list} + ${ITEMS} + (heap.cells[${list} + ${HEAD}] >> ${KIND_BITS})`);
-  code.block(
-    `for (let ${at} = ${list} + ${ITEMS}; ${at} < ${end}; ${at}++)`,
-    () => {
-      code.add(`const ${element} = heap.cells[${at}];`);
-      body(word(element));
-    },
-    varying,
-  );
+  code.loop(`for (let ${at} = ${list} + ${ITEMS}; ${at} < ${end}; ${at}++)`, element, () => {
+    code.add(`const ${element} = heap.cells[${at}];`);
+    body(word(element));
+  });
 }
 
 export function bind(pattern: CorePattern, element: Scalar, scope: Scope): Scope {
@@ -121,14 +112,10 @@ function searchOf(core: Core, scope: Scope): Loop {
     const size = code.declare(`heap.cells[${list} + ${HEAD}] >> ${KIND_BITS}`);
     const hasMore = `${list} !== ${set} && ${index} < (${size} = heap.sizeOf(${list} = ${beyond(index)}))`;
     code.checkCeiling();
-    code.block(
-      `for (let ${index} = 0; ${index} < ${size} || ${hasMore}; ${index}++)`,
-      () => {
-        code.add(`const ${element} = heap.cells[${list} + ${ITEMS} + ${index}];`);
-        body(word(element));
-      },
-      [...code.varying, element],
-    );
+    code.loop(`for (let ${index} = 0; ${index} < ${size} || ${hasMore}; ${index}++)`, element, () => {
+      code.add(`const ${element} = heap.cells[${list} + ${ITEMS} + ${index}];`);
+      body(word(element));
+    });
   };
 }
 

@@ -4,6 +4,8 @@ import { Int, Nat, compare, makeSet } from '../../../runtime/tla/index.ts';
 import { unpack } from '../words/packing.ts';
 import { BASE, MODEL_VALUE, SEQUENCE } from '../words/word.ts';
 import { constantSet } from './caching.ts';
+import { enumerated, matchInLoop } from './enumerations.ts';
+import { areEqual } from './equality.ts';
 import { inputsOf } from './inputs.ts';
 import { armsOf, firstArm, shortCircuit } from './logic.ts';
 import { bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
@@ -29,7 +31,19 @@ type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
 type Test = (element: Scalar) => string;
 
 /** `element \in set` */
+export function membership(element: Core, set: Core, scope: Scope): string {
+  const isListed =
+    set.kind !== 'setFilter' && !isTestedByParts(set, scope) && inputsOf(set, scope)?.words.length !== 0;
+  return (
+    (isListed ? matchInLoop(element, set, scope) : undefined) ??
+    isMember(scope.compile(element, scope), set, scope)
+  );
+}
+
 export function isMember(element: Operand, set: Core, scope: Scope): string {
+  const elements = enumerated(set, scope);
+  if (elements !== undefined)
+    return scope.code.compute(elements.map((each) => areEqual(element, each, scope)).join(' || '));
   const whole = (): string => {
     const test =
       set.kind === 'setFilter' || isTestedByParts(set, scope) ? testByParts(set, scope) : undefined;
@@ -41,6 +55,12 @@ export function isMember(element: Operand, set: Core, scope: Scope): string {
 
 /** `subset \subseteq set` */
 export function isSubset(subset: Core, set: Core, scope: Scope): string {
+  const elements = enumerated(subset, scope);
+  if (elements !== undefined) {
+    // The runtime may test them in another order, so any of them may be the one that fails.
+    const test = testOf(set, scope);
+    return scope.code.compute(elements.map((each) => test(word(toWord(each, scope)))).join(' && '));
+  }
   if (isTestedByParts(set, scope))
     return holdsForAll(iterable(scope.compile(subset, scope), scope), scope, testOf(set, scope));
   return scope.code.compute(

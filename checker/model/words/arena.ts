@@ -1,11 +1,11 @@
 import type { Word } from './word.ts';
-import { ABSENT, BASE, HEAD, HEADER_CELLS, ITEMS, KIND_BITS, LINK, LOW, SLOT } from './word.ts';
+import { ABSENT, BASE, HEAD, HEADER_CELLS, ITEMS, KIND_BITS, LINK, LOW, SHAPE, SLOT } from './word.ts';
 
 /**
  * Room for a heap's first three objects. All its arrays start tiny: V8 discards the code that reads a field when the
  * field first changes, so that should happen early.
  */
-const FIRST_CELLS = 16;
+const FIRST_CELLS = 32;
 
 const MARKED = 4;
 const PINNED = 8;
@@ -36,6 +36,7 @@ export class Arena {
     cells[word + LINK] = link;
     cells[word + LOW] = ABSENT;
     cells[word + SLOT] = 0;
+    cells[word + SHAPE] = ABSENT;
     return word;
   }
 

@@ -2,6 +2,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { Arena } from './arena.ts';
 import { ResultCache } from './result-cache.ts';
+import { Shapes } from './shapes.ts';
 import type { Word } from './word.ts';
 import {
   ABSENT,
@@ -61,6 +62,7 @@ export class Heap extends Arena {
   readonly words = new Map<Value, Word>();
   /** The BOXED objects, by hash. */
   readonly boxes = new Map<number, readonly Word[]>();
+  readonly shapes = new Shapes();
   readonly orders = new ResultCache(12);
   /** For sets that are not packed. */
   readonly memberships = new ResultCache(12);

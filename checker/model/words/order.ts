@@ -3,7 +3,7 @@ import { TlaEvaluationError, compare, equals } from '../../../runtime/tla/index.
 import type { Heap } from './heap.ts';
 import { unpack } from './packing.ts';
 import type { Word } from './word.ts';
-import { ABSENT, BASE, BOXED, FUNCTION, INTEGER, ITEMS, MODEL_VALUE, SEQUENCE, STRING } from './word.ts';
+import { ABSENT, BASE, BOXED, FUNCTION, ITEMS, MODEL_VALUE, SEQUENCE, STRING } from './word.ts';
 
 export function equal(heap: Heap, a: Word, b: Word): boolean {
   if (a === b) return true;
@@ -84,74 +84,6 @@ export function search(heap: Heap, words: Int32Array, from: number, count: numbe
   return ~low;
 }
 
-/** Longer sets of tuples and records are searched, since scanning them takes longer. */
-const MOST_SCANNED = 64;
-
-/** True if comparing the word with any element of the SET certainly raises no error. A scan then decides membership. */
-export function isComparable(heap: Heap, set: Word, word: Word): boolean {
-  const size = heap.sizeOf(set);
-  const kind = heap.kindOf(word);
-  if (size === 0 || kind === MODEL_VALUE) return true;
-  if (kind <= STRING) return kind === heap.kindOf(heap.itemOf(set, size - 1));
-  return size <= MOST_SCANNED && fitsAll(heap, set, word);
-}
-
-function fitsAll(heap: Heap, set: Word, word: Word): boolean {
-  const shape = outerShapeOf(heap, word);
-  if (shape === UNKNOWN_SHAPE) return false;
-  // The negative keys keep these entries apart from those of `has`.
-  const link = heap.linkOf(word);
-  const known = heap.memberships.get(set, link, -shape);
-  if (known !== ABSENT) return known === 1;
-  const size = heap.sizeOf(set);
-  let index = 0;
-  while (index < size && fitsShape(heap, heap.itemOf(set, index), word, shape)) index += 1;
-  return heap.memberships.set(set, link, -shape, Number(index === size)) === 1;
-}
-
-const UNKNOWN_SHAPE = 0;
-const END_OF_ITEMS = 7;
-
-function outerShapeOf(heap: Heap, word: Word): number {
-  const known = heap.orders.get(word, 0, 1);
-  return known !== ABSENT ? known : heap.orders.set(word, 0, 1, shapeOf(heap, word, 1));
-}
-
-/**
- * Appends to `shape` an octal digit for the kind of the word and of each value in it. Words of one shape are comparable.
- * Only tuples and records of a few atoms have one.
- */
-function shapeOf(heap: Heap, word: Word, shape: number): number {
-  const kind = heap.kindOf(word);
-  if (kind > FUNCTION || (kind === FUNCTION && !isRecord(heap, word))) return UNKNOWN_SHAPE;
-  const isOutermost = shape === 1;
-  let result = withDigit(shape, kind);
-  if (kind <= STRING) return result;
-  for (let index = 0, size = heap.sizeOf(word); index < size; index += 1) {
-    const item = heap.itemOf(word, index);
-    result = item < BASE ? withDigit(result, INTEGER) : shapeOf(heap, item, result);
-  }
-  return isOutermost ? result : withDigit(result, END_OF_ITEMS);
-}
-
-function withDigit(shape: number, digit: number): number {
-  return shape === UNKNOWN_SHAPE || shape >= BASE >> 2 ? UNKNOWN_SHAPE : (shape << 3) | digit;
-}
-
-function isRecord(heap: Heap, f: Word): boolean {
-  return heap.kindOf(heap.itemOf(heap.linkOf(f), heap.sizeOf(f) - 1)) === STRING;
-}
-
-/** Tuples of different lengths, and records with different fields, differ before any items are compared. */
-function fitsShape(heap: Heap, element: Word, word: Word, shape: number): boolean {
-  const kind = heap.kindOf(element);
-  if (kind !== heap.kindOf(word)) return kind === MODEL_VALUE;
-  if (heap.sizeOf(element) !== heap.sizeOf(word)) return true;
-  return heap.linkOf(element) === heap.linkOf(word)
-    ? outerShapeOf(heap, element) === shape
-    : isRecord(heap, element);
-}
-
 const HINTS = 1 << 13;
 const hints = new Uint8Array(HINTS);
 
@@ -174,8 +106,7 @@ export function indexIn(heap: Heap, set: Word, element: Word): number {
   return isAtHint(heap, set, element) ? hintOf(set, element) : scan(heap, set, element);
 }
 
-/** `indexIn` for a caller that has already tried the hint. */
-export function scan(heap: Heap, set: Word, element: Word): number {
+function scan(heap: Heap, set: Word, element: Word): number {
   const { cells } = heap;
   const first = set + ITEMS;
   for (let at = first, end = first + heap.sizeOf(set); at < end; at += 1)

@@ -2,6 +2,7 @@
 import { everyField } from '../../../runtime/tla/functions/fields.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import { unionOfMembers } from '../../../runtime/tla/sets/operators.ts';
+import { isComparable } from './comparable.ts';
 import { domain, isPackedFunction, pushMerged } from './functions.ts';
 import type { Heap } from './heap.ts';
 import {
@@ -18,7 +19,7 @@ import {
   popCall,
   runtimeOperator,
 } from './lazy.ts';
-import { equal, indexIn, isAtHint, isComparable, order, scan, search, searchIn } from './order.ts';
+import { equal, indexIn, isAtHint, order, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
 import { ABSENT, BASE, FUNCTION, LAZY, SEQUENCE, SET, STRING, TRUE } from './word.ts';
@@ -61,17 +62,15 @@ function sortStack(heap: Heap, start: number): void {
 }
 
 export function has(heap: Heap, set: Word, element: Word): boolean {
-  const isPacked = heap.kindOf(set) === SET;
-  if (isPacked && heap.kindOf(element) <= STRING) return packedHas(heap, set, element);
+  if (heap.kindOf(set) === SET) return packedHas(heap, set, element);
   const known = heap.memberships.get(set, element, 0);
   if (known !== ABSENT) return known === 1;
-  const answer = isPacked ? packedHas(heap, set, element) : boxHas(heap, set, element);
-  return heap.memberships.set(set, element, 0, Number(answer)) === 1;
+  return heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element))) === 1;
 }
 
 function packedHas(heap: Heap, set: Word, element: Word): boolean {
-  if (isAtHint(heap, set, element)) return true;
-  return (isComparable(heap, set, element) ? scan(heap, set, element) : searchIn(heap, set, element)) >= 0;
+  if (indexIn(heap, set, element) >= 0) return true;
+  return !isComparable(heap, set, element) && searchIn(heap, set, element) >= 0;
 }
 
 function boxHas(heap: Heap, set: Word, element: Word): boolean {

@@ -2,8 +2,8 @@
  * A TLA+ value as one 32-bit number. An integer of up to 30 bits is itself. Any other value is `BASE` plus the address
  * of an object in a `Heap`. Equal values have the same word, so `===` decides equality.
  *
- *     cell:   HEAD          LINK        LOW  HIGH   SLOT             ITEMS...
- *             size | kind   domain      hashes      cached `Value`   elements, as words
+ *     cell:   HEAD          LINK        LOW  HIGH   SLOT             SHAPE           ITEMS...
+ *             size | kind   domain      hashes      cached `Value`   see shapes.ts   elements, as words
  *
  * `[a |-> 7, b |-> {}]` is a FUNCTION of size 2. Its LINK is the word of `{"a", "b"}`, and its items are 7 and the word
  * of `{}`.
@@ -18,13 +18,14 @@ export const LINK = -0x3fffffff;
 export const LOW = -0x3ffffffe;
 export const HIGH = -0x3ffffffd;
 export const SLOT = -0x3ffffffc;
-export const ITEMS = -0x3ffffffb;
-export const HEADER_CELLS = 5;
+export const SHAPE = -0x3ffffffb;
+export const ITEMS = -0x3ffffffa;
+export const HEADER_CELLS = 6;
 
 /** Stands for no value. */
 export const ABSENT = 0x40000000;
-export const FALSE = 0x40000005;
-export const TRUE = 0x4000000a;
+export const FALSE = 0x40000006;
+export const TRUE = 0x4000000c;
 
 // Kinds, in the order in which TLA+ values are sorted. Those up to STRING are atoms.
 export const MODEL_VALUE = 0;

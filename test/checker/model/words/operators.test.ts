@@ -93,6 +93,28 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
     },
   );
 
+  it('membership among nested values fails only where the runtime fails', () => {
+    const heap = heapOf(largest);
+    const { nested } = fc.letrec<{ nested: Value }>((tie) => ({
+      nested: fc.oneof(
+        { maxDepth: 2 },
+        fc.constantFrom(...values),
+        fc.array(tie('nested'), { maxLength: 2 }).map((items) => tla.makeTupleFrom(items)),
+        tie('nested').map((item) => tla.makeTupleFrom([1, 1, 1, 1, 1, 1, item])),
+        tie('nested').map((item) => tla.makeSet([item])),
+        fc
+          .tuple(fc.constantFrom<Value>('a', 'b', 2), tie('nested'))
+          .map((pair) => tla.singletonFunction(...pair)),
+      ),
+    }));
+    const pool = fc.sample(nested, { seed: 5, numRuns: sized(120, 400) });
+    for (const [index, a] of pool.entries()) {
+      const set = attempt(() => tla.makeSet([a, pool.at(index - 1) as Value])) ?? tla.makeSet([a]);
+      const onWords = pool.map((b) => attempt(() => sets.has(heap, pack(heap, set), pack(heap, b))));
+      expect(onWords, tla.toTlaString(set)).toEqual(pool.map((b) => attempt(() => tla.memberOf(b, set))));
+    }
+  });
+
   it('a set is the same word in whatever order its elements come', () => {
     const heap = heapOf(largest);
     const elements = fc.oneof(
