@@ -1,6 +1,6 @@
 /** Turns the samples of a check into a report in the spec's terms. */
 import type { Span } from '../../compiler/internals.ts';
-import { coreNodes, levelOf, startsIn } from '../../compiler/internals.ts';
+import { coreNodes, levelOf } from '../../compiler/internals.ts';
 import type { Activity, Model, ProfileMemory, SlowCause, SlowReason } from '../model/index.ts';
 import { Phase, ProfiledModel, formulaActivity, ownStepCount, stepActivity } from '../model/index.ts';
 import type { FormulaPlan } from '../model/plan/formula-plan.ts';
@@ -81,11 +81,11 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
     'Quantify over smaller sets, or test cheap conditions first.',
   ],
   'looping-action': [
-    'This determines primed variables under \\A, or at several levels of a recursion.',
+    'This recursive action primes a parameter, or goes on after its recursive call, before all variables have their next values.',
     "Compute the new value in an expression, and then write x' = value.",
   ],
   recursion: [
-    'This recursion is too deep, or passes on an argument that is itself recursive.',
+    'This recursion is too deep.',
     'Use a fold of the community modules, such as FoldSet or FoldLeft.',
   ],
   construct: ['Packed code lacks this construct.'],
@@ -97,7 +97,7 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
 };
 
 const ofRecursiveAction = [
-  'This recursive action is too deep, or passes on an argument that is itself recursive.',
+  'This recursive action is too deep.',
   "Write it with \\A or \\E, or compute the new value in an operator without primes, and then write x' = value.",
 ] as const;
 
@@ -215,24 +215,21 @@ function leavesOf(formula: FormulaPlan): readonly number[] {
 
 function slowPathOf({ reason, span }: SlowCause, model: ProfiledModel): SpecCost['slowPath'] {
   const [message, hint = null] =
-    reason === 'recursion' && isInRecursiveAction(span, model) ? ofRecursiveAction : explanations[reason];
+    reason === 'recursion' && hasRecursiveAction(model) ? ofRecursiveAction : explanations[reason];
   const where =
     span === undefined ? { place: null, text: null } : { place: placeOf(span), text: excerpt(span) };
   return { reason, message, hint, ...where };
 }
 
-/** A full stack has no place, so then any recursive action of the spec counts. */
-function isInRecursiveAction(span: Span | undefined, { spec }: ProfiledModel): boolean {
+/** A full stack has no place, so any recursive action of the spec counts. */
+function hasRecursiveAction({ spec }: ProfiledModel): boolean {
   const outer = spec.bound.spec.operators.map(({ definition }) => definition);
   const inner = coreNodes(outer.map(({ body }) => body)).flatMap((node) =>
     node.kind === 'let' ? node.definitions : [],
   );
   return [...outer, ...inner].some(
     ({ symbol, body }) =>
-      symbol.kind === 'operator' &&
-      symbol.recursive &&
-      (span === undefined || startsIn(span, body.span)) &&
-      spec.levels.of(body) === levelOf.action,
+      symbol.kind === 'operator' && symbol.recursive && spec.levels.of(body) === levelOf.action,
   );
 }
 

@@ -12,12 +12,12 @@ import { stepNameOf } from '../plan/translation.ts';
 import { LIST } from '../words/word.ts';
 import { takeSteps } from './algorithm-steps.ts';
 import { cached } from './caching.ts';
-import { enterLet, recursiveAction } from './calls.ts';
+import { enterLet, recursiveAction, repeatedAction } from './calls.ts';
 import { elementwise } from './elementwise.ts';
 import { inputsOf } from './inputs.ts';
 import { armsOf, firstArm, shortCircuit } from './logic.ts';
 import type { Range } from './loops.ts';
-import { MOST_CHOSEN, bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
+import { MOST_CHOSEN, MOST_VISITED, bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
 import { areEqual } from './equality.ts';
 import { contains } from './membership.ts';
 import { bail, bool, boolOf, toLazy, word, wordOf } from './operands.ts';
@@ -35,11 +35,21 @@ type Rest = (next: Determined) => void;
 /** An initial predicate reads the state that it builds. ENABLED stops at the first disjunct of a guard that holds. */
 export type Purpose = 'initial' | 'step' | 'enabled';
 
+/** ENABLED ends at the first successor. */
+interface Search {
+  /** The variable that is true from then on. */
+  readonly found: string;
+  /** The statement that ends the search in each enclosing JavaScript function, the innermost last. */
+  readonly exits: string[];
+}
+
 export class ActionCompiler {
   private readonly purpose: Purpose;
+  private readonly search: Search | undefined;
 
-  constructor(purpose: Purpose) {
+  constructor(purpose: Purpose, search?: Search) {
     this.purpose = purpose;
+    this.search = search;
   }
 
   action(core: Core, scope: Scope, rest: Rest): void {
@@ -55,7 +65,10 @@ export class ActionCompiler {
       case 'primitive':
         return this.primitive(core, scope, rest);
       case 'quantifier':
-        if (core.quantifier === '\\A') break;
+        if (core.quantifier === '\\A')
+          return isComplete(scope)
+            ? provided(boolOf(core, scope), scope, rest)
+            : this.every(rangesOf(core.bounds, scope), core.body, scope, rest);
         if (this.narrowed(core, scope, rest)) return;
         return this.some(rangesOf(core.bounds, scope, MOST_CHOSEN), conjunctsOf(core.body), scope, rest);
       case 'if':
@@ -79,15 +92,53 @@ export class ActionCompiler {
         break;
       default:
     }
-    // Universal actions, and other recursive ones, are compiled only where they are tests.
+    // Other recursive actions are compiled only where they are tests.
     if (isComplete(scope)) provided(boolOf(core, scope), scope, rest);
     else bail(scope, 'looping-action');
   }
 
-  /** See `branch` for ENABLED. */
   private recursive(core: CoreOf<'apply'>, scope: Scope, rest: Rest): boolean {
-    if (scope.isEnabling || isComplete(scope)) return false;
-    return recursiveAction(core, rest, scope, (body, inner) => this.action(body, inner, rest));
+    if (isComplete(scope)) return false;
+    const isCalled = recursiveAction(core, rest, scope, (body, inner) =>
+      this.inFunction(() => this.action(body, inner, rest)),
+    );
+    if (isCalled) this.leaveIfFound(scope);
+    return isCalled;
+  }
+
+  /** `\A`. The action for each element continues with that for the next. */
+  private every([range, ...others]: readonly Range[], body: Core, scope: Scope, rest: Rest): void {
+    if (range === undefined) return this.action(body, scope, rest);
+    const { code } = scope;
+    const list = code.compute(`listed(heap, ${toLazy(range.set, scope)}, ${MOST_VISITED})`);
+    const key = {};
+    const from = (first: string, outer: Scope): void => {
+      const isCalled = repeatedAction(key, first, outer, (index, inner) =>
+        this.inFunction(() => {
+          code.block(`if (${index} < heap.sizeOf(${list}))`, () => {
+            const element = word(code.declare(`heap.itemOf(${list}, ${index})`));
+            this.every(others, body, bind(range.pattern, element, inner), (next) =>
+              from(`${index} + 1`, this.at(next, inner)),
+            );
+          });
+          code.block('else', () => rest(determined(inner)));
+        }),
+      );
+      if (isCalled) this.leaveIfFound(outer);
+      else bail(outer, 'looping-action');
+    };
+    from('0', scope);
+  }
+
+  /** Writes the body of a local function. A `break` cannot leave it. */
+  private inFunction(write: () => void): void {
+    this.search?.exits.push('return 0;');
+    write();
+    this.search?.exits.pop();
+  }
+
+  private leaveIfFound({ code }: Scope): void {
+    if (this.search !== undefined) code.add(`if (${this.search.found}) ${this.search.exits.at(-1)}`);
   }
 
   private at(next: Determined, scope: Scope): Scope {
@@ -241,13 +292,15 @@ export class ActionCompiler {
 
 export function enabled(core: Core, scope: Scope): Scalar {
   const { code } = scope;
-  const result = code.declare('false');
-  code.labelled((exit) =>
-    new ActionCompiler('enabled').action(core, { ...scope, next: undetermined, isEnabling: true }, () =>
-      code.add(`${result} = true; ${exit}`),
-    ),
-  );
-  return bool(result);
+  const found = code.declare('false');
+  code.labelled((exit) => {
+    const exits = [exit];
+    const inner = { ...scope, next: undetermined, isEnabling: true };
+    new ActionCompiler('enabled', { found, exits }).action(core, inner, () =>
+      code.add(`${found} = true; ${exits.at(-1)}`),
+    );
+  });
+  return bool(found);
 }
 
 /** `e'`. Under ENABLED, a variable of an instance is a variable of its own, which has no part in a row. */

@@ -13,7 +13,7 @@ import { packLazily } from '../words/lazy.ts';
 import type { Word } from '../words/word.ts';
 import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
-import { LOOP_COST, RECURSION_COST, inputsOf, stepOperators } from './inputs.ts';
+import { LOOP_COST, RECURSION_COST, costOf, inputsOf, stepOperators } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
 import { MOST_TABULATED } from '../../../runtime/tla/functions/function-literals.ts';
 import { isMember } from './membership.ts';
@@ -23,13 +23,14 @@ import {
   lazy,
   lazyOf,
   pinned,
+  toLazy,
   toScalar,
   toWord,
   word,
   wordOf,
   wordText,
 } from './operands.ts';
-import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
+import type { Binding, Closure, Determined, Operand, Scalar, Scope, Thunk } from './scope.ts';
 import { noNames } from './scope.ts';
 import { variableOf } from './subject.ts';
 import { MOST_COMPARED } from './variables.ts';
@@ -50,6 +51,8 @@ export function delay(core: Core, scope: Scope): Binding {
 
 export function force(binding: Binding | undefined, scope: Scope): Operand {
   if (binding === undefined || binding.type === 'closure') return bail(scope);
+  if (binding.type === 'postponed')
+    return scope.code.once(binding, () => lazy(scope.code.declare(`${binding.text}()`)));
   return binding.type === 'thunk' ? scope.code.once(binding, () => forceThunk(binding)) : binding;
 }
 
@@ -123,7 +126,7 @@ function argumentsOf({ operator, args }: Application, scope: Scope): readonly Bi
 
 /**
  * Applies a recursive action as a local function, whose body `write` compiles together with the conjuncts that follow.
- * So each recursive call must have the same `continuation` and the same next values. Returns false for any other.
+ * So each recursive call must have the same `continuation`. Returns false for any other.
  */
 export function recursiveAction(
   core: Application,
@@ -136,8 +139,7 @@ export function recursiveAction(
   const { definition, names } = binding;
   if (definition.kind !== 'operator' || !isRecursive(definition)) return false;
   if (anyCore(definition.body, primesParameter)) return false;
-  const outer = scope.recursions.findLast(({ identity }) => identity[0] === definition)?.identity;
-  if (outer !== undefined && !(outer.includes(continuation) && outer.includes(scope.next))) return false;
+  if (!isRepeatable(definition, continuation, scope)) return false;
   const body = (inner: Scope): Operand => {
     write(definition.body, inner);
     return word('0');
@@ -147,6 +149,31 @@ export function recursiveAction(
     recursiveCall(definition, argumentsOf(core, scope), { ...scope, names }, body, continuation),
   );
   return true;
+}
+
+/** Applies an action to each index from `from` on, as a local function. `write` compiles it for an index, and may call again. */
+export function repeatedAction(
+  key: object,
+  from: string,
+  scope: Scope,
+  write: (index: string, inner: Scope) => void,
+): boolean {
+  if (!isRepeatable(key, undefined, scope)) return false;
+  scope.code.block('', () =>
+    callLocal([key, undefined], [from], scope, ([index], inner) => {
+      write((index as Scalar).text, inner);
+      return word('0');
+    }),
+  );
+  return true;
+}
+
+/** A level that determines further variables calls another function than its own. There are only so many of those. */
+function isRepeatable(key: object, continuation: object | undefined, { recursions, next }: Scope): boolean {
+  const outer = recursions.findLast(({ identity }) => identity[0] === key)?.identity;
+  if (outer === undefined) return true;
+  const before = outer.at(-1) as Determined;
+  return outer[1] === continuation && (next === before || (next as Determined).size > before.size);
 }
 
 /** An argument is passed as its value, which cannot be primed. */
@@ -169,10 +196,6 @@ function constantDefinition(operator: object, evaluate: () => Value, scope: Scop
     return constantWords.get(operator) as Word;
   };
   return code.once(operator, () => constant(scope, () => lazy(`${code.external(wordOfValue)}()`)));
-}
-
-function costOf(core: Core, scope: Scope): number {
-  return inputsOf(core, scope)?.cost ?? 0;
 }
 
 const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
@@ -231,9 +254,12 @@ function withArguments(params: readonly object[], args: readonly Binding[], scop
   return { ...scope, names };
 }
 
+/** The ways to pass an argument at run time. */
+type Passing = 'word' | 'postponed';
+
 /**
- * Operators and postponed arguments are compiled into the function, and the others are passed as words. If one of those
- * fails although it was not needed, the generated code takes over.
+ * Operators, and postponed arguments that all levels share, are compiled into the function. Costly arguments are passed
+ * as functions, and the others as words. If one of those fails although it was not needed, the generated code takes over.
  */
 function recursiveCall(
   definition: CoreOperatorDefinition,
@@ -243,22 +269,33 @@ function recursiveCall(
   continuation?: object,
 ): Scalar {
   const enclosing = scope.recursions.flatMap(({ identity }) => (identity[0] === definition ? identity : []));
-  const words: string[] = [];
-  const fixed = args.map((argument) => {
+  const ways = args.map((argument): Binding | Passing => {
     if (argument.type === 'closure') return argument;
-    if (argument.type === 'thunk') {
-      if (enclosing.length === 0 || enclosing.includes(argument)) return argument;
-      // This argument is new at each level of the recursion, so only the generated code can postpone it.
-      if (costOf(argument.core, argument.scope) >= RECURSION_COST) bail(scope, 'recursion');
-    }
-    words.push(toWord(force(argument, scope), scope));
-    return undefined;
+    if (argument.type === 'postponed')
+      return scope.code.lookUp(argument) === undefined ? 'postponed' : 'word';
+    if (argument.type !== 'thunk') return 'word';
+    if (enclosing.length === 0 || enclosing.includes(argument)) return argument;
+    return costOf(argument.core, argument.scope) >= RECURSION_COST ? 'postponed' : 'word';
   });
-  return callLocal([definition, continuation, ...fixed], words, scope, (params, outer) => {
+  const passed = args.flatMap((argument, position) => {
+    if (ways[position] === 'postponed') return [functionFor(argument, scope)];
+    return ways[position] === 'word' ? [toWord(force(argument, scope), scope)] : [];
+  });
+  return callLocal([definition, continuation, ...ways], passed, scope, (params, outer) => {
     const remaining = [...params];
-    const bindings = fixed.map((argument) => argument ?? (remaining.shift() as Scalar));
+    const bindings = ways.map((way): Binding =>
+      typeof way === 'string' ? { type: way, text: (remaining.shift() as Scalar).text } : way,
+    );
     return body(withArguments(definition.params, bindings, outer));
   });
+}
+
+function functionFor(argument: Binding, scope: Scope): string {
+  if (argument.type === 'postponed') return argument.text;
+  const { code } = scope;
+  const name = code.name();
+  code.block(`function ${name}()`, () => code.add(`return ${toLazy(force(argument, scope), scope)};`));
+  return name;
 }
 
 /** `f[key]` where f is a recursive function that depends on the state or on arguments. Otherwise undefined. */

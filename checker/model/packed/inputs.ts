@@ -57,6 +57,11 @@ export function inputsOf(core: CoreArgument, scope: Scope): Inputs | undefined {
   };
 }
 
+/** The cost of any expression. */
+export function costOf(core: CoreArgument, scope: Scope): number {
+  return new InputFinder().visit(core, scope);
+}
+
 const numbers = new WeakMap<object, number>();
 let lastNumber = 0;
 
@@ -137,6 +142,12 @@ class InputFinder {
         if (forced !== undefined) return this.binding(forced, scope);
         this.caches.push(binding.cache);
         return this.body(binding, [binding.core], binding.scope);
+      }
+      case 'postponed': {
+        const forced = scope.code.lookUp(binding) as Operand | undefined;
+        if (forced !== undefined) return this.binding(forced, scope);
+        this.isKnown = false;
+        return RECURSION_COST;
       }
       case 'closure': {
         const { definition, names } = binding;

@@ -35,6 +35,12 @@ export interface Thunk {
   readonly cache: string;
 }
 
+/** A costly argument that is new at each level of a recursion. The JavaScript function `text` evaluates it, at most once. */
+export interface Postponed {
+  readonly type: 'postponed';
+  readonly text: string;
+}
+
 /** An operator or a recursive function, with the names that were in scope at its definition. */
 export interface Closure {
   readonly type: 'closure';
@@ -42,7 +48,7 @@ export interface Closure {
   readonly names: Names;
 }
 
-export type Binding = Operand | Thunk | Closure;
+export type Binding = Operand | Thunk | Postponed | Closure;
 export type Names = ReadonlyMap<object, Binding>;
 
 /** The values that an action has determined so far, by variable. Under ENABLED, also by variable of an instance. */

@@ -69,10 +69,9 @@ describe('a profile', () => {
     const spec = module(String.raw`VARIABLE x
 Init == x = 0
 Next == x' = (x + 1) % 5
-RECURSIVE Sum(_), Reaches(_, _)
-Sum(n) == IF n = 0 THEN 0 ELSE 1 + Sum(n - 1)
-Reaches(n, v) == x' = 0 \/ (IF n = 0 THEN x' = v + 1 ELSE Reaches(n - 1, Sum(v)))
-Refines == [][Reaches(2, x)]_x`);
+RECURSIVE Reaches(_)
+Reaches(n) == x' > 0 \/ (IF n = 0 THEN x' = 0 ELSE Reaches(n - 1))
+Refines == [][Reaches(100000)]_x`);
     const { profile } = await profiled(spec, 'INIT Init NEXT Next PROPERTY Refines');
     expect(costOf(profile, 'Refines')?.slowPath).toMatchObject({
       reason: 'recursion',
@@ -124,7 +123,12 @@ describe('a profile says why a call left the fast path', () => {
 
   it.each([
     ['side-effect', 'Next', plain(`PrintT(x) /\\ ${step}`), 'PrintT(x)'],
-    ['looping-action', 'Next', plain(`\\A i \\in {x} : ${step}`), "\\A i \\in {x} : x' = x + 1 /\\ y' = y"],
+    [
+      'looping-action',
+      'Next',
+      plain(`LET RECURSIVE R(_) R(n) == IF n = 0 THEN ${step} ELSE R(n - 1) /\\ x' > 0 IN R(1)`),
+      'R(n - 1)',
+    ],
     ['large-value', 'Inv', plain(step, '\\E i \\in x..10000000 : i = x'), '\\E i \\in x..10000000 : i = x'],
     [
       'large-value',

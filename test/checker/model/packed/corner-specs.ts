@@ -240,6 +240,29 @@ Lazy(a, b) == Cardinality({<<i, j>> \in (0..2) \X (0..2) : \E k \in 1..a : i + j
   \/ (i > 1 /\ z' \in {Long(a, i), a} /\ Move /\ Long(x', y') # 0) \/ (ENABLED (Move /\ x' > 0 /\ z' = Long(x', i)) /\ Move /\ z' = 0)`,
     `Long(a, b) == ${Array.from({ length: 50 }, (_, index) => `(a * ${index + 2} + b)`).join(' + ')}`,
   ),
+  'actions under \\A': withAction(
+    [
+      tla`\A i \in 0..x : z' \in {i, 1, 2}`,
+      tla`\A i \in {x, y}, j \in 1..2 : z' = i \/ z' = j`,
+      tla`\A i \in {x, y} : IF i = 1 THEN UNCHANGED z ELSE TRUE`,
+      tla`z' = y /\ \A <<i, j>> \in {<<x, 1>>, <<y, 2>>} : i < j \/ z' = i`,
+      tla`z' = 0 /\ ENABLED (\A i \in 0..x : z' \in {i, y} /\ z' # 2)`,
+    ]
+      .map((each) => tla`((${each}) /\ Move) \/ (Move /\ (${each}))`)
+      .join(tla` \/ `),
+  ),
+  'tests of enumerations': withValues(
+    tla`x \in {y, 2}; x \in {y, m}; x \in {x, IF y = 0 THEN "a" ELSE 1}; {x, y} \subseteq {0, 1}; {x, y} \subseteq Nat \ {y - x};
+      {x, m} \subseteq {"a"}; {m, x} \subseteq {"a"}; {<<x>>, <<IF y = 0 THEN "a" ELSE 1>>} \subseteq Seq(Nat); {x} \subseteq y`,
+  ),
+  'tuples and records that a loop looks for': withValues(
+    tla`{i \in 0..2 : <<x, i>> \in S(y)}; {i \in 0..2 : <<i, x>> \in S(y)}; {i \in {"a", m} : <<x, i>> \in S(y)};
+      {i \in 0..2 : <<"a", i>> \in S(y)}; {i \in 0..2 : <<i>> \in S(y)}; {i \in 0..2 : [a |-> x, b |-> i] \in S(y)};
+      {i \in 0..2 : [b |-> x, a |-> i] \in T(y)}; {i \in 0..2 : [a |-> i] \in T(y)}; {i \in 0..2 : <<x, i>> \in y};
+      {i \in 0..2 : <<x, i>> \in {y}}; {<<i, j>> \in (0..2) \X (0..2) : <<i, j>> \in S(y)}`,
+    tla`S(k) == {<<i, i + k>> : i \in 0..1} \cup {<<>>, m, <<m, k>>, <<k, "a", 1>>}
+T(k) == {[a |-> i, b |-> k] : i \in 0..1} \cup {[a |-> "a"], [b |-> 1, c |-> k]}`,
+  ),
   'recursive actions': withAction(
     [
       'Count(x, 0)',

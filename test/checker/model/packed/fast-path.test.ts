@@ -112,6 +112,16 @@ Sum(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE i \in S : TRUE IN e + Sum(S \ {e
         tla`RECURSIVE Drain(_, _)
 Drain(S, n) == IF S = {} THEN z' = n ELSE \E e \in S : e >= 0 /\ Drain(S \ {e}, 2 * n + e)`,
       ),
+      'a recursive action with a recursive argument, in a step and under ENABLED': withAction(
+        tla`Drain({x, y}, 0) /\ Move`,
+        tla`RECURSIVE Drain(_, _), Size(_)
+Size(S) == IF S = {} THEN 0 ELSE 1 + Size(S \ {Max(S)})
+Drain(S, n) == IF S = {} THEN x < 9 => z' = n ELSE \E e \in S : Drain(S \ {e}, n + Size(S))
+Inv == ENABLED <<Drain({x}, Size({y}))>>_z <=> z # 2
+Act == Drain({x, y}, Size({}))`,
+        'INVARIANT Inv ACTION_CONSTRAINT Act',
+      ),
+      'an action under \\A': withAction(tla`(\A i \in {x, y} : z' \in {i, 3}) /\ Move`),
       'a UNION of infinite sets over two names': withInvariant(
         tla`<<x>> \in UNION {[i..j -> Nat] : i, j \in 1..2}`,
       ),
@@ -180,6 +190,10 @@ describe('membership is decided on words', () => {
     [tla`<<x, 3>> \notin S`, tla`S == {<<i, 2>> : i \in 1..20}`],
     [tla`<<"a", <<x, m>>>> \notin S`, tla`S == {<<"b", <<i, m>>>> : i \in 1..20}`],
     [tla`[k |-> "a", v |-> x] \notin S`, tla`S == {[k |-> "b", v |-> i] : i \in 1..20} \cup {[k |-> "a"]}`],
+    [
+      tla`<<{x}, <<"a", x>>>> \notin S`,
+      tla`S == {<<{i, 0}, IF i > 9 THEN <<>> ELSE <<"b", i>>>> : i \in 1..99}`,
+    ],
   ])('without a search for %s', (formula, definitions) => {
     expect(countsOf(formula, definitions).orders).toBe(0);
   });
@@ -220,6 +234,9 @@ describe('packed code avoids work that the runtime does not do', () => {
     [tla`<<{x}>> \in Seq(SUBSET {i \in 1..50000 : i >= x})`, ''],
     [tla`<<x>> \in UNION {[1..n -> x..30] : n \in 0..3}`, ''],
     [tla`LET S == {s \in SUBSET (1..14) : x \in s} IN {x} \in S`, ''],
+    [tla`LET S == {<<x, 0>>} IN \A i \in 1..900 : <<x, i>> \notin S`, ''],
+    [tla`LET S == {[a |-> x, b |-> 0]} IN \A i \in 1..900 : [a |-> x, b |-> i] \notin S`, ''],
+    [tla`\A i \in 1..900 : {i, x} \subseteq 1..900 /\ x \in {i, y}`, ''],
     ['f[{2}] = {x, 2}', tla`f[s \in SUBSET (1..14)] == s \cup {x}`],
     ['F(x)[2, 3] = 6', tla`F(n) == [a, b \in 1..200 |-> n + a + b]`],
     [tla`LET f[<<a, b>> \in (1..200) \X (1..200)] == x + a + b IN f[2, 3] = f[<<3, 2>>]`, ''],
@@ -250,19 +267,16 @@ describe('packed code avoids work that the runtime does not do', () => {
   });
 
   it.each([
-    ['passed on', tla`R(3, {<<i, x>> : i \in 1..200})`, 'a', 0],
-    ['computed at each level', 'R(12, x)', '<<a, R(n - 1, <<n, a>>)>>', 1],
-  ])(
-    'an unused argument of a recursive operator is skipped if it is %s',
-    (_, formula, argument, bailouts) => {
-      const cost = costOf(
-        formula,
-        `RECURSIVE R(_, _) R(n, a) == IF n = 0 THEN x = 1 ELSE R(n - 1, ${argument})`,
-      );
-      expect(cost.cells).toBeLessThan(1000);
-      expect(cost.bailouts).toBe(bailouts);
-    },
-  );
+    ['passed on', tla`R(3, {<<i, x>> : i \in 1..200})`, 'a'],
+    ['computed at each level', 'R(12, x)', '<<a, R(n - 1, <<n, a>>)>>'],
+  ])('an unused argument of a recursive operator is skipped if it is %s', (_, formula, argument) => {
+    const cost = costOf(
+      formula,
+      `RECURSIVE R(_, _) R(n, a) == IF n = 0 THEN x = 1 ELSE R(n - 1, ${argument})`,
+    );
+    expect(cost.cells).toBeLessThan(1000);
+    expect(cost.bailouts).toBe(0);
+  });
 
   itInBulk('limits the garbage of one evaluation', () => {
     const { cells } = costOf(tla`\A a, b \in 1..300 : Len([i \in 1..200 |-> 1000 * a + b]) > x`);

@@ -34,14 +34,18 @@ const forms: Readonly<Record<Type, string>> = {
     CHOOSE ~int \in D : $$bool \/ _ = 2; Len(SelectSeq($seq, LAMBDA ~int : $$bool)); Twice(LAMBDA ~int : $$int, $int)
     FoldSet(+, $int, $set); Fold(LAMBDA ~int : $$int, $seq); Total; 2 ^ ($int % 3); ($int * 900000000) % 3
     LET g_[~int \in Nat] == IF _ = 0 THEN $int ELSE g_[_ - 1] + $$int IN g_[2]
-    LET g_[~int \in D] == $$int IN g_[$int % 3]; Plus[$int % 3, $int % 3]; Shifted($int)[$int % 3]`,
+    LET g_[~int \in D] == $$int IN g_[$int % 3]; Plus[$int % 3, $int % 3]; Shifted($int)[$int % 3]
+    Later($int % 3, $int)`,
   bool: String.raw`$int < $int; $int = $int; $int \in $set; $set \subseteq $set; $fun = $fun; $seq # $seq; $rec \in $recs
     $bool /\ $bool; $bool \/ $bool; $bool => $bool; $bool <=> $bool; ~ $bool; $rec.k = "a"; $rec.k # nil
     \E ~int \in $set : $$bool; \A ~rec \in $recs : $$bool; \E ~set \in SUBSET $set : $$bool; $int \in DOMAIN $seq
     $fun \in [D -> $set]; $seq \in Seq($set); $recs \in SUBSET [k : STRING, v : Nat]; $int \in {~int \in Nat : $$bool}
     \A <<~int, j_>> \in $set \X $set : j_ = 0 \/ $$bool; $int \in Nat \ $set; $rec = nil
     $int \in Below($int) \cup $set; $set \subseteq Large \ $set; $fun \in [D -> Below($int) \cap D]; $seq \in Seq(Large)
-    $set \in SUBSET Below($int); $int \in UNION {$$set : ~int \in $set}; LET _ == {i_ \in D : i_ # $int} IN $int \notin _`,
+    $set \in SUBSET Below($int); $int \in UNION {$$set : ~int \in $set}; LET _ == {i_ \in D : i_ # $int} IN $int \notin _
+    $int \in {$int, $int}; {$int, $int} \subseteq $set; {$rec, $rec} \subseteq $recs; $seq \notin {$seq, $seq, nil}
+    \E ~int \in $set : [k |-> $rec.k, v |-> _] \in $recs; \A ~rec \in $recs : [v |-> $int, k |-> _.k] \notin $recs
+    \E ~int \in $set : <<$int, _>> \in {$seq, $seq, q, <<n, 1>>}; \A ~int \in D : <<_, $rec.k>> \notin {<<i_.v, i_.k>> : i_ \in $recs}`,
   set: String.raw`{$int, $int}; $set \cup $set; $set \cup {$int}; $set \ {$int}; $set \ $set; $set \cap $set; ($int % 3)..($int % 4)
     {~int \in $set : $$bool}; {$$int : ~rec \in $recs}; DOMAIN $seq; DOMAIN $fun; UNION {$$set : ~int \in $set}
     UNION {$set, $set}; Nat \cap $set`,
@@ -61,9 +65,10 @@ D == 0..K
 Zero == [i \in D |-> 0]
 Pick(c, x, y) == IF c THEN x ELSE y
 Twice(F(_), x) == F(F(x))
-RECURSIVE Sum(_), Fold(_, _)
+RECURSIVE Sum(_), Fold(_, _), Later(_, _)
 Sum(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN x + Sum(S \ {x})
 Fold(F(_), t) == IF t = <<>> THEN 0 ELSE F(Head(t)) + Fold(F, Tail(t))
+Later(k, a) == IF k = 0 THEN 0 ELSE (IF k = n THEN a ELSE 1) + Later(k - 1, Sum({a, k}))
 Weight[i \in D] == IF i = 0 THEN n ELSE f[i] + Weight[i - 1]
 Plus[i, j \in D] == f[i] + j
 Shifted(k) == [i \in D |-> (i + k + n) % 3]
@@ -128,6 +133,16 @@ export function randomActions(draw: Draw): RandomSpec {
         `\\E ${name} \\in ${expression('set', 1, names)} : ${guard()} /\\ ${inner([...names, [name, 'int']])}`,
       () =>
         `\\E ${name} \\in SUBSET D : ${name} \\subseteq ${expression('set', 1, names)} /\\ ${inner([...names, [name, 'set']])}`,
+      () =>
+        then(
+          `\\A ${name}, y${name} \\in D : ${name} = y${name} + 2 => ${inner([...names, [name, 'int']], [type])}`,
+        ),
+      () => {
+        const within: Names = [...names, [name, 'int']];
+        const level = one([guard(within), inner(within, [type])]);
+        const body = `IF ${name} = 0 THEN ${inner(within)} ELSE ${level} /\\ R${name}(${name} - 1)`;
+        return `LET RECURSIVE R${name}(_) R${name}(${name}) == ${body} IN R${name}(${expression('int', 1, names)} % 3)`;
+      },
       () => `LET ${name} == ${expression('int', 2, names)} IN ${inner([...names, [name, 'int']])}`,
     ];
     return `(${one(depth > 0 && draw(3) > 0 ? branching : simple)()})`;
