@@ -161,7 +161,7 @@ export class ExecutableModel implements Model {
         ? specification.initialFilters.map((index) => predicates.test(index))
         : [];
     this.stepFilters = specification.stepFilters.map((index) => predicates.test(index));
-    const stepSets = specification.steps.map((steps) => binder.stepSet(steps));
+    const stepSets = specification.steps.map((steps) => binder.stepSet(steps) as readonly number[]);
     this.allowed = allowedSteps(this.steps.length, stepSets);
     this.mayIdle = layout.stuttersWhenDone && stepSets.every((steps) => steps.includes(TERMINATED));
     this.actions = specification.actions.map(({ hasSteps, translated }, number) => ({

@@ -6,6 +6,7 @@ import type { Engine } from './engine.ts';
 import { Excuses } from './excuses.ts';
 import type { Formula } from './formula.ts';
 import { readsStatistics } from './tlc-statistics.ts';
+import { CalledSteps } from './machine/called-steps.ts';
 import { algorithmFairness } from './machine/fairness.ts';
 import { FormulaBinder } from './machine/formula-binder.ts';
 import { TERMINATED } from './machine/step-oracle.ts';
@@ -37,6 +38,7 @@ export class Predicates {
     const takesNext =
       actions.length === 0 ||
       (layout.fairMark === undefined && actions.some(({ translated }) => translated === 'Next'));
+    let called: CalledSteps | undefined;
     this.parts = parts;
     this.engine = engine;
     this.slots = slots;
@@ -49,10 +51,14 @@ export class Predicates {
         ...oracle().stepsNamed(name, self),
         ...(oracle().mayIdle(name) ? [TERMINATED] : []),
       ],
+      stepsCalled: (call, bound) =>
+        (called ??= new CalledSteps(engine.instances ?? [], engine.evaluator)).of(call, bound),
       labelOf,
       algorithmFairness: () => algorithmFairness(layout, sections, population.places, stepping.steps),
-      areAllOfAlgorithm:
-        takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0,
+      showsEnabled:
+        engine.instances === undefined
+          ? takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0
+          : hasExactEdges(parts),
       asFormula: (fair) => engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', ')),
     });
   }
@@ -117,4 +123,16 @@ export class Predicates {
       this.slots.flatMap((each, slot) => (isWatched(each, slot) ? [slot] : [])),
     );
   }
+}
+
+/**
+ * True if the edges of a plain spec's state graph are its steps, and an edge that a constraint cuts off changes the state.
+ */
+function hasExactEdges({ plan, purity, transitions }: ModelParts): boolean {
+  return (
+    plan.view === undefined &&
+    plan.symmetry.length + plan.actionConstraints.length === 0 &&
+    plan.constraints.every(({ index }) => purity.ofExpression(index)) &&
+    transitions.every(({ isInitial }, index) => isInitial === true || purity.ofStep(index))
+  );
 }

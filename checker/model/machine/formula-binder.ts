@@ -10,7 +10,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Evaluator } from './evaluator.ts';
 import { withConstantsFolded } from '../plan/constant-folding.ts';
-import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
+import type { CallPlan, FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
 import type { State, StepFairness } from '../model.ts';
 import { TERMINATED } from './step-oracle.ts';
@@ -25,14 +25,16 @@ export interface StepNames {
   isTerminated(state: State): boolean;
   /** The steps with this pcal.trans name, restricted to process `self` if it is given. They may include TERMINATED. */
   stepsNamed(name: string, self: Value | undefined): readonly number[];
+  /** The steps of a plain spec for a call. Undefined unless it is a disjunct of Next. */
+  stepsCalled(call: CallPlan, bound: readonly Value[]): readonly number[] | undefined;
   labelOf(step: number): string;
   /** Expands a fairness condition on steps into a formula. */
   asFormula(fairness: StepFairness): Formula;
   /**
-   * True if the specification has all steps of the algorithm, and no other variables. A state's successors then determine
-   * which steps are enabled.
+   * True if a state's edges show which steps are enabled. For an algorithm, the specification must have all its steps,
+   * and no other variables.
    */
-  readonly areAllOfAlgorithm: boolean;
+  readonly showsEnabled: boolean;
   /** The fairness that the algorithm declares. */
   algorithmFairness(): readonly StepFairness[];
 }
@@ -152,28 +154,44 @@ export class FormulaBinder {
         this.instances(part.range, bound).forEach((inner) => {
           take(this.folded(part.body, inner), inner);
         });
-      else if (part.kind === 'algorithmFairness' && this.steps.areAllOfAlgorithm)
+      else if (part.kind === 'algorithmFairness' && this.steps.showsEnabled)
         fairness.push(...this.steps.algorithmFairness());
-      else if (part.kind === 'fairness' && part.steps !== undefined && this.steps.areAllOfAlgorithm)
-        fairness.push({
-          strong: part.strong,
-          steps: new Set(this.stepSet(part.steps, bound).filter((step) => step !== TERMINATED)),
-        });
-      else if (part.kind !== 'constant' || !part.value) formulas.push(this.compiled(part, bound));
+      else if (part.kind !== 'constant' || !part.value) {
+        const fair = this.stepFairness(part, bound);
+        if (fair === undefined) formulas.push(this.compiled(part, bound));
+        else fairness.push(fair);
+      }
     };
     take(this.folded(plan, []), []);
     return { fairness, formulas };
   }
 
-  /** The numbers of the steps that a plan selects. */
-  stepSet(plan: StepsPlan, bound: readonly Value[] = []): readonly number[] {
+  private stepFairness(plan: FormulaPlan, bound: readonly Value[]): StepFairness | undefined {
+    if (plan.kind !== 'fairness' || plan.steps === undefined || !this.steps.showsEnabled) return undefined;
+    const { instanceCount } = this;
+    try {
+      const steps = this.stepSet(plan.steps, bound);
+      return steps && { strong: plan.strong, steps: new Set(steps.filter((step) => step !== TERMINATED)) };
+    } catch (error) {
+      // The formula fails with a trace, if the check needs that part.
+      if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
+      throw error;
+    } finally {
+      this.instanceCount = instanceCount;
+    }
+  }
+
+  /** The numbers of the steps that a plan selects. Undefined if it has a call that is no set of steps. */
+  stepSet(plan: StepsPlan, bound: readonly Value[] = []): readonly number[] | undefined {
     switch (plan.kind) {
+      case 'call':
+        return this.steps.stepsCalled(plan, bound) ?? (plan.body && this.stepSet(plan.body, bound));
       case 'named': {
         const self = plan.self === undefined ? undefined : this.evaluator.evaluate(plan.self, [], [], bound);
         return this.steps.stepsNamed(plan.name, self);
       }
       case 'without':
-        return this.stepSet(plan.part, bound).filter(
+        return this.stepSet(plan.part, bound)?.filter(
           (step) => !plan.labels.includes(this.steps.labelOf(step)),
         );
       case 'if': {
@@ -181,9 +199,9 @@ export class FormulaBinder {
         return this.stepSet(holds ? plan.then : plan.else, bound);
       }
       case 'union':
-        return plan.parts.flatMap((part) => this.stepSet(part, bound));
+        return unionOf(plan.parts.map((part) => this.stepSet(part, bound)));
       case 'exists':
-        return this.instances(plan.range, bound).flatMap((inner) => this.stepSet(plan.body, inner));
+        return unionOf(this.instances(plan.range, bound).map((inner) => this.stepSet(plan.body, inner)));
     }
   }
 
@@ -203,4 +221,8 @@ export class FormulaBinder {
     }
     return values.map((value) => [...bound, ...(isTuple ? tupleComponents(value, symbols.length) : [value])]);
   }
+}
+
+function unionOf(sets: readonly (readonly number[] | undefined)[]): readonly number[] | undefined {
+  return sets.every((set) => set !== undefined) ? sets.flat() : undefined;
 }

@@ -15,6 +15,8 @@ const MOST_STEPS = 0xffff;
 export interface TransitionInstance extends PlannedTransition {
   readonly site: Site;
   readonly ranges: Ranges;
+  /** The values of the names that each of these ranges binds. */
+  readonly bound: readonly (readonly Value[])[];
 }
 
 /** Expands the constant ranges around actions in TLC's order: `\E i \in 1..2 : A(i) \/ B(i)` is A(1), B(1), A(2), B(2). */
@@ -25,15 +27,15 @@ export function instancesOf(
   const expand = (
     tree: TransitionTree,
     ranges: Ranges,
-    bound: readonly Value[],
+    bound: TransitionInstance['bound'],
     room: number,
   ): readonly TransitionInstance[] => {
-    if (!('range' in tree)) return [{ ...tree, site: siteOf(tree.span), ranges }];
-    const choices = room === 0 ? [] : choicesIn(tree.range, bound, room, evaluator);
+    if (!('range' in tree)) return [{ ...tree, site: siteOf(tree.span), ranges, bound }];
+    const choices = room === 0 ? [] : choicesIn(tree.range, bound.flat(), room, evaluator);
     if (choices.length === 0) return tree.within.flatMap((inner) => expand(inner, ranges, bound, 0));
     return choices.flatMap(({ element, values }) =>
       tree.within.flatMap((inner) =>
-        expand(inner, [...ranges, [element]], [...bound, ...values], room / choices.length),
+        expand(inner, [...ranges, [element]], [...bound, values], room / choices.length),
       ),
     );
   };

@@ -40,8 +40,8 @@ type PlanNode =
     }
   | { readonly kind: 'forAll' | 'exists'; readonly range: Range; readonly body: FormulaPlan }
   /**
-   * WF or SF of an action. It always has the equivalent formula, and also the algorithm's steps if the action consists
-   * only of those.
+   * WF or SF of an action. It always has the equivalent formula, and also the model's steps if the action may
+   * consist only of those.
    */
   | {
       readonly kind: 'fairness';
@@ -52,8 +52,16 @@ type PlanNode =
   /** The fairness that the algorithm declares. */
   | { readonly kind: 'algorithmFairness' };
 
-/** An action that is a set of steps of the algorithm. */
+/** An application of a definition. `args` are the indices of constant expressions. */
+export interface CallPlan {
+  readonly operator: object;
+  readonly args: readonly number[];
+}
+
+/** An action that is a set of steps of the model. */
 export type StepsPlan =
+  /** Without an algorithm: the steps into which Next splits this call. If Next lacks it, those of its `body`. */
+  | ({ readonly kind: 'call'; readonly body: StepsPlan | undefined } & CallPlan)
   /** The action that pcal.trans gives this name. `self` is the expression index of its argument. */
   | { readonly kind: 'named'; readonly name: string; readonly self: number | undefined }
   /** The steps of `part`, except those from these labels. */

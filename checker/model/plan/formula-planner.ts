@@ -241,14 +241,29 @@ export class FormulaPlanner {
 
   /** True if the subscript changes whenever any variable does. */
   private isEverything(subscript: Core): boolean {
-    if (variablesBeside(this.layout).length > 0) return false;
+    const { layout } = this;
+    if (layout.pc === undefined) {
+      const parts = this.componentsOf(subscript).flatMap((part) =>
+        part.kind === 'name' ? [part.symbol] : [],
+      );
+      return layout.variables.every((variable) =>
+        parts.some((part) => layout.bySymbol.get(part) === variable),
+      );
+    }
+    if (variablesBeside(layout).length > 0) return false;
     if (isTranslation(subscript, 'vars')) return true;
     const unfolded = this.unfolding.once(subscript);
     return unfolded !== undefined && this.isEverything(unfolded);
   }
 
+  private componentsOf(core: Core): readonly Core[] {
+    if (core.kind === 'tuple') return core.elements.flatMap((element) => this.componentsOf(element));
+    const unfolded = this.unfolding.once(core);
+    return unfolded === undefined ? [core] : this.componentsOf(unfolded);
+  }
+
   /**
-   * The algorithm steps that make up an action, or undefined for any other kind of action. Each of `actors` must name the
+   * The steps that make up an action, or undefined for any other kind of action. Each of `actors` must name the
    * process that takes them.
    */
   steps(action: Core, actors: readonly Core[] = []): StepsPlan | undefined {
@@ -264,7 +279,16 @@ export class FormulaPlanner {
         )
           return { kind: 'named', name, self: self === undefined ? undefined : this.add(self) };
         const unfolded = action.kind === 'apply' ? this.unfolding.once(action) : undefined;
-        return unfolded === undefined ? undefined : this.steps(unfolded, actors);
+        const body = unfolded && this.steps(unfolded, actors);
+        if (action.kind !== 'apply' || unfolded === undefined || this.layout.pc !== undefined) return body;
+        const args = action.args.filter(isExpression).filter((argument) => this.isConstant(argument));
+        if (args.length < action.args.length) return body;
+        return {
+          kind: 'call',
+          operator: action.operator,
+          args: args.map((argument) => this.add(argument)),
+          body,
+        };
       }
       case 'primitive': {
         if (action.operator === '/\\') return this.conjunction(action.args, actors);

@@ -306,7 +306,12 @@ export class SpecificationPlanner {
   /** Plans each disjunct of an action under the name of its definition. */
   private alternatives(core: Core, name: string, calls: readonly CoreApply[] = []): void {
     if (this.isPlain) {
-      const planner = new TransitionPlanner(this.expressions, this.levels, this.unfolding);
+      const planner = new TransitionPlanner(
+        this.expressions,
+        this.levels,
+        this.unfolding,
+        this.assumptions.length > 0,
+      );
       this.transitions.push(...planner.alternatives(core, name));
       return;
     }

@@ -1,7 +1,7 @@
 import type { Levels, Core, CoreApply, Span, TransitionRange } from '../../../compiler/internals.ts';
-import { levelOf, isPatternTuple, patternSymbols } from '../../../compiler/internals.ts';
+import { levelOf, isExpression, isPatternTuple, patternSymbols } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
-import type { Range } from './formula-plan.ts';
+import type { CallPlan, Range } from './formula-plan.ts';
 import type { Unfolding } from './unfold.ts';
 
 /** A disjunct of the next-state relation. `place` is its index among the program's transitions. */
@@ -9,6 +9,14 @@ export interface PlannedTransition {
   readonly name: string;
   readonly span: Span;
   readonly index: number;
+  /** The calls of which it is a disjunct, for fairness. */
+  readonly partOf?: readonly EnclosingCall[];
+}
+
+/** A call whose successors are all steps of the model. */
+export interface EnclosingCall extends CallPlan {
+  /** The number of ranges around it. */
+  readonly depth: number;
 }
 
 /** A disjunct, or several under `\E` over a constant range. */
@@ -25,6 +33,7 @@ interface Around {
   readonly guards: readonly Core[];
   /** The applications that were unfolded on the way here. */
   readonly calls: readonly CoreApply[];
+  readonly partOf: readonly EnclosingCall[];
 }
 
 /** Splits a next-state relation into the named actions that traces and coverage show. The order of successors does not change. */
@@ -32,15 +41,17 @@ export class TransitionPlanner {
   private readonly expressions: Expressions;
   private readonly levels: Levels;
   private readonly unfolding: Unfolding;
+  private readonly hasFairness: boolean;
 
-  constructor(expressions: Expressions, levels: Levels, unfolding: Unfolding) {
+  constructor(expressions: Expressions, levels: Levels, unfolding: Unfolding, hasFairness: boolean) {
+    this.hasFairness = hasFairness;
     this.expressions = expressions;
     this.levels = levels;
     this.unfolding = unfolding;
   }
 
   alternatives(core: Core, name: string): readonly TransitionTree[] {
-    return this.within(core, { name, isDisjunct: false, ranges: [], guards: [], calls: [] });
+    return this.within(core, { name, isDisjunct: false, ranges: [], guards: [], calls: [], partOf: [] });
   }
 
   private within(core: Core, around: Around): readonly TransitionTree[] {
@@ -63,7 +74,12 @@ export class TransitionPlanner {
     }
     const unfolded = this.unfolding.once(core, (argument) => this.levels.of(argument) > levelOf.constant);
     if (core.kind === 'apply' && unfolded !== undefined)
-      return this.within(unfolded, { ...around, name: core.operator.name, calls: [...around.calls, core] });
+      return this.within(unfolded, {
+        ...around,
+        name: core.operator.name,
+        calls: [...around.calls, core],
+        partOf: [...around.partOf, ...this.enclosing(core, around)],
+      });
     const { span } = core;
     const guarded: Core = { kind: 'primitive', operator: '/\\', args: [...around.guards, core], span };
     const index = this.expressions.addTransition({
@@ -71,7 +87,20 @@ export class TransitionPlanner {
       ranges: around.ranges,
     });
     const isNamed = around.isDisjunct && this.unfolding.isBodyOfDefinition(span);
-    return [{ name: (isNamed ? undefined : appliedIn(core)) ?? around.name, span, index }];
+    return [
+      { name: (isNamed ? undefined : appliedIn(core)) ?? around.name, span, index, partOf: around.partOf },
+    ];
+  }
+
+  /** None if guards restrict the call, or if its arguments are not constant. */
+  private enclosing({ operator, args }: CoreApply, { guards, ranges }: Around): readonly EnclosingCall[] {
+    if (!this.hasFairness || guards.length > 0) return [];
+    const constants = args.filter(isExpression).filter((argument) => this.isPure(argument, levelOf.constant));
+    if (constants.length < args.length) return [];
+    const bound = ranges.flatMap(({ pattern }) => patternSymbols(pattern));
+    return [
+      { operator, args: constants.map((each) => this.expressions.add(each, bound)), depth: ranges.length },
+    ];
   }
 
   private ranged(

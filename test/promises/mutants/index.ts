@@ -7,6 +7,7 @@ import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
 import { storageToolMutants } from './storage-tools.ts';
+import { packedMutants } from './packed.ts';
 import { postgresMutants } from './postgres.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsCallMutants } from './raftkvs-calls.ts';
@@ -29,6 +30,7 @@ const areas = {
   kernel: kernelMutants,
   nested: nestedMutants,
   network: networkMutants,
+  packed: packedMutants,
   postgres: postgresMutants,
   'storage-tools': storageToolMutants,
   profile: profileMutants,

@@ -172,6 +172,51 @@ describe('fairness of an algorithm needs no formula', () => {
   });
 });
 
+describe('fairness of a plain spec', () => {
+  const fair = (formula: string, next = '', config = ''): SpecTexts => ({
+    spec: tla`---- MODULE Spec ----
+EXTENDS Naturals, TLC
+VARIABLES x, y
+vars == <<x, <<y>>>>
+Set(i) == x' = i /\ y' = y
+Flip == y' = 1 - y /\ x' = x
+Either(i) == Set(i) \/ Flip
+Next == ${next || tla`Flip \/ \E i \in 0..2 : Set(i)`}
+Spec == x = 0 /\ y = 0 /\ [][Next]_vars /\ ${formula}
+Moves == x' # x
+Shallow == TLCGet("level") < 3
+====`,
+    config: `SPECIFICATION Spec ${config}`,
+  });
+
+  it.each([
+    ['WF_vars(Next)', [[0, 1, 2, 3]]],
+    [tla`\A i \in 1..2 : SF_<<y, x>>(Set(i))`, [[2], [3]]],
+    ['WF_vars(Either(1 + 1))', [[3, 0]]],
+    [tla`WF_vars(\E i \in 0..2 : i # 1 /\ Set(i))`, [[1, 3]]],
+  ])('is read off the steps for %s', (formula, steps) => {
+    const { fairness, assumedFormulas } = modelOf(fair(formula));
+    expect(fairness.map((each) => [...each.steps])).toEqual(steps);
+    expect(assumedFormulas).toEqual([]);
+  });
+
+  it.each([
+    ['a subscript that lacks a variable', fair('WF_x(Flip)')],
+    ['an action that Next lacks', fair('WF_vars(Either(3))')],
+    ['an argument that depends on the state', fair('WF_vars(Set(y))')],
+    ['an action that Next guards', fair('WF_vars(Flip)', tla`x = 0 /\ (Flip \/ Set(1))`)],
+    ['an action under an empty range', fair('WF_vars(Flip)', tla`Set(1) \/ \E i \in {} : Flip`)],
+    ['a range that cannot be listed', fair(tla`WF_vars(\E i \in Nat : Set(i))`)],
+    ['an action constraint', fair('WF_vars(Set(0))', '', 'ACTION_CONSTRAINT Moves')],
+    ['a constraint on the level', fair('WF_vars(Set(0))', '', 'CONSTRAINT Shallow')],
+    ['a view', fair('WF_vars(Flip)', '', 'VIEW vars')],
+  ])('stays a formula with %s', (_, texts) => {
+    const { fairness, assumedFormulas } = modelOf(texts);
+    expect(fairness).toEqual([]);
+    expect(assumedFormulas).toHaveLength(1);
+  });
+});
+
 describe('membership is decided on words', () => {
   const countsOf = (formula: string, definitions = ''): { orders: number; unpacked: number } => {
     const model = modelOf(withInvariant(formula, definitions));

@@ -1,0 +1,50 @@
+import type { CodeMutant } from '../mutant.ts';
+
+type Row = readonly [
+  name: string,
+  file: string,
+  find: string,
+  replace: string,
+  caughtBy: CodeMutant['caughtBy'][number],
+];
+
+const corners = ['checker/model/packed/corners.test.ts', 'on %s'] as const;
+const staysFormula = ['checker/model/packed/fast-path.test.ts', 'stays a formula with %s'] as const;
+
+const rows: readonly Row[] = [
+  [
+    'parts-never-clash',
+    'words/shapes.ts',
+    'if (joined === MIXED) return MIXED;',
+    'if (joined === MIXED) continue;',
+    [
+      'checker/model/words/operators.test.ts',
+      'membership among nested values fails only where the runtime fails',
+    ],
+  ],
+  ['matches-ignore-items', 'words/matches.ts', 'if (index === size) found', 'found', corners],
+  [
+    'enumeration-uncompared',
+    'packed/enumerations.ts',
+    'elements.slice(0, index)',
+    'elements.slice(0, 0)',
+    corners,
+  ],
+  ['universal-action-skips', 'packed/actions.ts', '`${index} + 1`', '`${index} + 2`', corners],
+  [
+    'guarded-call-is-fair',
+    'plan/transitions.ts',
+    ' || guards.length > 0) return [];',
+    ') return [];',
+    staysFormula,
+  ],
+  ['looped-call-is-fair', 'machine/called-steps.ts', 'depth <= bound.length', 'depth >= 0', staysFormula],
+];
+
+export const packedMutants: readonly CodeMutant[] = rows.map(([name, file, find, replace, test]) => ({
+  name,
+  promise: 'Optimisations change no result.',
+  file: `checker/model/${file}`,
+  edit: [find, replace],
+  caughtBy: [test],
+}));
