@@ -61,8 +61,13 @@ export class OverrideRules {
 
   /** The innermost module that contains a span. Text from a configuration or the command line belongs to the root. */
   moduleAt(place: Span): string {
+    return this.modulesAround(place)[0] ?? this.root;
+  }
+
+  /** The innermost comes first. */
+  private modulesAround(place: Span): readonly string[] {
     const around = [...this.outline.modules].filter(([, { span }]) => startsIn(place, span));
-    return around.sort(([, a], [, b]) => b.span.start - a.span.start)[0]?.[0] ?? this.root;
+    return around.sort(([, a], [, b]) => b.span.start - a.span.start).map(([name]) => name);
   }
 
   /** True if a module defines or imports a name for this symbol. */
@@ -119,7 +124,17 @@ export class OverrideRules {
     );
     return alias !== undefined && isConstant
       ? this.usedAt(this.moduleAt(alias.at), alias.name, alias.outer as OperatorSymbol)
-      : this.definition(module, prefix + ownName(symbol));
+      : this.definition(this.declaring(module, prefix, symbol), prefix + ownName(symbol));
+  }
+
+  /** The module that has a name. A nested module also sees those of the modules around it. */
+  private declaring(module: string, prefix: string, symbol: OperatorSymbol): string {
+    const { modules } = this.outline;
+    const [instance = ''] = prefix.split('!');
+    const hasName = (each: string): boolean =>
+      prefix === '' ? this.has(each, symbol) : modules.get(each)?.imported.has(instance) === true;
+    const place = modules.get(module)?.span;
+    return (place && this.modulesAround(place).find(hasName)) ?? module;
   }
 
   /** With `isOriginal`, it follows all imports to the definition as written. */

@@ -40,3 +40,20 @@ describe('a nested module in an instance with parameters', () => {
     expect(modelOf({ spec, config: '' }).violatedAssumption()).toBeUndefined();
   });
 });
+
+describe('an override of an outer definition', () => {
+  it.each([
+    ['Near = 2 Far <- Two', '<<2, 2, 1>>'],
+    ['Near <- [Spec] Two Far <- [Lib] Two', '<<2, 2, 2>>'],
+  ])('reaches nested modules, as in TLC: %s', (constants, expected) => {
+    const seen = '<<Near, Far, L!Far>>';
+    const nested = module('Mid', `Mine == ${seen} ${module('Low', `Deep == ${seen}`)} INSTANCE Low`);
+    const spec = module(
+      'Spec',
+      `EXTENDS Lib\nNear == 1\nTwo == 2\nL == INSTANCE Lib ${nested} M == INSTANCE Mid
+       ASSUME M!Mine = ${expected} /\\ M!Deep = ${expected}`,
+    );
+    const modules = { Lib: module('Lib', 'Far == 1') };
+    expect(modelOf({ spec, modules, config: `CONSTANTS ${constants}` }).violatedAssumption()).toBeUndefined();
+  });
+});
