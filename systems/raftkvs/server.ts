@@ -12,6 +12,7 @@ import type { Api, ApiOptions } from './gateway/front.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
 import { limitGarbage, limitInlining, tuneEngine } from './server/engine-settings.ts';
+import { lowerEngineThreads } from './server/engine-threads.ts';
 import { restoreBackup } from './server/restore.ts';
 import { serveStatus } from './server/status.ts';
 
@@ -104,6 +105,7 @@ async function main(values: FlagValues): Promise<number> {
   garbageLimit.loaded();
   inliningLimit.loaded(() => server.description().progress?.keys ?? 0);
   tuneEngine();
+  lowerEngineThreads();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }
 

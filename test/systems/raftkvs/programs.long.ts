@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
@@ -60,6 +60,30 @@ describe('raftkvs-server', () => {
       `${path}:4:1: clientRequestTimeout: expected a positive duration with its unit, such as 150ms, 2s or 1m30s, up to 24h, but found "0s"\n`,
     ]);
   });
+
+  it.runIf(process.platform === 'linux')(
+    "lowers the priority of V8's four threads, and of no other",
+    async () => {
+      const cluster = await LocalCluster.start({
+        numServers: 1,
+        numClients: 1,
+        serverProgram: programArguments('server'),
+      });
+      try {
+        await cluster.leader();
+        const [own, low] = [getPriority(), Math.min(getPriority() + 10, 19)];
+        const priorities = (): number[] =>
+          readdirSync(`/proc/${cluster.pid(1)}/task`).map((id) => getPriority(Number(id)));
+        await cluster.waitFor('the priority', 60_000, () =>
+          Promise.resolve(priorities()[5] === low || undefined),
+        );
+        const found = priorities();
+        expect(found).toEqual(found.map((_, position) => (position >= 2 && position < 6 ? low : own)));
+      } finally {
+        await cluster.stop();
+      }
+    },
+  );
 
   it('names the address that is in use', async () => {
     const [path, [mailbox]] = await writeConfig();
