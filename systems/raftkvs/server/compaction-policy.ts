@@ -20,6 +20,11 @@ const leastReplayedEntries = 2_000;
 /** With more keys, few writes between two snapshots hit the same one. Then that share of the log's bytes is enough too. */
 const manyKeys = 100_000;
 
+/** Multiplies those limits. A small store loads at once, so its restart has time to spare. In a huge one, loading outweighs the rest. */
+function toleranceFor(keys: number): number {
+  return keys < manyKeys ? 3 : Math.max(1, keys / (3 * manyKeys));
+}
+
 interface Limits extends MemoryBudget {
   /** Multiplies the counts of keys and entries that bring a snapshot forward. */
   readonly share?: number;
@@ -133,14 +138,16 @@ export class CompactionPolicy extends Gauge {
   private decide(): void {
     const length = this.sums.length - 1;
     const bytes = this.bytesBehind(0);
-    const { share = 1 } = this.budget;
+    const tolerance = toleranceFor(this.keys);
+    const share = (this.budget.share ?? 1) * tolerance;
     const hasGrown = this.keys - this.fewestKeys >= share * mostNewKeys && length > 0;
     const isStale =
       length - this.keptEntries >=
       share * Math.max(leastReplayedEntries, replayedShare * this.longestLogEntries);
     const isHeavy =
       this.keys >= manyKeys &&
-      this.bytesBehind(Math.min(this.keptEntries, length)) >= replayedShare * this.budget.logBytes;
+      this.bytesBehind(Math.min(this.keptEntries, length)) >=
+        tolerance * replayedShare * this.budget.logBytes;
     // Surplus sessions end if they are idle between two snapshots.
     const isEarly = (hasGrown || isStale || isHeavy) && this.sessions <= maxSessions;
     const weight = (this.weights.at(-1) as number) - (this.weights[0] as number);

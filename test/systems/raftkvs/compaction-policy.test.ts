@@ -52,8 +52,8 @@ it('five servers take their large snapshots at different lengths of the log', ()
 
 it('servers take their early snapshots at different lengths too', () => {
   const upTo = (server: number): Value | undefined =>
-    new Policy(20_000, staggered(memoryBudget(2 ** 32), server), new ManualClock()).upTo(0, 1_900);
-  expect([1, 2].map(upTo)).toEqual([undefined, 1]);
+    new Policy(20_000, staggered(memoryBudget(2 ** 32), server), new ManualClock()).upTo(0, 5_700);
+  expect([1, 2].map(upTo)).toEqual([undefined, 700]);
 });
 
 it('the log is held for a follower only while it makes progress', () => {
@@ -65,16 +65,28 @@ it('the log is held for a follower only while it makes progress', () => {
   expect(policy.upTo(0, 201)).toBe(176);
 });
 
-it('a restart has at most 2,000 entries to apply again, unless sessions would end for that', () => {
+it('a restart with 100,000 keys has at most 2,000 entries to apply again, unless sessions would end for that', () => {
   const policy = new Policy(20_000, memoryBudget(2 ** 32), new ManualClock());
+  policy.observeKeys(100_000);
   expect([policy.upTo(7, 5_000), policy.upTo(7, 6_999), policy.upTo(7, 7_000)]).toEqual([
     undefined,
     undefined,
     2_007,
   ]);
   expect(policy.upTo(7, 7_100)).toBe(2_107);
-  policy.observeKeys(0, 10_001);
+  policy.observeKeys(100_000, 10_001);
   expect([policy.upTo(2_107, 5_000), policy.upTo(2_107, 19_999)]).toEqual([undefined, undefined]);
+});
+
+it.each([
+  [99_999, 6_000],
+  [300_000, 2_000],
+  [1_200_000, 8_000],
+])('a store with %i keys takes an early snapshot after %i entries', (keys, entries) => {
+  const policy = new Policy(20_000, memoryBudget(2 ** 32), new ManualClock());
+  policy.observeKeys(keys);
+  expect(policy.upTo(0, entries - 1)).toBeUndefined();
+  expect(policy.upTo(0, entries)).toBeDefined();
 });
 
 it('a store with many keys takes a snapshot after a tenth of the bytes', () => {
@@ -89,6 +101,14 @@ it('many new keys bring a snapshot forward, which keeps the log', () => {
     policy.observeKeys(keys);
     return policy.upTo(index, length);
   };
-  expect([upTo(5_000, 0, 10), upTo(14_999, 0, 11), upTo(15_000, 0, 12)]).toEqual([undefined, undefined, 1]);
-  expect([upTo(15_000, 1, 11), upTo(15_001, 1, 12), upTo(25_001, 1, 30)]).toEqual([undefined, undefined, 6]);
+  expect([upTo(105_000, 0, 10), upTo(114_999, 0, 11), upTo(115_000, 0, 12)]).toEqual([
+    undefined,
+    undefined,
+    1,
+  ]);
+  expect([upTo(115_000, 1, 11), upTo(115_001, 1, 12), upTo(125_001, 1, 30)]).toEqual([
+    undefined,
+    undefined,
+    6,
+  ]);
 });
