@@ -14,23 +14,38 @@ export interface Transition {
  * A decision tree that selects the transitions for a step. Inner nodes test a propositional term, and leaves hold
  * transitions.
  */
-type Decision =
-  | {
-      readonly ask: Term;
-      /** The test results on the path to this node. */
-      readonly answers: ReadonlyMap<Term, boolean>;
-      yes: Decision | undefined;
-      no: Decision | undefined;
-    }
-  | { readonly ask: undefined; readonly transitions: readonly Transition[] };
+interface Decision {
+  /** Undefined in a leaf. */
+  readonly ask: Term | undefined;
+  yes: Decision | undefined;
+  no: Decision | undefined;
+  readonly transitions: readonly Transition[];
+}
+
+/** A persistent list. Tableau nodes share their tails, so a long formula is never copied. */
+type List = { readonly term: Term; readonly rest: List } | undefined;
 
 /** A partly expanded tableau node. */
 interface Partial {
-  readonly open: readonly Term[];
-  /** The terms that have been expanded. Formulas share terms, and each needs to be met only once. */
-  readonly met: Set<Term>;
+  readonly open: List;
+  readonly next: List;
+  readonly postponed: List;
+}
+
+/** A fully expanded one. */
+interface Expansion {
   readonly next: ReadonlySet<Term>;
-  readonly postponed: ReadonlySet<number>;
+  readonly postponed: List;
+}
+
+function prepended(terms: readonly Term[], rest: List): List {
+  return terms.reduceRight<List>((list, term) => ({ term, rest: list }), rest);
+}
+
+function termsOf(list: List): Term[] {
+  const terms: Term[] = [];
+  for (let at = list; at !== undefined; at = at.rest) terms.push(at.term);
+  return terms;
 }
 
 /**
@@ -65,17 +80,9 @@ export class Automaton {
    * the result matters.
    */
   transitionsOn(state: number, holds: (term: Term) => boolean): readonly Transition[] {
-    let decision = (this.decisions[state] ??= this.decide(state, new Map()));
-    while (decision.ask !== undefined) {
-      const { ask, answers }: { ask: Term; answers: ReadonlyMap<Term, boolean> } = decision;
-      const answer = holds(ask);
-      const known: Decision | undefined = answer ? decision.yes : decision.no;
-      const next: Decision = known ?? this.decide(state, new Map([...answers, [ask, answer]]));
-      if (answer) decision.yes = next;
-      else decision.no = next;
-      decision = next;
-    }
-    return decision.transitions;
+    let decision = this.decisions[state];
+    while (decision?.ask !== undefined) decision = holds(decision.ask) ? decision.yes : decision.no;
+    return decision === undefined ? this.decide(state, holds) : decision.transitions;
   }
 
   private stateOf(terms: ReadonlySet<Term>): number {
@@ -97,98 +104,125 @@ export class Automaton {
     return number;
   }
 
-  private decide(state: number, answers: ReadonlyMap<Term, boolean>): Decision {
-    const finished: Partial[] = [];
-    const work: Partial[] = [
-      { open: this.states[state] ?? [], met: new Set(), next: new Set(), postponed: new Set() },
-    ];
-    for (let partial = work.pop(); partial !== undefined; partial = work.pop()) {
-      const [term, ...open] = partial.open;
-      if (term === undefined) {
-        finished.push(partial);
-        continue;
-      }
-      const { met } = partial;
-      if (met.has(term)) work.push({ ...partial, open });
-      if (met.has(term) || met.has(this.table.not(term))) continue;
-      met.add(term);
-      const ways = this.waysToMeet(term, { ...partial, open }, answers);
-      if (ways.ask !== undefined) return { ask: ways.ask, answers, yes: undefined, no: undefined };
-      work.push(
-        ...ways.partials.map((way, at) => (at === 0 ? way : { ...way, met: new Set(met) })).reverse(),
+  /** Builds the transitions for a new kind of step, and adds the tests that led to them to the state's tree. */
+  private decide(state: number, holds: (term: Term) => boolean): readonly Transition[] {
+    const answers = new Map<Term, boolean>();
+    const answerTo = (term: Term): boolean => {
+      if (term.kind === 'constant') return term.value;
+      const negated = answers.get(this.table.not(term));
+      if (negated !== undefined) return !negated;
+      if (!answers.has(term)) answers.set(term, holds(term));
+      return answers.get(term) === true;
+    };
+    const transitions = leastDemanding(this.expansionsOf(state, answerTo)).map(({ next, postponed }) => {
+      const eventualities = new Set(
+        termsOf(postponed)
+          .reverse()
+          .map((term) => this.eventuality(term)),
       );
-    }
-    const transitions = leastDemanding(finished).map(({ next, postponed }) => {
-      const transition = { id: this.transitions.length, target: this.stateOf(next), postponed };
+      const transition = {
+        id: this.transitions.length,
+        target: this.stateOf(next),
+        postponed: eventualities,
+      };
       this.transitions.push(transition);
       return transition;
     });
-    return { ask: undefined, transitions };
+    const asks = [...answers.keys()];
+    const decisionAt = (depth: number): Decision => ({
+      ask: asks[depth],
+      yes: undefined,
+      no: undefined,
+      transitions,
+    });
+    let decision = (this.decisions[state] ??= decisionAt(0));
+    for (const [depth, ask] of asks.entries())
+      decision = decision[answers.get(ask) === true ? 'yes' : 'no'] ??= decisionAt(depth + 1);
+    return transitions;
   }
 
-  /** Expands one obligation into the ways to meet it, now or later. Returns `ask` if a term must be evaluated first. */
-  private waysToMeet(
-    term: Term,
-    partial: Partial,
-    answers: ReadonlyMap<Term, boolean>,
-  ): { readonly ask: Term } | { readonly ask: undefined; readonly partials: Partial[] } {
-    const { open, next } = partial;
-    const only = (...partials: Partial[]): { ask: undefined; partials: Partial[] } => ({
-      ask: undefined,
-      partials,
-    });
-    const now = (obligation: Term): Partial => ({ ...partial, open: [obligation, ...open] });
-    const answerTo = (step: Term): boolean | undefined => {
-      if (step.kind === 'constant') return step.value;
-      const negated = answers.get(this.table.not(step));
-      return negated === undefined ? answers.get(step) : !negated;
+  private expansionsOf(state: number, answerTo: (term: Term) => boolean): readonly Expansion[] {
+    const finished: Expansion[] = [];
+    // The terms that have been expanded on the way to a node. Formulas share terms, and each needs to be met only once.
+    const met = new Set<Term>();
+    const trail: Term[] = [];
+    const first: Partial = {
+      open: prepended(this.states[state] ?? [], undefined),
+      next: undefined,
+      postponed: undefined,
     };
-    if (term.isPropositional) {
-      const answer = answerTo(term);
-      if (answer === undefined) return { ask: term };
-      return answer ? only(partial) : only();
+    const work = [{ partial: first, metCount: 0 }];
+    for (let item = work.pop(); item !== undefined; item = work.pop()) {
+      while (trail.length > item.metCount) met.delete(trail.pop() as Term);
+      const { open, next, postponed } = item.partial;
+      if (open === undefined) {
+        finished.push({ next: new Set(termsOf(next)), postponed });
+        continue;
+      }
+      const { term } = open;
+      if (met.has(this.table.not(term))) continue;
+      const rest: Partial = { open: open.rest, next, postponed };
+      const ways = met.has(term) ? [rest] : this.waysToMeet(term, rest, answerTo);
+      if (!met.has(term)) trail.push(term);
+      met.add(term);
+      for (const partial of ways.toReversed()) work.push({ partial, metCount: trail.length });
     }
+    return finished;
+  }
+
+  /** Expands one obligation into the ways to meet it, now or later. */
+  private waysToMeet(term: Term, partial: Partial, answerTo: (term: Term) => boolean): readonly Partial[] {
+    if (term.isPropositional) return answerTo(term) ? [partial] : [];
+    const now = (obligation: Term): Partial => ({
+      ...partial,
+      open: { term: obligation, rest: partial.open },
+    });
+    const next: List = { term, rest: partial.next };
+    const later: Partial = { open: partial.open, next, postponed: { term, rest: partial.postponed } };
     switch (term.kind) {
       case 'and':
-        return only({ ...partial, open: [...term.operands, ...open] });
+        return [{ ...partial, open: prepended(term.operands, partial.open) }];
       case 'or': {
         // A true propositional disjunct is the best choice, because it adds no obligation.
-        for (const each of term.operands.filter((operand) => operand.isPropositional)) {
-          const answer = answerTo(each);
-          if (answer === undefined) return { ask: each };
-          if (answer) return only(partial);
-        }
-        return only(...term.operands.filter((each) => !each.isPropositional).map(now));
+        if (term.operands.some((each) => each.isPropositional && answerTo(each))) return [partial];
+        const temporal = term.operands.filter((each) => !each.isPropositional);
+        const undecided = this.undecided(temporal, answerTo);
+        if (undecided === undefined) return temporal.map(now);
+        return [
+          undecided === this.table.true
+            ? partial
+            : { ...partial, next: { term: undecided, rest: partial.next } },
+        ];
       }
       case 'always':
-        return only({ ...now(term.operand), next: new Set([...next, term]) });
-      case 'eventually': {
-        const later = this.postpone(term, partial);
-        if (!term.operand.isPropositional) return only(now(term.operand), later);
-        const answer = answerTo(term.operand);
-        if (answer === undefined) return { ask: term.operand };
-        return only(answer ? partial : later);
-      }
+        return [{ ...now(term.operand), next }];
+      case 'eventually':
+        if (!term.operand.isPropositional) return [now(term.operand), later];
+        return [answerTo(term.operand) ? partial : later];
       case 'persists':
-        return only(now(this.table.always(term.operand)), this.postpone(term, partial));
-      case 'recurs': {
+        return [now(this.table.always(term.operand)), later];
+      case 'recurs':
         // []<>p: <>p, and the same again later.
-        const answer = answerTo(term.operand);
-        if (answer === undefined) return { ask: term.operand };
-        const later = this.postpone(term, partial);
-        return only(answer ? { ...later, postponed: partial.postponed } : later);
-      }
+        return [answerTo(term.operand) ? { ...partial, next } : later];
       default:
         throw new Error(`${term.kind} is propositional`);
     }
   }
 
-  private postpone(term: Term, partial: Partial): Partial {
-    return {
-      ...partial,
-      next: new Set([...partial.next, term]),
-      postponed: new Set([...partial.postponed, this.eventuality(term)]),
-    };
+  /**
+   * A disjunction such as `[]p \/ <>q` needs no guess while p holds, and is true if that lasts. Returns what remains of it
+   * after this step, or undefined if a disjunct must be chosen now. Guessing for n instances would take 2^n states.
+   */
+  private undecided(disjuncts: readonly Term[], answerTo: (term: Term) => boolean): Term | undefined {
+    const remaining: Term[] = [];
+    for (const each of disjuncts) {
+      if (each.isLimit) remaining.push(each);
+      else if ((each.kind !== 'always' && each.kind !== 'eventually') || !each.operand.isPropositional)
+        return undefined;
+      else if (answerTo(each.operand) === (each.kind === 'always')) remaining.push(each);
+      else if (each.kind === 'eventually') return this.table.true;
+    }
+    return remaining.some(({ kind }) => kind === 'always') ? this.table.or(remaining) : undefined;
   }
 }
 
@@ -196,9 +230,9 @@ export class Automaton {
  * Drops each alternative whose obligations include those of another. Comparing `next` is enough, because it contains
  * the postponed terms.
  */
-function leastDemanding(partials: readonly Partial[]): readonly Partial[] {
-  const kept: Partial[] = [];
-  for (const each of partials) {
+function leastDemanding(expansions: readonly Expansion[]): readonly Expansion[] {
+  const kept: Expansion[] = [];
+  for (const each of expansions) {
     if (kept.some((other) => isSubset(other.next, each.next))) continue;
     for (let at = kept.length - 1; at >= 0; at -= 1) {
       const other = kept[at];

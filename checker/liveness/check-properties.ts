@@ -97,38 +97,32 @@ export function* checkProperties(
     watchMemory,
     knowledge,
   );
-  const assumed = table.and(model.assumedFormulas.map((each) => termOf(table, each)));
   const verdicts: PropertyVerdict[] = [];
   for (const property of model.properties) {
-    const verdict = yield* checkProperty(emptiness, property, assumed, options);
+    const verdict = yield* checkProperty(emptiness, property, options);
     verdicts.push(verdict);
     if (verdict.kind !== 'holds' && options.checkAll !== true) break;
   }
-  return { verdicts, warnings: yield* warningsOf(graph, emptiness, assumed, verdicts, options) };
+  return { verdicts, warnings: yield* warningsOf(graph, emptiness, verdicts, options) };
 }
 
 function* checkProperty(
   emptiness: Emptiness,
   property: TemporalProperty,
-  assumed: Term,
   options: LivenessOptions,
 ): Work<PropertyVerdict> {
   try {
-    const counterexample = yield* counterexampleTo(
-      emptiness,
-      termOf(emptiness.table, property.formula),
-      assumed,
-    );
+    const counterexample = yield* counterexampleTo(emptiness, termOf(emptiness.table, property.formula));
     if (counterexample !== undefined) return { kind: 'violated', property, counterexample };
     // An unexplored state may trigger an implication.
     if (options.skipVacuity === true || options.isIncomplete === true)
       return { kind: 'holds', property, notes: [] };
-    const notes = yield* vacuityOf(emptiness, property.formula, assumed);
+    const notes = yield* vacuityOf(emptiness, property.formula);
     return {
       kind: 'holds',
       property,
       notes,
-      excuse: yield* excuseOf(emptiness, property.formula, assumed),
+      excuse: yield* excuseOf(emptiness, property.formula),
     };
   } catch (error) {
     if (!(error instanceof LeafFailure)) throw error;
@@ -137,20 +131,16 @@ function* checkProperty(
   }
 }
 
-function* counterexampleTo(
-  emptiness: Emptiness,
-  formula: Term,
-  assumed: Term,
-): Work<Counterexample | undefined> {
+function* counterexampleTo(emptiness: Emptiness, formula: Term): Work<Counterexample | undefined> {
   const { table } = emptiness;
   const conjuncts = formula.kind === 'and' ? formula.operands : [formula];
   // With only step fairness, every finite behaviour has a fair extension, so a bad prefix is already a counterexample.
-  const isMachineClosed = assumed === table.true;
+  const isMachineClosed = emptiness.assumesNothing;
   for (const conjunct of conjuncts) {
     const found =
       isMachineClosed && isSafety(conjunct)
         ? yield* violationOf(emptiness, conjunct)
-        : yield* emptiness.behaviourOf(table.and([table.not(conjunct), assumed]));
+        : yield* emptiness.behaviourOf(table.not(conjunct));
     if (found !== undefined) return found;
   }
   return undefined;
@@ -188,7 +178,6 @@ function behaviourTo(emptiness: Emptiness, state: number, edge: number | undefin
 function* warningsOf(
   graph: StateGraph,
   emptiness: Emptiness,
-  assumed: Term,
   verdicts: readonly PropertyVerdict[],
   options: LivenessOptions,
 ): Work<readonly LivenessWarning[]> {
@@ -201,16 +190,16 @@ function* warningsOf(
   // The fair behaviours may lie among the unexplored states.
   if (options.isIncomplete === true) return [...warnings, 'incomplete'];
   // Without assumed formulas or constraints, every finite behaviour has a fair extension.
-  const mayBeEmpty = isCut || assumed !== emptiness.table.true || emptiness.graph.initialStates.length === 0;
+  const mayBeEmpty = isCut || !emptiness.assumesNothing || emptiness.graph.initialStates.length === 0;
   if (mayBeEmpty && verdicts.every((each) => each.kind === 'holds')) {
-    if (yield* isContradictory(emptiness, assumed)) warnings.push('no-behaviour');
+    if (yield* isContradictory(emptiness)) warnings.push('no-behaviour');
   }
   return warnings;
 }
 
-function* isContradictory(emptiness: Emptiness, assumed: Term): Work<boolean> {
+function* isContradictory(emptiness: Emptiness): Work<boolean> {
   try {
-    return (yield* emptiness.behaviourOf(assumed)) === undefined;
+    return !(yield* emptiness.isSatisfiable(emptiness.table.true));
   } catch (error) {
     // No verdict needed the predicate that failed, and no contradiction has been shown.
     if (error instanceof LeafFailure) return false;

@@ -1,6 +1,9 @@
-import type { Condition } from './conditions.ts';
+import type { StateGraph } from '../search/state-graph.ts';
+import { allowsLoop } from './conditions.ts';
+import type { Condition, EdgeTest } from './conditions.ts';
 import { IntList } from './int-list.ts';
 import type { Product } from './product.ts';
+import { STUTTER } from './propositions.ts';
 import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
 
@@ -13,12 +16,19 @@ export interface FairComponent {
   readonly firstNode: number;
 }
 
+/** With `again`, some edges have died, and the rest may hold fair components. */
+type Verdict = 'fair' | 'unfair' | 'again';
+
+const PAUSED = -1;
+const DONE = -2;
+
 /**
  * Finds the subgraphs of a product that have a cycle satisfying all conditions (Streett emptiness). An iterative Tarjan
  * search finds the strongly connected components. A component that fails a condition without a trigger is discarded. If
  * it fails a triggered condition, the triggering edges are removed and the rest is decomposed again.
  */
 export class FairComponents {
+  private readonly graph: StateGraph;
   private readonly product: Product;
   private readonly conditions: readonly Condition[];
   /** Marks the edges known to lie on no fair cycle. */
@@ -43,9 +53,15 @@ export class FairComponents {
   /** Three numbers for each node on the search path: the node, its next edge, and the lowest place that it reaches. */
   private readonly path: Int32Array;
   private pathLength = 0;
+  /**
+   * By a state's first step: the condition that last forbade stuttering in such a state. A step that can be taken usually
+   * breaks the same fairness condition everywhere, so trying that one first saves evaluating the others.
+   */
+  private readonly suspects = new Map<number, Condition>();
 
   /** `dead` holds 1 for each edge that the cycle must avoid. `find` modifies it. */
-  constructor(product: Product, conditions: readonly Condition[], dead: Uint8Array) {
+  constructor(graph: StateGraph, product: Product, conditions: readonly Condition[], dead: Uint8Array) {
+    this.graph = graph;
     this.product = product;
     this.conditions = conditions;
     this.dead = dead;
@@ -55,9 +71,14 @@ export class FairComponents {
     this.rootsEnd = product.nodeCount;
   }
 
-  /** All fair components; they are disjoint. */
-  *find(): Work<FairComponent[]> {
-    while (this.advance()) yield;
+  /** The fair components, or only the first `most`. They are disjoint. */
+  *find(most = Infinity): Work<FairComponent[]> {
+    while (this.fair.length < most) {
+      const first = this.advance();
+      if (first === DONE) break;
+      if (first !== PAUSED) this.close(first, yield* this.judge(first));
+      yield;
+    }
     return this.fair;
   }
 
@@ -65,13 +86,21 @@ export class FairComponents {
     return this.dead[edge] === 0 && this.labels[this.product.edgeTargets[edge] ?? 0] === label;
   }
 
-  /** Finds and judges some components. Returns false if there are no more. */
-  private advance(): boolean {
-    for (let round = 0; round < YIELD_INTERVAL; round += 1) {
-      if (this.pathLength === 0 && !this.enterRoot()) return false;
-      this.close(this.completeComponent());
+  /**
+   * Searches for a while, and closes the components of one node. Returns the place in `open` at which a larger one starts,
+   * or else PAUSED or DONE.
+   */
+  private advance(): number {
+    for (let round = 0; round < 4 * YIELD_INTERVAL; round += 1) {
+      if (this.pathLength === 0 && !this.enterRoot()) return DONE;
+      const first = this.step();
+      if (first === PAUSED) continue;
+      const label = this.labelCount++;
+      for (let at = first; at < this.openLength; at += 1) this.labels[this.open[at] as number] = label;
+      if (first < this.openLength - 1) return first;
+      this.close(first, this.mayStutter(this.open[first] as number) ? 'fair' : 'unfair');
     }
-    return true;
+    return PAUSED;
   }
 
   private enterRoot(): boolean {
@@ -102,40 +131,37 @@ export class FairComponents {
     this.pathLength = pathLength + 3;
   }
 
-  /** Searches on until a component is complete. Returns the place in `open` at which its nodes start. */
-  private completeComponent(): number {
+  /** Enters or leaves one node. If that completes a component, returns the place in `open` at which it starts. */
+  private step(): number {
     const { labels, path, dead, region } = this;
     const { edgeStart, edgeTargets } = this.product;
-    for (;;) {
-      const top = this.pathLength - 3;
-      const node = path[top] as number;
-      const end = edgeStart[node + 1] as number;
-      let edge = path[top + 1] as number;
-      let low = path[top + 2] as number;
-      for (; edge < end; edge += 1) {
-        if (dead[edge] !== 0) continue;
-        const label = labels[edgeTargets[edge] as number] as number;
-        if (label === region) break;
-        if (label < 0 && ~label < low) low = ~label;
-      }
-      if (edge < end) {
-        path[top + 1] = edge + 1;
-        path[top + 2] = low;
-        this.enter(edgeTargets[edge] as number);
-        continue;
-      }
-      this.pathLength = top;
-      if (low === ~(labels[node] as number)) return low;
-      if (low < (path[top - 1] as number)) path[top - 1] = low;
+    const top = this.pathLength - 3;
+    const node = path[top] as number;
+    const end = edgeStart[node + 1] as number;
+    let edge = path[top + 1] as number;
+    let low = path[top + 2] as number;
+    for (; edge < end; edge += 1) {
+      if (dead[edge] !== 0) continue;
+      const label = labels[edgeTargets[edge] as number] as number;
+      if (label === region) break;
+      if (label < 0 && ~label < low) low = ~label;
     }
+    if (edge < end) {
+      path[top + 1] = edge + 1;
+      path[top + 2] = low;
+      this.enter(edgeTargets[edge] as number);
+      return PAUSED;
+    }
+    this.pathLength = top;
+    if (low === ~(labels[node] as number)) return low;
+    if (low < (path[top - 1] as number)) path[top - 1] = low;
+    return PAUSED;
   }
 
-  /** Labels and judges the component whose nodes are those of `open` from `first` on. */
-  private close(first: number): void {
+  /** Removes the component whose nodes are those of `open` from `first` on. */
+  private close(first: number, verdict: Verdict): void {
     const { open, openLength, roots } = this;
-    const label = this.labelCount++;
-    for (let at = first; at < openLength; at += 1) this.labels[open[at] as number] = label;
-    const verdict = this.judge(label, first);
+    const label = this.labelCount - 1;
     if (verdict === 'fair') {
       const nodes = open.slice(first, openLength);
       this.fair.push({ label, nodes, firstNode: nodes.reduce((a, b) => Math.min(a, b)) });
@@ -146,31 +172,66 @@ export class FairComponents {
     this.openLength = first;
   }
 
-  private judge(label: number, first: number): 'fair' | 'unfair' | 'again' {
-    const { conditions } = this;
-    if (!this.some(label, first, undefined)) return 'unfair';
+  /** True if the node has an edge to itself that satisfies all conditions. Such an edge stutters, and comes first. */
+  mayStutter(node: number): boolean {
+    const { conditions, graph, suspects } = this;
+    const { states, edgeStart, edgeTargets, edgeSteps, edgeTransitions, transitions } = this.product;
+    const end = edgeStart[node + 1] as number;
+    let edge = edgeStart[node] as number;
+    while (edge < end && edgeSteps[edge] === STUTTER && edgeTargets[edge] !== node) edge += 1;
+    if (edge === end || edgeTargets[edge] !== node || this.dead[edge] !== 0) return false;
+    const state = states[node] as number;
+    const transition = edgeTransitions[edge] as number;
+    if (transitions[transition]?.postponed.size !== 0) return false;
+    const step =
+      graph.edgeCount[state] === 0 ? STUTTER : (graph.edgeSteps[graph.firstEdge[state] as number] as number);
+    const suspect = suspects.get(step);
+    if (suspect !== undefined && !allowsLoop(suspect, state, STUTTER, transition)) return false;
     for (let index = 0; index < conditions.length; index += 1) {
-      const { triggers, fulfils } = conditions[index] as Condition;
-      if (triggers === undefined && !this.some(label, first, fulfils)) return 'unfair';
+      const condition = conditions[index] as Condition;
+      if (allowsLoop(condition, state, STUTTER, transition)) continue;
+      suspects.set(step, condition);
+      return false;
     }
-    let verdict: 'fair' | 'again' = 'fair';
-    for (let index = 0; index < conditions.length; index += 1) {
-      const { triggers, fulfils } = conditions[index] as Condition;
-      if (triggers === undefined || this.some(label, first, fulfils)) continue;
-      if (this.some(label, first, triggers, true)) verdict = 'again';
+    return true;
+  }
+
+  private *judge(first: number): Work<Verdict> {
+    for (const { triggers, fulfils } of this.conditions)
+      if (triggers === undefined && !(yield* this.some(first, fulfils, false))) return 'unfair';
+    let verdict: Verdict = 'fair';
+    for (const { triggers, fulfils } of this.conditions) {
+      if (triggers === undefined || (yield* this.some(first, fulfils, false))) continue;
+      if (yield* this.some(first, triggers, true)) verdict = 'again';
     }
     return verdict;
   }
 
-  /** True if the component has an edge that passes the test, if there is one. With `kills`, all such edges become dead. */
-  private some(label: number, first: number, test: Condition['triggers'], kills = false): boolean {
-    const { edgeStart } = this.product;
+  /** True if the latest component has an edge that passes the test. With `kills`, all such edges become dead. */
+  private *some(first: number, test: EdgeTest, kills: boolean): Work<boolean> {
     let isFound = false;
-    for (let at = first; at < this.openLength; at += 1) {
+    for (let from = first; from < this.openLength && (kills || !isFound); from += YIELD_INTERVAL) {
+      if (from > first) yield;
+      isFound =
+        this.someAmong(from, Math.min(from + YIELD_INTERVAL, this.openLength), test, kills) || isFound;
+    }
+    return isFound;
+  }
+
+  private someAmong(from: number, to: number, test: EdgeTest, kills: boolean): boolean {
+    const { states, edgeStart, edgeSteps, edgeTransitions } = this.product;
+    const label = this.labelCount - 1;
+    let isFound = false;
+    for (let at = from; at < to; at += 1) {
       const node = this.open[at] as number;
+      const state = states[node] as number;
       const end = edgeStart[node + 1] as number;
       for (let edge = edgeStart[node] as number; edge < end; edge += 1) {
-        if (!this.isInside(edge, label) || test?.(edge) === false) continue;
+        if (
+          !this.isInside(edge, label) ||
+          !test(state, edgeSteps[edge] as number, edgeTransitions[edge] as number)
+        )
+          continue;
         if (!kills) return true;
         this.dead[edge] = 1;
         isFound = true;

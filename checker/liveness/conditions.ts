@@ -1,23 +1,36 @@
 import type { StepFairness } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE } from '../search/state-graph.ts';
-import type { Branch } from './branches.ts';
+import type { Automaton } from './automaton.ts';
+import type { Limits } from './branches.ts';
 import { isEnabled } from './checked-model.ts';
 import type { CheckedModel } from './checked-model.ts';
-import type { Product } from './product.ts';
 import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
 import { inRounds } from './work.ts';
 import type { Work } from './work.ts';
 
+/** Tests an edge of a product, given its source state, its edge in the graph or STUTTER, and its transition. */
+export type EdgeTest = (state: number, step: number, transition: number) => boolean;
+
 /**
  * An acceptance condition on a cycle: if an edge triggers it, some edge must fulfil it. Without `triggers`, it must
  * always be fulfilled.
  */
 export interface Condition {
-  readonly triggers: ((edge: number) => boolean) | undefined;
-  readonly fulfils: (edge: number) => boolean;
+  readonly triggers: EdgeTest | undefined;
+  readonly fulfils: EdgeTest;
+}
+
+/** True if repeating one edge for ever satisfies the condition. */
+export function allowsLoop(
+  { triggers, fulfils }: Condition,
+  state: number,
+  step: number,
+  transition: number,
+): boolean {
+  return fulfils(state, step, transition) || (triggers !== undefined && !triggers(state, step, transition));
 }
 
 /** Records where in the state graph each fairness condition is enabled and taken. */
@@ -65,28 +78,28 @@ export class FairnessTable {
     return new FairnessTable(graph, model, enabledBits);
   }
 
-  conditionsOn(product: Product): Condition[] {
-    return this.fairness.map(({ strong, steps }, set) => {
-      const enabled = (edge: number): boolean => {
-        const state = product.states[product.edgeSources[edge] ?? 0] ?? 0;
-        return hasBit(this.enabledBits[set], state);
+  conditions(): readonly Condition[] {
+    const { parallelBits } = this;
+    const { edgeSteps } = this.graph;
+    return this.fairness.map(({ strong, steps }, set): Condition => {
+      const enabledBits = this.enabledBits[set];
+      const taken: EdgeTest = (state, step) =>
+        step !== STUTTER &&
+        hasBit(enabledBits, state) &&
+        (steps.has(edgeSteps[step] as number) ||
+          (hasBit(parallelBits, step) && this.makesSameChange(steps, state, step)));
+      if (strong) return { triggers: (state) => hasBit(enabledBits, state), fulfils: taken };
+      return {
+        triggers: undefined,
+        fulfils: (state, step) => !hasBit(enabledBits, state) || taken(state, step, 0),
       };
-      const taken = (edge: number): boolean => {
-        const step = product.edgeSteps[edge] ?? STUTTER;
-        if (step === STUTTER) return false;
-        if (steps.has(this.graph.edgeSteps[step] ?? 0)) return true;
-        return hasBit(this.parallelBits, step) && this.makesSameChange(steps, product, edge);
-      };
-      if (strong) return { triggers: enabled, fulfils: taken };
-      return { triggers: undefined, fulfils: (edge) => taken(edge) || !enabled(edge) };
     });
   }
 
   /** <<A>>_vars depends only on the two states, so A counts as taken if any of its steps connects them. */
-  private makesSameChange(steps: ReadonlySet<number>, product: Product, productEdge: number): boolean {
-    const state = product.states[product.edgeSources[productEdge] ?? 0] ?? 0;
-    const target = product.states[product.edgeTargets[productEdge] ?? 0];
+  private makesSameChange(steps: ReadonlySet<number>, state: number, taken: number): boolean {
     const { firstEdge, edgeCount, edgeTargets, edgeSteps } = this.graph;
+    const target = edgeTargets[taken];
     const from = firstEdge[state] ?? 0;
     const to = from + (edgeCount[state] ?? 0);
     for (let edge = from; edge < to; edge += 1) {
@@ -125,43 +138,24 @@ function setBit(bits: Uint32Array | undefined, at: number): void {
   if (bits !== undefined) bits[at >>> 5] = (bits[at >>> 5] ?? 0) | (1 << (at & 31));
 }
 
-/**
- * The acceptance conditions of a branch and its automaton. The product must be complete, so that all eventualities are
- * known.
- */
-export function conditionsOfBranch(
-  branch: Branch,
-  eventualityCount: number,
-  product: Product,
+export function conditionsOfLimits(
+  { recurring, streett }: Limits,
   propositions: Propositions,
-): Condition[] {
-  const holds = holdsOnEdge(product, propositions);
-  const conditions: Condition[] = [];
-  for (const term of branch.recurring) {
-    conditions.push({ triggers: undefined, fulfils: (edge) => holds(term, edge) });
-  }
-  for (const { given, then } of branch.streett) {
-    conditions.push({ triggers: (edge) => holds(given, edge), fulfils: (edge) => holds(then, edge) });
-  }
-  for (let eventuality = 0; eventuality < eventualityCount; eventuality += 1) {
-    conditions.push({
-      triggers: undefined,
-      fulfils: (edge) =>
-        product.transitions[product.edgeTransitions[edge] ?? 0]?.postponed.has(eventuality) === false,
-    });
-  }
-  return conditions;
+): readonly Condition[] {
+  const testOf =
+    (term: Term): EdgeTest =>
+    (state, step) =>
+      propositions.holdsOnStep(term, state, step);
+  return [
+    ...recurring.map((term) => ({ triggers: undefined, fulfils: testOf(term) })),
+    ...streett.map(({ given, then }) => ({ triggers: testOf(given), fulfils: testOf(then) })),
+  ];
 }
 
-/** Returns a function that evaluates a propositional term on a product edge. */
-export function holdsOnEdge(
-  product: Product,
-  propositions: Propositions,
-): (term: Term, edge: number) => boolean {
-  return (term, edge) =>
-    propositions.holdsOnStep(
-      term,
-      product.states[product.edgeSources[edge] ?? 0] ?? 0,
-      product.edgeSteps[edge] ?? STUTTER,
-    );
+/** The product must be complete, so that all eventualities are known. */
+export function conditionsOfAutomaton({ eventualityCount, transitions }: Automaton): readonly Condition[] {
+  return Array.from({ length: eventualityCount }, (_, eventuality) => ({
+    triggers: undefined,
+    fulfils: (_state, _step, transition) => transitions[transition]?.postponed.has(eventuality) === false,
+  }));
 }

@@ -1,19 +1,23 @@
+import { OutOfMemory } from '../search/memory.ts';
 import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE } from '../search/state-graph.ts';
 import { Automaton } from './automaton.ts';
-import type { Branch } from './branches.ts';
-import { branchesOf } from './branches.ts';
+import type { Branch, Conjunction, Limits } from './branches.ts';
+import { branchesOf, conjoined } from './branches.ts';
 import type { CheckedModel } from './checked-model.ts';
 import { FairComponents } from './components.ts';
-import { conditionsOfBranch, FairnessTable, holdsOnEdge } from './conditions.ts';
+import type { FairComponent } from './components.ts';
+import { conditionsOfAutomaton, conditionsOfLimits, FairnessTable } from './conditions.ts';
+import type { Condition } from './conditions.ts';
 import type { Counterexample } from './counterexample.ts';
 import { infiniteBehaviour } from './counterexample.ts';
 import { FairChoices } from './fair-choices.ts';
 import { shortLasso } from './lasso.ts';
 import { ProductBuilder } from './product.ts';
 import type { MemoryWatch, Product } from './product.ts';
-import { Evaluations, Propositions } from './propositions.ts';
+import { Evaluations, LeafFailure, Propositions } from './propositions.ts';
 import { ShortestPaths } from './shortest-paths.ts';
+import { termOf } from './term-of.ts';
 import type { Term, TermTable } from './terms.ts';
 import { inRounds } from './work.ts';
 import type { Work } from './work.ts';
@@ -24,6 +28,19 @@ interface Built {
   readonly automaton: Automaton;
   readonly product: Product;
 }
+
+/** The fair components of a branch's product. */
+interface Found {
+  readonly product: Product;
+  readonly conditions: readonly Condition[];
+  readonly components: FairComponents;
+  readonly fair: readonly FairComponent[];
+}
+
+/** After the first branch with a behaviour, further ones are searched for a shorter one, up to so many states in all. */
+const FURTHER_STATES = 200_000;
+/** Setting up a branch costs as much as this many states. */
+const LEAST_STATES = 5000;
 
 /** The parts of a check that outlive it. Checks of one growing graph may share them. */
 export interface Knowledge {
@@ -40,15 +57,22 @@ export function newKnowledge(model: CheckedModel, now?: () => number): Knowledge
   };
 }
 
-/** Decides whether a state graph has a behaviour that satisfies a formula under fairness, and finds one. */
+/**
+ * Decides whether a state graph has a behaviour that satisfies a formula, and finds one. Only behaviours that satisfy the
+ * model's fairness and assumed formulas count.
+ */
 export class Emptiness {
   readonly graph: StateGraph;
   readonly table: TermTable;
   readonly propositions: Propositions;
   readonly paths: ShortestPaths;
   readonly model: CheckedModel;
+  /** True if the model assumes no more than the fairness of steps. */
+  readonly assumesNothing: boolean;
+  private readonly assumed: Conjunction;
   private readonly isIncomplete: boolean;
-  private fairness: FairnessTable | undefined;
+  private fairness: readonly Condition[] | undefined;
+  private readonly conditionsByLimits = new WeakMap<Limits, readonly Condition[]>();
   private readonly choices: FairChoices | undefined;
   private readonly builder: ProductBuilder;
   /** The latest product. Successive branches often share it, since limits need no automaton. */
@@ -71,15 +95,36 @@ export class Emptiness {
     this.model = model;
     this.isIncomplete = isIncomplete;
     this.choices = choices;
+    const assumed = table.and(model.assumedFormulas.map((each) => termOf(table, each)));
+    this.assumesNothing = assumed === table.true;
+    this.assumed = conjoined(table, assumed);
   }
 
-  /** A fair behaviour that satisfies the formula; undefined if there is none. Throws LeafFailure. `maxBranches`: see branchesOf. */
+  /** A behaviour that satisfies the formula; undefined if there is none. Throws LeafFailure. `maxBranches`: see branchesOf. */
   *behaviourOf(formula: Term, maxBranches?: number): Work<Counterexample | undefined> {
-    for (const branch of branchesOf(this.table, formula, maxBranches)) {
-      const found = yield* this.behaviourOfBranch(branch);
-      if (found !== undefined) return found;
+    let best: Counterexample | undefined;
+    let further = 0;
+    try {
+      for (const branch of this.branchesOf(formula, maxBranches)) {
+        if (best !== undefined) further += Math.max(this.graph.stateCount, LEAST_STATES);
+        if (further > FURTHER_STATES) break;
+        const found = yield* this.find(branch, Infinity);
+        const behaviour = found.fair.length === 0 ? undefined : this.behaviourIn(found);
+        if (behaviour !== undefined && behaviour.states.length < (best?.states.length ?? Infinity))
+          best = behaviour;
+      }
+    } catch (error) {
+      // The answer is known without the part that failed.
+      if (best === undefined || !(error instanceof LeafFailure || error instanceof OutOfMemory)) throw error;
     }
-    return undefined;
+    return best;
+  }
+
+  /** Like `behaviourOf`, but ends at the first fair component. */
+  *isSatisfiable(formula: Term): Work<boolean> {
+    for (const branch of this.branchesOf(formula))
+      if ((yield* this.find(branch, 1)).fair.length > 0) return true;
+    return false;
   }
 
   /** The edges from a state that change it and stay inside the constraints. */
@@ -92,36 +137,12 @@ export class Emptiness {
     }
   }
 
-  private *productOf({ obligations, startsAnywhere }: Branch): Work<Built> {
-    const key = [startsAnywhere, ...obligations.map(({ id }) => id)].join();
-    if (this.latest?.key === key) return this.latest;
-    this.latest = undefined;
-    const automaton = new Automaton(this.table, obligations);
-    const starts = startsAnywhere ? this.paths.order : Uint32Array.from(this.graph.initialStates);
-    return (this.latest = { key, automaton, product: yield* this.builder.build(automaton, starts) });
+  private branchesOf(formula: Term, maxBranches?: number): Iterable<Branch> {
+    return branchesOf(this.table, conjoined(this.table, formula, this.assumed), maxBranches);
   }
 
-  private *behaviourOfBranch(branch: Branch): Work<Counterexample | undefined> {
-    const { graph, paths, propositions } = this;
-    this.fairness ??= yield* FairnessTable.of(graph, this.model, this.isIncomplete);
-    const { automaton, product } = yield* this.productOf(branch);
-    const conditions = [
-      ...conditionsOfBranch(branch, automaton.eventualityCount, product, propositions),
-      ...this.fairness.conditionsOn(product),
-    ];
-    const dead = new Uint8Array(product.edgeTargets.length);
-    if (branch.persisting !== this.table.true) {
-      const holds = holdsOnEdge(product, propositions);
-      yield* inRounds(dead, (edge) => (dead[edge] = holds(branch.persisting, edge) ? 0 : 1));
-    }
-    let components = new FairComponents(product, conditions, dead);
-    let fair = yield* components.find();
-    if (this.choices !== undefined && fair.length > 0) {
-      conditions.push(...(yield* this.choices.conditionsOn(graph, product, components, fair)));
-      components = new FairComponents(product, conditions, dead);
-      fair = yield* components.find();
-    }
-    if (fair.length === 0) return undefined;
+  private behaviourIn({ product, conditions, components, fair }: Found): Counterexample {
+    const { graph, paths } = this;
     const lasso = shortLasso(product, conditions, components, fair, (state) => paths.depthOf(state));
     const before = paths.pathTo(product.states[lasso.start] ?? 0);
     const stepsOf = (edges: readonly number[]): number[] => edges.map((edge) => product.edgeSteps[edge] ?? 0);
@@ -131,5 +152,56 @@ export class Emptiness {
       [...before.edges, ...stepsOf(lasso.prefix)],
       stepsOf(lasso.cycle),
     );
+  }
+
+  private *productOf({ obligations, startsAnywhere }: Branch): Work<Built> {
+    const key = [startsAnywhere, ...obligations.map(({ id }) => id)].join();
+    if (this.latest?.key === key) return this.latest;
+    this.latest = undefined;
+    const automaton = new Automaton(this.table, obligations);
+    const starts = startsAnywhere ? this.paths.order : Uint32Array.from(this.graph.initialStates);
+    const ignoresStuttering = obligations.every(({ isStateLevel }) => isStateLevel);
+    const product = yield* this.builder.build(automaton, starts, ignoresStuttering);
+    return (this.latest = { key, automaton, product });
+  }
+
+  private conditionsOf(limits: Limits): readonly Condition[] {
+    const conditions = this.conditionsByLimits.get(limits) ?? conditionsOfLimits(limits, this.propositions);
+    this.conditionsByLimits.set(limits, conditions);
+    return conditions;
+  }
+
+  private *find(branch: Branch, most: number): Work<Found> {
+    const { graph, choices } = this;
+    this.fairness ??= (yield* FairnessTable.of(graph, this.model, this.isIncomplete)).conditions();
+    const { automaton, product } = yield* this.productOf(branch);
+    const ofLimits = branch.limits.map((each) => this.conditionsOf(each));
+    let conditions = conditionsOfAutomaton(automaton).concat(...ofLimits, this.fairness);
+    const dead = yield* this.edgesAgainst(branch.persisting, product);
+    let components = new FairComponents(graph, product, conditions, dead);
+    let fair = yield* components.find(choices === undefined ? most : Infinity);
+    if (choices !== undefined && fair.length > 0) {
+      conditions = conditions.concat(yield* choices.conditionsOn(graph, product, components, fair));
+      components = new FairComponents(graph, product, conditions, dead);
+      fair = yield* components.find(most);
+    }
+    return { product, conditions, components, fair };
+  }
+
+  /** Marks the edges of a product on which a propositional term is false. */
+  private *edgesAgainst(term: Term, { states, edgeStart, edgeSteps }: Product): Work<Uint8Array> {
+    const { propositions } = this;
+    const marks = new Uint8Array(edgeSteps.length);
+    if (term === this.table.true) return marks;
+    yield* inRounds(states, (node) => {
+      const state = states[node] as number;
+      const from = edgeStart[node] as number;
+      const to = edgeStart[node + 1] as number;
+      const isFalse = term.isStateLevel && from < to && !propositions.holdsInState(term, state);
+      for (let edge = from; edge < to; edge += 1)
+        if (term.isStateLevel ? isFalse : !propositions.holdsOnStep(term, state, edgeSteps[edge] as number))
+          marks[edge] = 1;
+    });
+    return marks;
   }
 }

@@ -12,23 +12,23 @@ import type { Work } from './work.ts';
 export type Excuse = 'only' | DoubtfulExcuse;
 
 /** Most properties need their excuse in some behaviour, since a wait may begin at the end of time. That gives undefined. */
-export function* excuseOf(emptiness: Emptiness, formula: Formula, assumed: Term): Work<Excuse | undefined> {
+export function* excuseOf(emptiness: Emptiness, formula: Formula): Work<Excuse | undefined> {
   if (formula.kind === 'and') {
     let excuse: Excuse | undefined;
     for (const operand of formula.operands)
-      if (excuse !== 'only') excuse = (yield* excuseOf(emptiness, operand, assumed)) ?? excuse;
+      if (excuse !== 'only') excuse = (yield* excuseOf(emptiness, operand)) ?? excuse;
     return excuse;
   }
   const { table } = emptiness;
-  const violationOf = (stricter: Formula): Work<unknown> =>
-    emptiness.behaviourOf(table.and([table.not(termOf(table, stricter)), assumed]));
+  const isViolated = (stricter: Formula): Work<boolean> =>
+    emptiness.isSatisfiable(table.not(termOf(table, stricter)));
   const strict = withLeaves(formula, ({ unexcused }) => unexcused);
   try {
     const lacksGoal = strict !== formula && !(yield* comesTrue(emptiness, termOf(table, goalOf(strict))));
-    if (lacksGoal && (yield* violationOf(strict)) !== undefined) return 'only';
+    if (lacksGoal && (yield* isViolated(strict))) return 'only';
     for (const kind of ['futile', 'borrowed'] as const) {
       const sure = withLeaves(formula, ({ withoutExcuses }) => withoutExcuses?.(kind));
-      if (sure !== formula && (yield* violationOf(sure)) !== undefined) return kind;
+      if (sure !== formula && (yield* isViolated(sure))) return kind;
     }
     return undefined;
   } catch (error) {

@@ -59,15 +59,15 @@ export class FairChoices {
         for (const edge of edges) met.add(this.kindOfEdge[edge] as number);
         if (node % YIELD_INTERVAL === 0) yield;
       }
-    const kindOf = (edge: number): Kind =>
-      this.kinds[this.kindOfEdge[edgeSteps[edge] ?? STUTTER] ?? 0] as Kind;
+    const kindOf = (step: number): Kind =>
+      this.kinds[step === STUTTER ? 0 : (this.kindOfEdge[step] as number)] as Kind;
     // The order of the conditions shapes the lasso, so it must not depend on earlier checks.
     const keys = new Set([...met].flatMap((kind) => [...(this.kinds[kind] as Kind).offered]));
     return [...keys].map((key) => {
       const offer = this.offers.get(key) as Offer;
       return {
-        triggers: (edge) => kindOf(edge).offered.has(key),
-        fulfils: (edge) => offer.some((one) => kindOf(edge).taken.has(one)),
+        triggers: (_, step) => kindOf(step).offered.has(key),
+        fulfils: (_, step) => offer.some((one) => kindOf(step).taken.has(one)),
       };
     });
   }

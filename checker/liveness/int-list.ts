@@ -20,12 +20,16 @@ export class IntList {
     this.items[this.length++] = item;
   }
 
-  private grow(): void {
-    const longer = new Int32Array(
-      lengthAfter(this.length, this.most, 'steps when properties of behaviours are checked'),
-    );
-    longer.set(this.items);
+  /** Makes room for `length` items, so that growing to that size copies nothing more. */
+  reserve(length: number): void {
+    if (length <= this.items.length) return;
+    const longer = new Int32Array(Math.min(length, this.most));
+    longer.set(this.view());
     this.items = longer;
+  }
+
+  private grow(): void {
+    this.reserve(lengthAfter(this.length, this.most, 'steps when properties of behaviours are checked'));
   }
 
   /** The index must be below `length`. */
@@ -40,78 +44,72 @@ export class IntList {
 }
 
 /** Pairs whose second integer is below this use a direct lookup table. */
-const MAX_DENSE = 16;
+const MAX_DENSE = 32;
+/** A slot of the hash table holds a pair and its value. */
+const SLOT = 3;
 
 /**
- * Numbers pairs of integers in order of first use. The first integer must be below `firstCount`, and the second is
+ * Maps pairs of integers to integers other than 0. The first integer must be below `firstCount`, and the second is
  * usually small.
  */
-export class PairIndex {
+export class PairMap {
   private readonly firstCount: number;
-  readonly firsts = new IntList();
-  readonly seconds = new IntList();
-  /** `dense[second][first]` is the pair's number plus 1, or 0 if it has none. */
+  /** Indexed by the second integer, then by the first. */
   private readonly dense: (Int32Array | undefined)[] = [];
-  /** An open-addressed hash table for the other pairs, with the same entries. */
-  private sparse = new Int32Array(1024);
+  /** An open-addressed hash table for the other pairs. */
+  private sparse = new Int32Array(SLOT * 1024);
   private sparseCount = 0;
 
   constructor(firstCount: number) {
     this.firstCount = firstCount;
   }
 
-  get size(): number {
-    return this.firsts.length;
-  }
-
   /** Forgets all pairs, and keeps the memory. */
   clear(): void {
-    this.firsts.length = this.seconds.length = this.sparseCount = 0;
-    for (const numbers of [...this.dense, this.sparse]) numbers?.fill(0);
+    for (const values of this.dense) values?.fill(0);
+    if (this.sparseCount > 0) this.sparse.fill(0);
+    this.sparseCount = 0;
   }
 
-  /** The pair's number; equal to the `size` before the call if the pair is new. */
-  numberOf(first: number, second: number): number {
-    if (second >= MAX_DENSE) return this.sparseNumberOf(first, second);
-    const numbers = (this.dense[second] ??= new Int32Array(this.firstCount));
-    const known = numbers[first] ?? 0;
-    if (known !== 0) return known - 1;
-    const number = this.add(first, second);
-    numbers[first] = number + 1;
-    return number;
+  /** Returns 0 if the pair has no value. */
+  get(first: number, second: number): number {
+    if (second >= MAX_DENSE) return this.sparse[this.slotOf(first, second) + 2] as number;
+    const values = this.dense[second];
+    return values === undefined ? 0 : (values[first] as number);
   }
 
-  private add(first: number, second: number): number {
-    const number = this.firsts.length;
-    this.firsts.push(first);
-    this.seconds.push(second);
-    return number;
-  }
-
-  private sparseNumberOf(first: number, second: number): number {
-    const mask = this.sparse.length - 1;
-    let slot = hash(first, second) & mask;
-    for (let entry = this.sparse[slot] ?? 0; entry !== 0; entry = this.sparse[slot] ?? 0) {
-      if (this.firsts.at(entry - 1) === first && this.seconds.at(entry - 1) === second) return entry - 1;
-      slot = (slot + 1) & mask;
+  /** The pair must have no value yet. */
+  add(first: number, second: number, value: number): void {
+    if (second < MAX_DENSE) {
+      (this.dense[second] ??= new Int32Array(this.firstCount))[first] = value;
+      return;
     }
-    const number = this.add(first, second);
-    this.sparse[slot] = number + 1;
+    const { sparse } = this;
+    const slot = this.slotOf(first, second);
+    sparse[slot] = first;
+    sparse[slot + 1] = second;
+    sparse[slot + 2] = value;
     this.sparseCount += 1;
-    if (this.sparseCount * 2 > this.sparse.length) this.grow();
-    return number;
+    if (2 * SLOT * this.sparseCount > sparse.length) this.grow();
+  }
+
+  /** The slot of the pair, or the free one where it belongs. */
+  private slotOf(first: number, second: number): number {
+    const { sparse } = this;
+    const mask = sparse.length / SLOT - 1;
+    for (let index = hash(first, second) & mask; ; index = (index + 1) & mask) {
+      const slot = SLOT * index;
+      if (sparse[slot + 2] === 0 || (sparse[slot] === first && sparse[slot + 1] === second)) return slot;
+    }
   }
 
   private grow(): void {
-    const larger = new Int32Array(this.sparse.length * 2);
-    const mask = larger.length - 1;
-    for (const entry of this.sparse) {
-      if (entry === 0) continue;
-      let slot = hash(this.firsts.at(entry - 1), this.seconds.at(entry - 1)) & mask;
-      while (larger[slot] !== 0) slot = (slot + 1) & mask;
-      larger[slot] = entry;
-    }
-    this.sparse = larger;
+    const old = this.sparse;
+    this.sparse = new Int32Array(2 * old.length);
+    this.sparseCount = 0;
+    for (let slot = 0; slot < old.length; slot += SLOT)
+      if (old[slot + 2] !== 0)
+        this.add(old[slot] as number, old[slot + 1] as number, old[slot + 2] as number);
   }
 }
 

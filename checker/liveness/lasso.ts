@@ -1,7 +1,7 @@
 import type { FairComponent, FairComponents } from './components.ts';
-import type { Condition } from './conditions.ts';
+import type { Condition, EdgeTest } from './conditions.ts';
 import type { Product } from './product.ts';
-import { ROOT } from './product.ts';
+import { ROOT, sourceOf } from './product.ts';
 
 /** A path of product edges from a start node, followed by a cycle that satisfies all conditions. */
 export interface ProductLasso {
@@ -35,9 +35,9 @@ export function shortLasso(
   let best: ProductLasso | undefined;
   let bestLength = Infinity;
   for (const component of candidates) {
-    for (const node of startsOf(product, conditions, components, component)) {
+    for (const node of startsOf(components, component)) {
       const prefix = prefixTo(product, node);
-      const start = prefix[0] === undefined ? node : (product.edgeSources[prefix[0]] ?? 0);
+      const start = prefix[0] === undefined ? node : sourceOf(product, prefix[0]);
       const lengthBefore = depthOf(product.states[start] ?? 0) + prefix.length;
       if (lengthBefore + 1 >= bestLength) continue;
       if (best !== undefined && search.edgesScanned > MAX_EDGES_SCANNED) return best;
@@ -55,29 +55,15 @@ export function shortLasso(
  * Candidates for the start of the cycle: the first node with a fair self-loop, the nearest nodes, and a sample of the
  * rest.
  */
-function startsOf(
-  product: Product,
-  conditions: readonly Condition[],
-  components: FairComponents,
-  component: FairComponent,
-): number[] {
+function startsOf(components: FairComponents, component: FairComponent): number[] {
   const nodes = component.nodes.slice().sort();
   const starts = [...nodes.subarray(0, MAX_STARTS / 2)];
   const stride = Math.max(1, Math.floor((nodes.length - starts.length) / (MAX_STARTS / 2)));
   for (let at = starts.length; at < nodes.length && starts.length < MAX_STARTS; at += stride) {
     starts.push(nodes[at] ?? 0);
   }
-  const isFairLoop = (edge: number, node: number): boolean =>
-    components.dead[edge] === 0 &&
-    product.edgeTargets[edge] === node &&
-    conditions.every(({ triggers, fulfils }) => fulfils(edge) || (triggers !== undefined && !triggers(edge)));
-  for (const node of nodes) {
-    const end = product.edgeStart[node + 1] ?? 0;
-    for (let edge = product.edgeStart[node] ?? 0; edge < end; edge += 1) {
-      if (isFairLoop(edge, node)) return [node, ...starts];
-    }
-  }
-  return starts;
+  const stuttering = nodes.find((node) => components.mayStutter(node));
+  return stuttering === undefined ? starts : [stuttering, ...starts];
 }
 
 /** A shortest path from a start node, found by following parent edges. */
@@ -87,7 +73,7 @@ function prefixTo(product: Product, node: number): number[] {
     const edge = product.parentEdges[at] ?? ROOT;
     if (edge === ROOT) return edges.reverse();
     edges.push(edge);
-    at = product.edgeSources[edge] ?? 0;
+    at = sourceOf(product, edge);
   }
 }
 
@@ -112,28 +98,34 @@ class CycleSearch {
 
   /** A closed path from `start` inside the fair component `label` that satisfies all conditions. */
   cycleFrom(start: number, label: number): number[] {
-    const { edgeTargets } = this.product;
+    const { states, edgeTargets, edgeSteps, edgeTransitions } = this.product;
+    const passes = (test: EdgeTest | undefined, node: number, edge: number): boolean =>
+      test?.(states[node] as number, edgeSteps[edge] as number, edgeTransitions[edge] as number) === true;
     const cycle: number[] = [];
-    let at = start;
-    const walkTo = (isGoal: (edge: number) => boolean): void => {
-      const path = this.pathTo(at, label, isGoal);
-      for (const edge of path) cycle.push(edge);
-      at = edgeTargets[path[path.length - 1] ?? 0] ?? 0;
+    const unfulfilled = new Set(this.conditions);
+    const unmet = new Set(this.conditions.filter(({ triggers }) => triggers === undefined));
+    const meetsOne = (node: number, edge: number): boolean => {
+      for (const { fulfils } of unmet) if (passes(fulfils, node, edge)) return true;
+      return false;
     };
-    for (;;) {
-      const unmet = this.conditions.filter(
-        ({ triggers, fulfils }) =>
-          !cycle.some(fulfils) && (triggers === undefined || cycle.some((edge) => triggers(edge))),
-      );
-      if (unmet.length > 0) walkTo((edge) => unmet.some(({ fulfils }) => fulfils(edge)));
-      else if (at !== start || cycle.length === 0) walkTo((edge) => edgeTargets[edge] === start);
-      else return cycle;
-    }
+    const returns = (_: number, edge: number): boolean => edgeTargets[edge] === start;
+    for (let at = start; unmet.size > 0 || at !== start || cycle.length === 0;)
+      for (const edge of this.pathTo(at, label, unmet.size > 0 ? meetsOne : returns)) {
+        for (const condition of unfulfilled) {
+          if (passes(condition.fulfils, at, edge)) {
+            unfulfilled.delete(condition);
+            unmet.delete(condition);
+          } else if (passes(condition.triggers, at, edge)) unmet.add(condition);
+        }
+        cycle.push(edge);
+        at = edgeTargets[edge] as number;
+      }
+    return cycle;
   }
 
   /** The edges of a shortest path from `from` whose last edge is a goal. */
-  private pathTo(from: number, label: number, isGoal: (edge: number) => boolean): number[] {
-    const { edgeStart, edgeTargets, edgeSources } = this.product;
+  private pathTo(from: number, label: number, isGoal: (node: number, edge: number) => boolean): number[] {
+    const { edgeStart, edgeTargets } = this.product;
     this.searchCount += 1;
     this.reachedBy[from] = this.searchCount;
     const queue = [from];
@@ -142,12 +134,12 @@ class CycleSearch {
       this.edgesScanned += end - (edgeStart[node] ?? 0);
       for (let edge = edgeStart[node] ?? 0; edge < end; edge += 1) {
         if (!this.components.isInside(edge, label)) continue;
-        if (isGoal(edge)) {
+        if (isGoal(node, edge)) {
           const path = [edge];
           for (let at = node; at !== from;) {
             const back = this.cameBy[at] ?? 0;
             path.push(back);
-            at = edgeSources[back] ?? 0;
+            at = sourceOf(this.product, back);
           }
           return path.reverse();
         }

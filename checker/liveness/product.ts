@@ -1,7 +1,7 @@
 import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE } from '../search/state-graph.ts';
 import type { Automaton, Transition } from './automaton.ts';
-import { IntList, PairIndex } from './int-list.ts';
+import { IntList, PairMap } from './int-list.ts';
 import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
@@ -13,7 +13,7 @@ export const ROOT = -1;
 
 /**
  * The product of an automaton and the state graph, with a stuttering step added to each state. Nodes are numbered in
- * breadth-first order. The edges of node n run from `edgeStart[n]` up to `edgeStart[n + 1]`.
+ * breadth-first order, and those without transitions are left out. The edges of node n run from `edgeStart[n]` up to `edgeStart[n + 1]`.
  */
 export interface Product {
   readonly nodeCount: number;
@@ -22,7 +22,6 @@ export interface Product {
   /** The edge by which a node was first reached, or ROOT. */
   readonly parentEdges: Int32Array;
   readonly edgeStart: Int32Array;
-  readonly edgeSources: Int32Array;
   readonly edgeTargets: Int32Array;
   /** The index of the corresponding edge in the state graph, or STUTTER. */
   readonly edgeSteps: Int32Array;
@@ -31,21 +30,38 @@ export interface Product {
   readonly transitions: readonly Transition[];
 }
 
+/** The node that an edge leaves. */
+export function sourceOf({ edgeStart, nodeCount }: Product, edge: number): number {
+  let [low, high] = [0, nodeCount];
+  while (high - low > 1) {
+    const middle = (low + high) >>> 1;
+    if ((edgeStart[middle] as number) <= edge) low = middle;
+    else high = middle;
+  }
+  return low;
+}
+
 /** Learns how many more bytes the check is about to need. It may throw to end the check. */
 export type MemoryWatch = (growthBytes: number) => void;
+
+/** Stands for a pair of states that has no transitions. */
+const NO_NODE = -2;
 
 /** Builds products on one graph. Each reuses the memory of the one before, which it invalidates. */
 export class ProductBuilder {
   private readonly graph: StateGraph;
   private readonly propositions: Propositions;
   private readonly watch: MemoryWatch | undefined;
-  private readonly nodes: PairIndex;
+  /** One more than the node of each pair of a graph state and an automaton state. */
+  private readonly nodes: PairMap;
+  private readonly states = new IntList();
+  private readonly automatonStates = new IntList();
   private readonly parentEdges = new IntList();
   private readonly edgeStart = new IntList();
-  private readonly edgeSources = new IntList();
   private readonly edgeTargets = new IntList();
   private readonly edgeSteps = new IntList();
   private readonly edgeTransitions = new IntList();
+  private hasReserved = false;
   /** The step that `holds` is about. */
   private state = 0;
   private step = STUTTER;
@@ -59,24 +75,51 @@ export class ProductBuilder {
     this.graph = graph;
     this.propositions = propositions;
     this.watch = watch;
-    this.nodes = new PairIndex(graph.stateCount);
+    this.nodes = new PairMap(graph.stateCount);
   }
 
-  /** The part of the product that is reachable from `starts`, paired with the automaton's initial state. */
-  *build(automaton: Automaton, starts: Uint32Array): Work<Product> {
-    const { nodes, parentEdges, edgeStart, edgeSources, edgeTargets, edgeSteps, edgeTransitions } = this;
-    nodes.clear();
-    for (const list of [parentEdges, edgeStart, edgeSources, edgeTargets, edgeSteps, edgeTransitions])
-      list.length = 0;
-    yield* inRounds(starts, (index) => this.reach(starts[index] as number, automaton.initial, ROOT));
+  /**
+   * The part of the product that is reachable from `starts`, paired with the automaton's initial state. With
+   * `ignoresStuttering`, the automaton first reads each start once more. That spares the product a node with all the edges
+   * of that state.
+   */
+  *build(automaton: Automaton, starts: Uint32Array, ignoresStuttering: boolean): Work<Product> {
+    const {
+      graph,
+      states,
+      automatonStates,
+      parentEdges,
+      edgeStart,
+      edgeTargets,
+      edgeSteps,
+      edgeTransitions,
+    } = this;
+    const [ofNodes, ofEdges] = [
+      [states, automatonStates, parentEdges, edgeStart],
+      [edgeTargets, edgeSteps, edgeTransitions],
+    ];
+    this.nodes.clear();
+    for (const list of [...ofNodes, ...ofEdges]) list.length = 0;
+    // Many products are as large as the graph. Memory that stays unused costs only addresses.
+    const edgeCount = graph.edgeTargets.length + graph.stateCount;
+    if (!this.hasReserved) this.watch?.(4 * (ofEdges.length * edgeCount + ofNodes.length * graph.stateCount));
+    this.hasReserved = true;
+    for (const list of ofNodes) list.reserve(graph.stateCount + 1);
+    for (const list of ofEdges) list.reserve(edgeCount);
+    yield* inRounds(starts, (index) => {
+      const state = starts[index] as number;
+      if (!ignoresStuttering) this.reach(automaton, state, automaton.initial, ROOT);
+      else
+        for (const { target } of this.transitionsOn(automaton, automaton.initial, state, STUTTER))
+          this.reach(automaton, state, target, ROOT);
+    });
     edgeStart.push(0);
-    yield* inRounds(parentEdges, (node) => this.expand(node, automaton));
+    yield* inRounds(states, (node) => this.expand(node, automaton));
     return {
-      nodeCount: nodes.size,
-      states: nodes.firsts.view(),
+      nodeCount: states.length,
+      states: states.view(),
       parentEdges: parentEdges.view(),
       edgeStart: edgeStart.view(),
-      edgeSources: edgeSources.view(),
       edgeTargets: edgeTargets.view(),
       edgeSteps: edgeSteps.view(),
       edgeTransitions: edgeTransitions.view(),
@@ -84,45 +127,64 @@ export class ProductBuilder {
     };
   }
 
-  private reach(state: number, automatonState: number, edge: number): number {
-    const node = this.nodes.numberOf(state, automatonState);
-    if (node === this.parentEdges.length) this.parentEdges.push(edge);
+  private transitionsOn(
+    automaton: Automaton,
+    automatonState: number,
+    state: number,
+    step: number,
+  ): readonly Transition[] {
+    this.state = state;
+    this.step = step;
+    this.dependsOnStep = false;
+    return automaton.transitionsOn(automatonState, this.holds);
+  }
+
+  /** Returns the node of a pair, or NO_NODE. A new one gets `edge` as its parent. */
+  private reach(automaton: Automaton, state: number, automatonState: number, edge: number): number {
+    const known = this.nodes.get(state, automatonState);
+    return known === 0 ? this.add(automaton, state, automatonState, edge) : known - 1;
+  }
+
+  private add(automaton: Automaton, state: number, automatonState: number, edge: number): number {
+    const hasTransitions =
+      this.transitionsOn(automaton, automatonState, state, STUTTER).length > 0 || this.dependsOnStep;
+    const node = hasTransitions ? this.states.length : NO_NODE;
+    this.nodes.add(state, automatonState, node + 1);
+    if (!hasTransitions) return node;
+    this.states.push(state);
+    this.automatonStates.push(automatonState);
+    this.parentEdges.push(edge);
     return node;
   }
 
   private expand(node: number, automaton: Automaton): void {
-    const { graph, nodes, edgeSources } = this;
+    const { graph, edgeTargets, edgeSteps, edgeTransitions } = this;
     // A list of edges is copied when it grows, and the search for cycles keeps up to seven numbers per node.
-    if (node % 1024 === 0) this.watch?.(4 * (edgeSources.length + 7 * nodes.size));
-    const state = nodes.firsts.at(node);
-    const automatonState = nodes.seconds.at(node);
-    this.state = state;
-    this.step = STUTTER;
-    this.dependsOnStep = false as boolean;
-    let transitions = automaton.transitionsOn(automatonState, this.holds);
-    if (transitions.length > 0 || this.dependsOnStep) {
-      const from = graph.firstEdge[state] as number;
-      const to = from + (graph.edgeCount[state] as number);
-      this.connect(node, state, transitions);
-      for (let edge = from; edge < to; edge += 1) {
-        const next = graph.edgeTargets[edge] as number;
+    if (node % 1024 === 0) this.watch?.(4 * (edgeTargets.length + 7 * this.states.length));
+    const state = this.states.at(node);
+    const automatonState = this.automatonStates.at(node);
+    let transitions = this.transitionsOn(automaton, automatonState, state, STUTTER);
+    const { dependsOnStep } = this;
+    const from = graph.firstEdge[state] as number;
+    const to = from + (graph.edgeCount[state] as number);
+    // The first round is for the stuttering step.
+    for (let edge = from - 1; edge < to; edge += 1) {
+      const step = edge < from ? STUTTER : edge;
+      const next = edge < from ? state : (graph.edgeTargets[edge] as number);
+      if (step !== STUTTER) {
         // A step that changes nothing is stuttering.
         if (next === OUTSIDE || next === state) continue;
-        this.step = edge;
-        if (this.dependsOnStep) transitions = automaton.transitionsOn(automatonState, this.holds);
-        this.connect(node, next, transitions);
+        if (dependsOnStep) transitions = this.transitionsOn(automaton, automatonState, state, step);
+      }
+      for (let index = 0; index < transitions.length; index += 1) {
+        const { id, target } = transitions[index] as Transition;
+        const reached = this.reach(automaton, next, target, edgeTargets.length);
+        if (reached === NO_NODE) continue;
+        edgeTargets.push(reached);
+        edgeSteps.push(step);
+        edgeTransitions.push(id);
       }
     }
-    this.edgeStart.push(edgeSources.length);
-  }
-
-  private connect(node: number, next: number, transitions: readonly Transition[]): void {
-    for (let index = 0; index < transitions.length; index += 1) {
-      const { id, target } = transitions[index] as Transition;
-      this.edgeTargets.push(this.reach(next, target, this.edgeSources.length));
-      this.edgeSources.push(node);
-      this.edgeSteps.push(this.step);
-      this.edgeTransitions.push(id);
-    }
+    this.edgeStart.push(edgeTargets.length);
   }
 }

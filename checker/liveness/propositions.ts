@@ -28,38 +28,34 @@ export class LeafFailure extends Error {
   }
 }
 
+const UNKNOWN = 0;
+const NO = 1;
+const YES = 2;
+
 /** A cache of truth values, with two bits per entry. */
 class Verdicts {
-  private known = new Uint32Array(0);
-  private values = new Uint32Array(0);
+  private words = new Int32Array(0);
 
   /** Makes room for `size` entries. */
   holding(size: number): this {
-    const length = (size + 31) >>> 5;
-    if (length <= this.known.length) return this;
-    const { known, values } = this;
-    (this.known = new Uint32Array(length)).set(known);
-    (this.values = new Uint32Array(length)).set(values);
+    const { words } = this;
+    const length = Math.ceil(size / 16);
+    if (length > words.length) (this.words = new Int32Array(length)).set(words);
     return this;
   }
 
-  get(at: number): boolean | undefined {
-    const word = at >>> 5;
-    const bit = 1 << (at & 31);
-    if (((this.known[word] ?? 0) & bit) === 0) return undefined;
-    return ((this.values[word] ?? 0) & bit) !== 0;
+  /** UNKNOWN, NO or YES. */
+  get(at: number): number {
+    return ((this.words[at >>> 4] as number) >>> ((at & 15) << 1)) & 3;
   }
 
   set(at: number, value: boolean): void {
-    const word = at >>> 5;
-    const bit = 1 << (at & 31);
-    this.known[word] = (this.known[word] ?? 0) | bit;
-    if (value) this.values[word] = (this.values[word] ?? 0) | bit;
+    (this.words[at >>> 4] as number) |= (value ? YES : NO) << ((at & 15) << 1);
   }
 }
 
 /** The clock is read for one evaluation in so many. */
-const TIMED_ONE_IN = 16;
+const TIMED_ONE_IN = 31;
 
 /** The results of running the spec on a graph. They stay valid while that graph grows, so later checks share them. */
 export class Evaluations {
@@ -94,8 +90,8 @@ export class Propositions {
   private readonly graph: StateGraph;
   private readonly model: Pick<Model, 'context'>;
   private readonly evaluations: Evaluations;
-  private readonly ofStates: Verdicts[] = [];
-  private readonly ofEdges: Verdicts[] = [];
+  private readonly ofStates: (Verdicts | undefined)[] = [];
+  private readonly ofEdges: (Verdicts | undefined)[] = [];
   private readonly before: Value[] = [];
   private readonly after: Value[] = [];
   private lastId = -1;
@@ -114,65 +110,50 @@ export class Propositions {
 
   /** Evaluates a term on the step from `state` along `edge`, which is an edge index or STUTTER. */
   holdsOnStep(term: Term, state: number, edge: number): boolean {
-    switch (term.kind) {
-      case 'constant':
-        return term.value;
-      case 'leaf': {
-        const { leaf, index } = term;
-        const value =
-          leaf.kind === 'state' || edge === STUTTER
-            ? this.ofState(leaf, index, state)
-            : this.ofEdge(leaf, index, state, edge);
-        return value === term.positive;
-      }
-      case 'and':
-        for (const each of term.operands) if (!this.holdsOnStep(each, state, edge)) return false;
-        return true;
-      case 'or':
-        for (const each of term.operands) if (this.holdsOnStep(each, state, edge)) return true;
-        return false;
-      default:
-        throw new Error(`${term.kind} is not propositional`);
-    }
+    if (term.kind !== 'leaf') return this.holdsAsCompound(term, state, edge);
+    const isOfState = term.isStateLevel || edge === STUTTER;
+    const verdicts = (isOfState ? this.ofStates : this.ofEdges)[term.index];
+    const known = verdicts === undefined ? UNKNOWN : verdicts.get(isOfState ? state : edge);
+    const value =
+      known === UNKNOWN
+        ? this.learn(term.leaf, term.index, state, isOfState ? STUTTER : edge)
+        : known === YES;
+    return value === term.positive;
   }
 
-  /** Evaluates a state predicate in a state, or an action on the state's stuttering step. */
-  private ofState(leaf: Leaf, index: number, id: number): boolean {
-    const verdicts = (this.ofStates[index] ??= this.evaluations
-      .of(leaf, 'states')
-      .holding(this.graph.stateCount));
-    const known = verdicts.get(id);
-    if (known !== undefined) return known;
-    const begin = this.evaluations.begin();
-    const state = this.stateAt(id);
-    let value: boolean;
-    try {
-      value = this.evaluate(leaf, id, state, state);
-    } catch (error) {
-      throw failure(leaf, id, leaf.kind === 'state' ? undefined : STUTTER, error);
-    }
-    verdicts.set(id, value);
-    this.evaluations.end(begin);
-    return value;
+  private holdsAsCompound(term: Term, state: number, edge: number): boolean {
+    if (term.kind === 'constant') return term.value;
+    if (term.kind !== 'and' && term.kind !== 'or') throw new Error(`${term.kind} is not propositional`);
+    const { operands } = term;
+    const decisive = term.kind === 'or';
+    for (let index = 0; index < operands.length; index += 1)
+      if (this.holdsOnStep(operands[index] as Term, state, edge) === decisive) return decisive;
+    return !decisive;
   }
 
-  private ofEdge(leaf: Extract<Leaf, { kind: 'action' }>, index: number, id: number, edge: number): boolean {
-    const verdicts = (this.ofEdges[index] ??= this.evaluations
-      .of(leaf, 'edges')
-      .holding(this.graph.edgeTargets.length));
-    const known = verdicts.get(edge);
-    if (known !== undefined) return known;
-    const begin = this.evaluations.begin();
+  /** With STUTTER, it evaluates a state predicate in the state, or an action on the state's stuttering step. */
+  private learn(leaf: Leaf, index: number, id: number, edge: number): boolean {
+    const { graph, evaluations } = this;
+    const verdicts =
+      edge === STUTTER
+        ? (this.ofStates[index] ??= evaluations.of(leaf, 'states').holding(graph.stateCount))
+        : (this.ofEdges[index] ??= evaluations.of(leaf, 'edges').holding(graph.edgeTargets.length));
+    const at = edge === STUTTER ? id : edge;
+    if (edge === STUTTER && leaf.kind === 'action' && leaf.onStuttering !== undefined)
+      verdicts.set(at, leaf.onStuttering);
+    // An earlier check may know it.
+    if (verdicts.get(at) !== UNKNOWN) return verdicts.get(at) === YES;
+    const begin = evaluations.begin();
     const before = this.stateAt(id);
-    const after = this.graph.stateAt(this.graph.edgeTargets[edge] ?? 0, this.after);
+    const after = edge === STUTTER ? before : graph.stateAt(graph.edgeTargets[edge] as number, this.after);
     let value: boolean;
     try {
       value = this.evaluate(leaf, id, before, after);
     } catch (error) {
-      throw failure(leaf, id, edge, error);
+      throw failure(leaf, id, leaf.kind === 'state' ? undefined : edge, error);
     }
-    verdicts.set(edge, value);
-    this.evaluations.end(begin);
+    verdicts.set(at, value);
+    evaluations.end(begin);
     return value;
   }
 

@@ -33,6 +33,9 @@ export type Term = TermBase &
 type Junction = 'and' | 'or';
 type UnaryKind = 'always' | 'eventually' | 'recurs' | 'persists';
 
+/** The most disjuncts that `[]<>` of a conjunction is multiplied out to. */
+const MOST_COMBINATIONS = 64;
+
 const DUAL = {
   and: 'or',
   or: 'and',
@@ -121,7 +124,7 @@ export class TermTable {
     return this.not(this.always(this.not(operand)));
   }
 
-  /** []<>f, as a boolean combination of []<> and <>[] of propositional terms. */
+  /** []<>f, as a boolean combination of []<> and <>[] of propositional terms, unless that would be too large. */
   infinitelyOften(operand: Term): Term {
     if (operand.kind === 'constant' || operand.isLimit) return operand;
     if (operand.isPropositional) return this.unary('recurs', operand);
@@ -146,7 +149,12 @@ export class TermTable {
 
   /** []<>(f1 /\ f2 ...). Only the propositional operands must hold at the same time. */
   private infinitelyOftenTogether(operands: readonly Term[]): Term {
-    const choice = operands.findIndex((each) => each.kind === 'or' && !each.isPropositional && !each.isLimit);
+    const choicesIn = (each: Term): number =>
+      each.kind === 'or' && !each.isPropositional && !each.isLimit ? each.operands.length : 1;
+    const counts = operands.map(choicesIn).filter((count) => count > 1);
+    if (counts.length > 1 && counts.reduce((product, count) => product * count) > MOST_COMBINATIONS)
+      return this.unary('always', this.unary('eventually', this.and(operands)));
+    const choice = operands.findIndex((each) => choicesIn(each) > 1);
     const chosen = operands[choice];
     if (chosen?.kind === 'or') {
       const alternatives = chosen.operands.map((each) =>
@@ -268,11 +276,29 @@ export class TermTable {
     containsLimit: boolean,
   ): Term {
     const id = this.terms.size;
-    // With the spread first, V8 would give most terms a hidden class of their own.
-    const term: Term = { id, isPropositional, isStateLevel, isLimit, containsLimit, ...shape };
+    const term: Term = Object.assign(blankTerm(), shape, {
+      id,
+      isPropositional,
+      isStateLevel,
+      isLimit,
+      containsLimit,
+    });
     this.terms.set(key, term);
     return term;
   }
+}
+
+/** All terms get the same fields in the same order, so V8 gives them one hidden class. */
+function blankTerm(): object {
+  return {
+    kind: undefined,
+    value: false,
+    leaf: undefined,
+    index: 0,
+    positive: false,
+    operands: undefined,
+    operand: undefined,
+  };
 }
 
 /** Flattens nested junctions of one kind. Nesting arises because a temporal junction groups its propositional operands. */

@@ -14,19 +14,15 @@ export interface VacuityNote {
   readonly never: string;
 }
 
-/** Finds the implications in a property that are never triggered. Only behaviours that satisfy `assumed` count. */
-export function* vacuityOf(
-  emptiness: Emptiness,
-  formula: Formula,
-  assumed: Term,
-): Work<readonly VacuityNote[]> {
+/** Finds the implications in a property that are never triggered. */
+export function* vacuityOf(emptiness: Emptiness, formula: Formula): Work<readonly VacuityNote[]> {
   // The instances of a quantifier read alike. One that is triggered makes the note false for all.
   const notes = new Map<string, VacuityNote | undefined>();
   for (const { operator, left, isInitial } of implicationsOf(formula, true)) {
     const never = describeFormula(left);
     const key = operator + never;
     if (notes.has(key) && notes.get(key) === undefined) continue;
-    notes.set(key, (yield* canBeTrue(emptiness, left, isInitial, assumed)) ? undefined : { operator, never });
+    notes.set(key, (yield* canBeTrue(emptiness, left, isInitial)) ? undefined : { operator, never });
   }
   return [...notes.values()].filter((note) => note !== undefined);
 }
@@ -59,13 +55,13 @@ function implicationsOf(formula: Formula, isInitial: boolean): readonly Implicat
   }
 }
 
-function* canBeTrue(emptiness: Emptiness, left: Formula, isInitial: boolean, assumed: Term): Work<boolean> {
+function* canBeTrue(emptiness: Emptiness, left: Formula, isInitial: boolean): Work<boolean> {
   const { table } = emptiness;
   const term = termOf(table, left);
   try {
     if (term.isPropositional) return yield* holdsSomewhere(emptiness, term, isInitial);
     const wanted = isInitial ? term : table.eventually(term);
-    return (yield* emptiness.behaviourOf(table.and([wanted, assumed]))) !== undefined;
+    return yield* emptiness.isSatisfiable(wanted);
   } catch (error) {
     // The property held without evaluating its left side here, so vacuity has not been shown.
     if (error instanceof LeafFailure) return true;

@@ -42,6 +42,8 @@ type FormulaNode =
       readonly kind: 'action';
       readonly text: string;
       holds(before: State, after: State): boolean;
+      /** Its value on a step that changes nothing, if its form decides that. */
+      readonly onStuttering?: boolean | undefined;
       /** See ActionPredicate. */
       readonly isUntouched?: (() => boolean) | undefined;
     }

@@ -8,6 +8,9 @@ const STATES_PER_BLOCK = 1 << 10;
 /** One-based edge numbers must fit in 32 bits. */
 const MOST_EDGES = 2 ** 32 - 1;
 
+/** A step has few successors as a rule, so a scan finds a duplicate sooner than a lookup. */
+const MOST_SCANNED = 32;
+
 /** Edges are stored and sent as pairs of a target and a step. Those of one state end with its id and this. */
 export const END_OF_EDGES = 0xffffffff;
 
@@ -45,10 +48,10 @@ export class GraphBuilder {
   readonly #expanded = new Growing((length) => new Uint8Array(length), MOST_EDGES);
   readonly #targets: Growing<Uint32Array>;
   readonly #steps: Growing<Uint16Array>;
-  /** For each state, the one-based number of the last edge to it. */
-  readonly #lastEdgeTo = new NumberList();
-  /** The one-based number of the last edge to OUTSIDE. */
-  #lastEdgeOutside = 0;
+  /** The first edge of the current state by the current step. */
+  #stepStart = 0;
+  /** The targets of those edges, after the first MOST_SCANNED. */
+  readonly #stepTargets = new Set<number>();
   #edgesStart = 0;
   readonly #queues = new NumberList();
   readonly #levels = new NumberList();
@@ -74,22 +77,30 @@ export class GraphBuilder {
     this.#firstEdge.push(0);
     this.#edgeCount.push(0);
     this.#expanded.push(0);
-    this.#lastEdgeTo.push(0);
   }
 
   /** Starts the outgoing edges of a state. They must arrive grouped by step, so that duplicates are detected. */
   beginState(): void {
-    this.#edgesStart = this.#targets.length;
+    this.#edgesStart = this.#stepStart = this.#targets.length;
   }
 
   addEdge(target: number, step: number): void {
-    const outside = target >= this.#stateCount;
-    const last = outside ? this.#lastEdgeOutside : this.#lastEdgeTo.get(target);
-    if (last > this.#edgesStart && this.#steps.array[last - 1] === step) return;
+    const count = this.#targets.length;
+    if (this.#stepStart < count && this.#steps.array[count - 1] !== step) this.#stepStart = count;
+    if (this.#stepStart < count && this.#isRepeated(target)) return;
     this.#targets.push(target);
     this.#steps.push(step);
-    if (outside) this.#lastEdgeOutside = this.#targets.length;
-    else this.#lastEdgeTo.set(target, this.#targets.length);
+  }
+
+  #isRepeated(target: number): boolean {
+    const { array, length } = this.#targets;
+    const start = this.#stepStart;
+    for (let edge = Math.min(length, start + MOST_SCANNED) - 1; edge >= start; edge--)
+      if (array[edge] === target) return true;
+    if (length < start + MOST_SCANNED) return false;
+    const others = this.#stepTargets;
+    if (length === start + MOST_SCANNED) others.clear();
+    return others.size === others.add(target).size;
   }
 
   endState(id: number): void {

@@ -97,6 +97,7 @@ export class FormulaBinder {
           kind: 'action',
           text: plan.text,
           holds: this.steps.test(plan, bound),
+          onStuttering: plan.onStuttering,
           isUntouched: this.steps.untouched('action', plan.index),
         };
       case 'terminated':

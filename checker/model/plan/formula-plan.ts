@@ -27,6 +27,7 @@ type PlanNode =
       readonly isConstant: boolean;
       /** See `Formula`. */
       readonly unexcused?: FormulaPlan | undefined;
+      readonly onStuttering?: boolean | undefined;
     }
   /** Every process has ended. */
   | { readonly kind: 'terminated' }

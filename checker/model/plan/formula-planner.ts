@@ -355,6 +355,7 @@ export class FormulaPlanner {
     const leaf = { kind, text: textOf(core), span: core.span, index: this.add(core), isConstant };
     const strict =
       kind === 'state' ? this.unfolding.withoutExcuses(withNeededDefinitions(core, [this.lets])) : undefined;
+    if (core.kind === 'action') return { ...leaf, onStuttering: core.box };
     if (strict === undefined) return leaf;
     return {
       ...leaf,

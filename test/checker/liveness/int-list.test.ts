@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { IntList, PairIndex } from '../../../checker/liveness/int-list.ts';
+import { IntList, PairMap } from '../../../checker/liveness/int-list.ts';
 
 describe('IntList', () => {
   it('the list keeps its items when it grows', () => {
@@ -12,21 +12,21 @@ describe('IntList', () => {
   });
 });
 
-describe('PairIndex', () => {
-  it('each pair is numbered once, in order of first use since the index was cleared', () => {
-    const index = new PairIndex(300);
-    const pair = fc.tuple(fc.nat({ max: 299 }), fc.nat({ max: 40 }));
+describe('PairMap', () => {
+  it('each pair keeps its value until the map is cleared', () => {
+    const map = new PairMap(300);
+    const pair = fc.tuple(fc.nat({ max: 299 }), fc.nat({ max: 80 }));
     fc.assert(
       fc.property(fc.array(pair, { maxLength: 3000, size: 'max' }), (pairs) => {
-        index.clear();
+        map.clear();
         const expected = new Map<string, number>();
         for (const [first, second] of pairs) {
           const key = `${first},${second}`;
-          const number = expected.get(key) ?? expected.size;
-          expected.set(key, number);
-          expect(index.numberOf(first, second)).toBe(number);
+          expect(map.get(first, second)).toBe(expected.get(key) ?? 0);
+          if (expected.has(key)) continue;
+          expected.set(key, expected.size + 1);
+          map.add(first, second, expected.size);
         }
-        expect(index.size).toBe(expected.size);
       }),
       { seed: 1, numRuns: 20 },
     );

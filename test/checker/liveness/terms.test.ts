@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { branchesOf } from '../../../checker/liveness/branches.ts';
+import { branchesOf, conjoined } from '../../../checker/liveness/branches.ts';
 import { termOf } from '../../../checker/liveness/term-of.ts';
 import { TermTable } from '../../../checker/liveness/terms.ts';
 import type { Term } from '../../../checker/liveness/terms.ts';
@@ -67,13 +67,15 @@ describe('a formula as a term', () => {
 describe('branches', () => {
   function branches(formula: Formula, maximum?: number): string[] {
     const table = new TermTable();
-    return branchesOf(table, termOf(table, formula), maximum).map((branch) =>
+    return [...branchesOf(table, conjoined(table, termOf(table, formula)), maximum)].map((branch) =>
       [
         branch.startsAnywhere ? 'anywhere' : 'initially',
         ...branch.obligations.map(text),
-        ...branch.recurring.map((each) => `recurs ${text(each)}`),
+        ...branch.limits.flatMap(({ recurring }) => recurring).map((each) => `recurs ${text(each)}`),
         ...(branch.persisting === table.true ? [] : [`persists ${text(branch.persisting)}`]),
-        ...branch.streett.map(({ given, then }) => `${text(given)} -> ${text(then)}`),
+        ...branch.limits
+          .flatMap(({ streett }) => streett)
+          .map(({ given, then }) => `${text(given)} -> ${text(then)}`),
       ].join(', '),
     );
   }
@@ -93,6 +95,12 @@ describe('branches', () => {
   it('each disjunct becomes a branch', () => {
     expect(branches(or(often(p), always(q)))).toHaveLength(2);
     expect(branches(and(or(often(p), always(q)), or(often(q), always(r))))).toHaveLength(4);
+  });
+
+  it('each instance of a quantifier becomes a branch, also below <> and beside a premise', () => {
+    const instances = and(leadsTo(p, q), leadsTo(q, r));
+    expect(branches(not(instances))).toEqual(['anywhere, (p & always(~q))', 'anywhere, (q & always(~r))']);
+    expect(branches(not(implies(r, instances)))).toHaveLength(2);
   });
 
   it('disjuncts beyond the branch limit are left to the automaton', () => {
