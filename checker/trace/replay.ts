@@ -1,6 +1,7 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { awaitsCrash, readsUnsent, retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
+import { conjunctsOf } from '../search/index.ts';
 import { holdsOn, isFair, starvedBy } from './lasso.ts';
 import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
@@ -196,7 +197,9 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
   const lasso = { states: path.states, backTo };
   if (holdsOn(property.formula, lasso)) return harmless(`the behaviour satisfies ${property.name}`);
   if (ended === undefined) {
-    if (!isSafety(property.formula)) return harmless(`a finite behaviour cannot violate ${property.name}`);
+    // A specification as a property has fairness beside the part that a step violates.
+    const isViolated = conjunctsOf(property.formula).some((part) => isSafety(part) && !holdsOn(part, lasso));
+    if (!isViolated) return harmless(`a finite behaviour cannot violate ${property.name}`);
   } else {
     const unfair = model.fairness.find((fairness) => !isFair(model, fairness, lasso));
     if (unfair !== undefined)

@@ -265,6 +265,13 @@ describe('replaying a trace', () => {
       expect(replayed(model, finite, 'property', 'Grows').kind).toBe('reproduced');
     });
 
+    it('a finite trace can violate the safety part of a specification', () => {
+      const finite: Path = { ...round, states: [...round.states, [2, 0]], steps: [0, 1, 2], end: undefined };
+      const model = counter({ properties: { Both: { kind: 'and', operands: [grows, ends] } } });
+      expect(replayed(model, finite, 'property', 'Both').kind).toBe('reproduced');
+      expect(replayed(model, { ...round, end: undefined }, 'property', 'Both').kind).toBe('harmless');
+    });
+
     it('a finite trace cannot violate a liveness property', () => {
       const finite: Path = { ...round, end: undefined };
       expect(replayed(counter({ properties: { Ends: ends } }), finite, 'property', 'Ends')).toMatchObject({
