@@ -28,7 +28,7 @@ import { realBehaviour } from './trace/index.ts';
 const FIRST_SIZE = 30_000;
 
 /** The share of the time that early checks may spend on work which the last check repeats. */
-const REPEATED_SHARE = 0.06;
+const REPEATED_SHARE = 0.05;
 /** The time that a command takes before its search begins. */
 const START_MILLISECONDS = 200;
 /** The length of a turn. Shorter ones would spend their time on refilling the processor's caches. */

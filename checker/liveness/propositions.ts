@@ -77,7 +77,10 @@ export class Evaluations {
 
   /** Pass the result to `end` after the evaluation. */
   begin(): number | undefined {
-    return ++this.count % TIMED_ONE_IN === 0 ? this.now() : undefined;
+    if (++this.count % TIMED_ONE_IN !== 0) return undefined;
+    // Reading the clock may take as long as the evaluation, so that time is measured and left out.
+    const before = this.now();
+    return 2 * this.now() - before;
   }
 
   end(begin: number | undefined): void {

@@ -16,6 +16,9 @@ import { randomSpec } from '../reduction/random-spec.ts';
 
 const tla = String.raw;
 
+/** A larger model gets a depth limit. */
+const MOST_STATES = 1500;
+
 /** Plain TLA+ with instances, constraints and fairness formulas. */
 function plainSpec(draw: Draw): () => PreparedModel {
   const files = randomModel(draw);
@@ -94,11 +97,13 @@ export async function compareEarlyChecks(seed: number): Promise<readonly Sightin
 
 async function compare(draw: Draw): Promise<readonly Sighting[]> {
   const model = (draw(2) === 0 ? plainSpec : algorithm)(draw)();
-  const common: CheckOptions = {
-    order: draw(4) === 0 ? 'depth-first' : 'breadth-first',
-    // The limit keeps the largest algorithms short.
-    maximumDepth: draw(4) === 0 ? 2 + draw(6) : 24,
-  };
+  let slicesLeft = MOST_STATES;
+  sliceFinely(() => --slicesLeft === 0);
+  const { report: probe } = await checkModel(model, { firstLivenessCheck: Infinity });
+  const deepest = slicesLeft === 0 ? probe.depth - 1 : Infinity;
+  slicesLeft = Infinity;
+  const maximumDepth = Math.min(deepest, draw(4) === 0 ? 2 + draw(6) : Infinity);
+  const common: CheckOptions = { order: draw(4) === 0 ? 'depth-first' : 'breadth-first', maximumDepth };
   const check = async (options: CheckOptions): Promise<CheckReport> =>
     (await checkModel(model, { ...common, ...options })).report;
   const last = await check({ firstLivenessCheck: Infinity });
@@ -116,8 +121,6 @@ async function compare(draw: Draw): Promise<readonly Sighting[]> {
     else expect(withoutTime(report)).toEqual(withoutTime(last));
   };
 
-  let slicesLeft = Infinity;
-  sliceFinely(() => --slicesLeft === 0);
   if (last.distinct < 300 && draw(2) === 0)
     vi.spyOn(Heap.prototype, 'needsCollection', 'get').mockReturnValue(true);
   const firstLivenessCheck = 1 + draw(8);

@@ -58,6 +58,25 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/liveness/early.test.ts', 'each snapshot of several threads extends the one before']],
   },
   {
+    name: 'instances-share-automaton',
+    promise: 'The time for a quantified temporal property grows with its instances alone.',
+    file: 'checker/liveness/branches.ts',
+    edit: ['parts.length < 2 ?', 'parts.length < 100 ?'],
+    caughtBy: [
+      [
+        'checker/liveness/terms.test.ts',
+        'each instance of a quantifier becomes a branch, also below <> and beside a premise',
+      ],
+    ],
+  },
+  {
+    name: 'undecided-disjunction-met',
+    promise: 'A disjunction of [] and <> must still be met after a step that decides nothing.',
+    file: 'checker/liveness/automaton.ts',
+    edit: ['undecided === this.table.true', 'true'],
+    caughtBy: [['checker/liveness/many-instances.test.ts', 'the work on terms grows linearly: %s with %s']],
+  },
+  {
     name: 'channel-survives-crash',
     promise: 'In the model, a crash empties a channel.',
     file: 'compiler/resolve/library-resources.ts',
