@@ -29,6 +29,8 @@ const FIRST_SIZE = 30_000;
 
 /** The share of the time that early checks may spend on work which the last check repeats. */
 const REPEATED_SHARE = 0.05;
+/** The search waits once it is this many times as large as an unchecked snapshot. Those add up to a tenth of its graph. */
+const MOST_LEAD = 20;
 /** The time that a command takes before its search begins. */
 const START_MILLISECONDS = 200;
 /** The length of a turn. Shorter ones would spend their time on refilling the processor's caches. */
@@ -94,11 +96,13 @@ export class TemporalCheck implements GraphMonitor {
     this.nextSize = generated + Math.max(this.#firstSize, generated - initial);
   }
 
-  advance(collecting: StateCollector): boolean {
-    if (this.#waiting.length === 0) return false;
+  advance(generated: number, collecting: StateCollector): boolean {
+    const [oldest] = this.#waiting;
+    if (oldest === undefined) return false;
     const supervision = this.#supervision;
     const start = supervision.now();
-    if (this.#repeatedMilliseconds > (start - this.#begin) * REPEATED_SHARE) return false;
+    const isUrgent = generated >= MOST_LEAD * oldest.statistics.generated || this.#knowledge.hasBehaviour;
+    if (!isUrgent && this.#repeatedMilliseconds > (start - this.#begin) * REPEATED_SHARE) return false;
     const { evaluations } = this.#knowledge;
     const before = evaluations.milliseconds;
     during(this.#model.profiler, Phase.liveness, () => {
@@ -141,7 +145,7 @@ export class TemporalCheck implements GraphMonitor {
     const isStopped = verdict.kind === 'incomplete' && verdict.reason === 'stopped';
     const finding = findingOf(this.#model, verdict);
     // After a stop, time or memory may not suffice for the whole graph. A safety violation comes after all snapshots.
-    if (isStopped || !hasPassed(finding)) yield* this.#checkWaiting();
+    if (isStopped || graph === undefined || !hasPassed(finding)) yield* this.#checkWaiting();
     if (this.#found !== undefined || !hasPassed(finding) || graph === undefined || graph.stateCount === 0)
       return this.#found;
     this.#work = undefined;
@@ -177,6 +181,7 @@ export class TemporalCheck implements GraphMonitor {
     if (step.done !== true) return;
     this.#work = undefined;
     this.#waiting.shift();
+    this.#knowledge.hasBehaviour = false;
     const result = step.value;
     // The check at the end reports a lack of memory or a failing formula, unless it can do without that evaluation.
     if (result === undefined || result.verdicts.some(({ kind }) => kind === 'error')) {

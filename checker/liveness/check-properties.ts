@@ -163,7 +163,9 @@ function* violationOf(emptiness: Emptiness, term: Term): Work<Counterexample | u
       continue;
     }
     for (const edge of [STUTTER, ...emptiness.stepsFrom(state)]) {
-      if (!propositions.holdsOnStep(predicate, state, edge)) return behaviourTo(emptiness, state, edge);
+      // A trace that ended in stuttering would claim that it goes on for ever, which may be unfair.
+      if (!propositions.holdsOnStep(predicate, state, edge))
+        return behaviourTo(emptiness, state, edge === STUTTER ? undefined : edge);
     }
   }
   return undefined;

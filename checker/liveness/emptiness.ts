@@ -46,6 +46,8 @@ const LEAST_STATES = 5000;
 export interface Knowledge {
   readonly evaluations: Evaluations;
   readonly choices: FairChoices | undefined;
+  /** Set once a check has a counterexample, and only looks for a shorter one. */
+  hasBehaviour: boolean;
 }
 
 /** `now` is a clock in milliseconds, which times the evaluations. */
@@ -53,6 +55,7 @@ export function newKnowledge(model: CheckedModel, now?: () => number): Knowledge
   const evaluations = new Evaluations(now);
   return {
     evaluations,
+    hasBehaviour: false,
     choices: model.hasFairChoices === true ? new FairChoices(model, evaluations) : undefined,
   };
 }
@@ -73,7 +76,7 @@ export class Emptiness {
   private readonly isIncomplete: boolean;
   private fairness: readonly Condition[] | undefined;
   private readonly conditionsByLimits = new WeakMap<Limits, readonly Condition[]>();
-  private readonly choices: FairChoices | undefined;
+  private readonly knowledge: Knowledge;
   private readonly builder: ProductBuilder;
   /** The latest product. Successive branches often share it, since limits need no automaton. */
   private latest: Built | undefined;
@@ -85,16 +88,16 @@ export class Emptiness {
     model: CheckedModel,
     isIncomplete: boolean,
     watch?: MemoryWatch,
-    { evaluations, choices }: Knowledge = newKnowledge(model),
+    knowledge: Knowledge = newKnowledge(model),
   ) {
     this.graph = graph;
     this.table = table;
-    this.propositions = new Propositions(graph, model, evaluations);
+    this.propositions = new Propositions(graph, model, knowledge.evaluations);
     this.builder = new ProductBuilder(graph, this.propositions, watch);
     this.paths = new ShortestPaths(graph);
     this.model = model;
     this.isIncomplete = isIncomplete;
-    this.choices = choices;
+    this.knowledge = knowledge;
     const assumed = table.and(model.assumedFormulas.map((each) => termOf(table, each)));
     this.assumesNothing = assumed === table.true;
     this.assumed = conjoined(table, assumed);
@@ -143,6 +146,7 @@ export class Emptiness {
 
   private behaviourIn({ product, conditions, components, fair }: Found): Counterexample {
     const { graph, paths } = this;
+    this.knowledge.hasBehaviour = true;
     const lasso = shortLasso(product, conditions, components, fair, (state) => paths.depthOf(state));
     const before = paths.pathTo(product.states[lasso.start] ?? 0);
     const stepsOf = (edges: readonly number[]): number[] => edges.map((edge) => product.edgeSteps[edge] ?? 0);
@@ -172,7 +176,8 @@ export class Emptiness {
   }
 
   private *find(branch: Branch, most: number): Work<Found> {
-    const { graph, choices } = this;
+    const { graph } = this;
+    const { choices } = this.knowledge;
     this.fairness ??= (yield* FairnessTable.of(graph, this.model, this.isIncomplete)).conditions();
     const { automaton, product } = yield* this.productOf(branch);
     const ofLimits = branch.limits.map((each) => this.conditionsOf(each));

@@ -18,4 +18,5 @@ export type { Counterexample } from './counterexample.ts';
 export { describeFormula } from './describe.ts';
 export { newKnowledge } from './emptiness.ts';
 export type { Knowledge } from './emptiness.ts';
+export { safetyPartOf } from './term-of.ts';
 export type { Work } from './work.ts';

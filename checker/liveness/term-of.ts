@@ -1,5 +1,18 @@
 import type { Formula } from '../model/index.ts';
-import type { Term, TermTable } from './terms.ts';
+import { TermTable } from './terms.ts';
+import type { Term } from './terms.ts';
+
+/** The formula with TRUE for its eventualities. A finite behaviour that violates the result also violates the formula. */
+export function safetyPartOf(formula: Formula): Formula {
+  const weakened = (term: Term): Formula => {
+    if (term.kind === 'leaf') return term.positive ? term.leaf : { kind: 'not', operand: term.leaf };
+    if (term.kind === 'and' || term.kind === 'or')
+      return { kind: term.kind, operands: term.operands.map(weakened) };
+    if (term.kind === 'always') return { kind: 'always', operand: weakened(term.operand) };
+    return { kind: 'constant', value: term.kind !== 'constant' || term.value };
+  };
+  return weakened(termOf(new TermTable(), formula));
+}
 
 /** Converts a formula to negation normal form, rewriting ~>, => and <=>. */
 export function termOf(table: TermTable, formula: Formula): Term {

@@ -1,6 +1,6 @@
 /** The state graph of a parallel search. Each worker records what it finds, and the main thread joins the shares. */
 import type { Model, State } from '../model/index.ts';
-import type { GraphRecorder, Spill, StateGraph } from '../search/index.ts';
+import type { GraphRecorder, StateGraph } from '../search/index.ts';
 import {
   GraphBuilder,
   NO_PARENT,
@@ -56,8 +56,6 @@ interface Joined {
 
 /** The graph on the main thread. Each join adds what the workers have found since the last, so states keep their ids. */
 export class JoinedGraph {
-  /** Set if a join ran out of memory. No further one is then possible. */
-  shortage: string | undefined;
   readonly #model: Model;
   readonly #own: GraphShare;
   readonly #numbering: Numbering;
@@ -65,6 +63,7 @@ export class JoinedGraph {
   readonly #parents = new NumberList();
   readonly #joined: readonly Joined[];
   #stateCount = 0;
+  #isBroken = false;
 
   /** `own` is the share of the first member, which is this thread. `earlier` has the parents from the checkpoint. */
   constructor(model: Model, own: GraphShare, numbering: Numbering, earlier: NumberList) {
@@ -75,8 +74,14 @@ export class JoinedGraph {
     for (let id = 0; id < earlier.length; id++) this.#parents.push(earlier.get(id));
   }
 
-  /** A member is undefined if it has not entered the search. Returns undefined if `spill` finds the memory short. */
-  async join(members: readonly (Member | undefined)[], spill?: Spill): Promise<StateGraph | undefined> {
+  /**
+   * A member is undefined if it has not entered the search. `mayGrow` is asked between pieces, with the bytes that may be
+   * needed at once. If it refuses, this join and all later ones return undefined.
+   */
+  async join(
+    members: readonly (Member | undefined)[],
+    mayGrow: (bytes: number) => Promise<boolean>,
+  ): Promise<StateGraph | undefined> {
     const graph = this.#graph;
     const parents = this.#parents;
     const shares = this.#joined.flatMap((joined, worker) => {
@@ -89,21 +94,21 @@ export class JoinedGraph {
       joined.runs.unshift({ place: joined.states, id });
       id += member.numbered - joined.states;
     }
-    const hasRoom = (): boolean =>
-      (this.shortage ??= spill?.shortage?.(undefined, graph.edgeBytes + 13 * id)) === undefined;
-    if (!hasRoom()) return undefined;
+    const givesUp = async (): Promise<boolean> =>
+      (this.#isBroken ||= !(await mayGrow(graph.edgeBytes + 13 * id)));
+    if (await givesUp()) return undefined;
     for (const { member, joined } of shares)
       for await (const piece of member.part('parents', joined.states))
         wordsOf(piece).forEach((parent) => parents.push(this.#renumbered(parent)));
 
     const add = (state: State): void => graph.addState(state, parents.get(this.#stateCount++) === NO_PARENT);
     for (const { states } of this.#own.states.blocks(ownFrom)) {
-      if (!hasRoom()) return undefined;
+      if (await givesUp()) return undefined;
       states.forEach(add);
     }
     for (const { member, joined } of shares.filter(({ isOwn }) => !isOwn))
       for await (const piece of member.part('states', joined.states)) {
-        if (!hasRoom()) return undefined;
+        if (await givesUp()) return undefined;
         blockCodecOf(this.#model).decode(piece, add);
       }
 
@@ -112,7 +117,7 @@ export class JoinedGraph {
       // The last state of the member before may have been cut short by a violation.
       graph.beginState();
       for await (const pairs of edgesOf(member, this.#renumbered, joined.edgeWords)) {
-        if (!hasRoom()) return undefined;
+        if (await givesUp()) return undefined;
         addEdges(graph, pairs);
         joined.edgeWords += pairs.length;
       }

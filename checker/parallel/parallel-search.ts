@@ -26,6 +26,7 @@ import type {
   SearchOutcome,
   SearchStatistics,
   Snapshot,
+  StateGraph,
   Supervision,
   Verdict,
 } from '../search/index.ts';
@@ -41,6 +42,9 @@ import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { aloneMillisecondsFor } from './starting.ts';
 import { WorkerPool } from './worker-pool.ts';
+
+/** After a stop, joining the graph may take this long. The snapshots so far can be checked without it. */
+const JOIN_GRACE_MILLISECONDS = 750;
 
 export interface ParallelOptions {
   /** The number of threads, including this one. */
@@ -144,8 +148,19 @@ export async function parallelSearch(
       return statisticsOf(counters, visited, depth, ancestryBytes, isMeasured);
     };
     const joined = new JoinedGraph(model, searcher.graph, numbering, earlier.parents);
+    let shortage: string | undefined;
+    const join = (stopped: Members, guard: MemoryGuard | undefined): Promise<StateGraph | undefined> => {
+      let joinsUntil = Infinity;
+      return joined.join(stopped, async (bytes) => {
+        await supervision.pause();
+        if (supervision.stopIsRequested?.() === true)
+          joinsUntil = Math.min(joinsUntil, supervision.now() + JOIN_GRACE_MILLISECONDS);
+        shortage = guard?.shortage(undefined, bytes);
+        return shortage === undefined && supervision.now() < joinsUntil;
+      });
+    };
     const snapshotAt = async (stopped: Members): Promise<Snapshot | undefined> => {
-      const graph = await joined.join(stopped, spill);
+      const graph = await join(stopped, spill);
       return graph && { statistics: statisticsAt(stopped, false), graph };
     };
     const members = await supervise(
@@ -164,15 +179,12 @@ export async function parallelSearch(
     const done = members.filter((member) => member !== undefined);
     const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, pool, numbering }, id);
     const ended = await verdictOf(model, trace, done, control.isStopped, visited.size);
-    const { shortage } = joined;
     const verdict: Verdict =
       shortage === undefined || 'path' in ended ? ended : { kind: 'incomplete', reason: 'stopped', shortage };
     const statistics = statisticsAt(members, verdict.kind === 'ok');
     if (monitor?.hasFound === true) return { verdict, statistics, graph: undefined };
     if (checkpoint !== undefined) await saveAtEnd(checkpoint, verdict, recordsGraph, () => saved(members));
-    const graph = recordsGraph
-      ? await joined.join(members, isShortage(verdict) ? spill : undefined)
-      : undefined;
+    const graph = recordsGraph ? await join(members, isShortage(verdict) ? spill : undefined) : undefined;
     return { verdict, statistics, graph };
   } finally {
     control.stop();

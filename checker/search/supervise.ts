@@ -55,7 +55,7 @@ export interface GraphMonitor {
   readonly hasFound: boolean;
   add(snapshot: Snapshot): void;
   /** Works for a moment, inside `collecting`. Returns false if it is the search's turn instead. */
-  advance(collecting: StateCollector): boolean;
+  advance(generated: number, collecting: StateCollector): boolean;
 }
 
 /** Connects a search to its monitor. */
@@ -138,7 +138,7 @@ export async function supervise<Outcome>(
     monitoring !== undefined && !isStopped && search.progress.generated >= monitoring.monitor.nextSize;
   // A snapshot ends the slice, so that its size does not depend on the clock.
   const advance = (): boolean => {
-    if (!isStopped && monitoring?.monitor.advance(monitoring.collecting) === true)
+    if (!isStopped && monitoring?.monitor.advance(search.progress.generated, monitoring.collecting) === true)
       return monitoring.monitor.hasFound;
     isOver = search.advance(SLICE_STATES, SLICE_GENERATED);
     return isOver || wantsSnapshot();

@@ -1,7 +1,7 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
+import { safetyPartOf } from '../liveness/index.ts';
 import { awaitsCrash, readsUnsent, retracing } from '../model/index.ts';
-import type { Formula, Model, ModelStep, State } from '../model/index.ts';
-import { conjunctsOf } from '../search/index.ts';
+import type { Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair, starvedBy } from './lasso.ts';
 import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
@@ -197,9 +197,8 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
   const lasso = { states: path.states, backTo };
   if (holdsOn(property.formula, lasso)) return harmless(`the behaviour satisfies ${property.name}`);
   if (ended === undefined) {
-    // A specification as a property has fairness beside the part that a step violates.
-    const isViolated = conjunctsOf(property.formula).some((part) => isSafety(part) && !holdsOn(part, lasso));
-    if (!isViolated) return harmless(`a finite behaviour cannot violate ${property.name}`);
+    if (holdsOn(safetyPartOf(property.formula), lasso))
+      return harmless(`a finite behaviour cannot violate ${property.name}`);
   } else {
     const unfair = model.fairness.find((fairness) => !isFair(model, fairness, lasso));
     if (unfair !== undefined)
@@ -229,55 +228,11 @@ function endOf(model: Model, path: Path, trace: RecordedTrace): PathEnd | undefi
   return { kind: 'lasso', backTo: end.backTo, step: move.step };
 }
 
-/** True if the formula has no eventualities, so that a finite behaviour can violate it. */
-function isSafety(formula: Formula): boolean {
-  switch (formula.kind) {
-    case 'constant':
-    case 'state':
-    case 'action':
-      return true;
-    case 'and':
-    case 'or':
-      return formula.operands.every(isSafety);
-    case 'always':
-      return isSafety(formula.operand);
-    case 'implies':
-      return !isTemporal(formula.left) && isSafety(formula.right);
-    case 'not':
-    case 'equivalent':
-      return !isTemporal(formula);
-    case 'eventually':
-    case 'leadsTo':
-      return false;
-  }
-}
-
-function isTemporal(formula: Formula): boolean {
-  switch (formula.kind) {
-    case 'constant':
-    case 'state':
-    case 'action':
-      return false;
-    case 'not':
-      return isTemporal(formula.operand);
-    case 'and':
-    case 'or':
-      return formula.operands.some(isTemporal);
-    case 'implies':
-    case 'equivalent':
-      return isTemporal(formula.left) || isTemporal(formula.right);
-    case 'always':
-    case 'eventually':
-    case 'leadsTo':
-      return true;
-  }
-}
-
 function fairnessText(model: Model, steps: ReadonlySet<number>): string {
   const names = [...steps].slice(0, 3).map((id) => {
     const { process, label } = model.steps[id] as ModelStep;
     const { name, self } = model.processes[process] ?? { name: '', self: undefined };
-    return stepText({ process: name, self, label });
+    return name === '' ? label : stepText({ process: name, self, label });
   });
   return names.join(', ') + (steps.size > names.length ? ', ...' : '');
 }

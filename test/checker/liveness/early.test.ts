@@ -22,6 +22,8 @@ Eager == Lazy /\ WF_vars(Make)
 Drains == made = 1 ~> used > 0
 DrainsLate == made = 90 ~> used >= 90
 Fails == <>(1 \div (made - 1) = 7)
+Never == ~<>(made = 2)
+Neither == ~(<><<made' < made>>_made \/ <>(made = 2))
 Small == made < 40
 Sets == TLCSet(1, made)
 ====`;
@@ -79,6 +81,28 @@ describe('liveness during the search', () => {
       expect(await json()).toEqual(prompt);
     },
   );
+
+  it('the search waits for a check that it has left far behind', async () => {
+    // Each turn seems to take so long that the checks never earn another.
+    let now = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => now);
+    const { advance } = TemporalCheck.prototype;
+    let reached = 0;
+    vi.spyOn(TemporalCheck.prototype, 'advance').mockImplementation(function (
+      this: TemporalCheck,
+      generated,
+      collecting,
+    ) {
+      reached = generated;
+      return advance.call(this, generated, (slice) => {
+        now += 10_000;
+        return collecting(slice);
+      });
+    });
+    const report = await check(backlogOf(400, 'Lazy PROPERTY Drains'), { firstLivenessCheck: 1000 });
+    expect(reached / report.generated).toBeGreaterThan(10);
+    expect(reached / report.generated).toBeLessThan(21);
+  });
 
   it('a formula that fails is reported at the end', async () => {
     const report = await check(backlogOf(60, 'Eager PROPERTY Fails'), { firstLivenessCheck: 1 });
@@ -165,6 +189,15 @@ describe('liveness during the search', () => {
     const sightings: string[] = [];
     for (let seed = 0; seed < 16; seed += 1) sightings.push(...(await compareEarlyChecks(seed)));
     expect(sightings).toEqual(expect.arrayContaining(['holds', 'early', 'at a stop', 'resumed']));
+  });
+});
+
+describe('a safety property in another form', () => {
+  it.each(['Never', 'Neither'])('gets a finite counterexample that replays: %s', async (name) => {
+    const model = backlogOf(5, `Eager PROPERTY ${name}`);
+    const report = await check(model);
+    expect(report).toMatchObject({ result: 'property', path: { end: undefined, steps: { length: 2 } } });
+    expectReplay(model, report);
   });
 });
 

@@ -31,7 +31,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'search-overtakes-liveness',
     promise: 'The report does not depend on how far the search has run ahead of the liveness checks.',
     file: 'checker/temporal-check.ts',
-    edit: ['if (isStopped || !hasPassed(finding))', 'if (isStopped)'],
+    edit: ['isStopped || graph === undefined || !hasPassed(finding)', 'isStopped'],
     caughtBy: [
       ['checker/liveness/early.test.ts', 'the report is the same if the search runs ahead of the checks: %s'],
     ],
