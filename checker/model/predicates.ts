@@ -58,7 +58,7 @@ export class Predicates {
       showsEnabled:
         engine.instances === undefined
           ? takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0
-          : hasExactEdges(parts),
+          : parts.tuning.packs !== false && hasExactEdges(parts),
       asFormula: (fair) => engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', ')),
     });
   }

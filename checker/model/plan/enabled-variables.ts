@@ -37,7 +37,7 @@ export class EnabledVariables {
   }
 
   /** True if the expression mentions an instance variable that was substituted by an expression. */
-  private mentionsInstance(core: CoreArgument): boolean {
+  mentionsInstance(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
       const operator = definitionUsedBy(node);
       if (operator?.kind !== 'operator') return false;

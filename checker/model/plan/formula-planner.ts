@@ -235,7 +235,11 @@ export class FormulaPlanner {
     const never: FormulaPlan = strong
       ? { kind: 'eventually', operand: { kind: 'always', operand: disabled } }
       : { kind: 'always', operand: { kind: 'eventually', operand: disabled } };
-    const steps = this.isEverything(subscript) ? this.steps(action) : undefined;
+    // ENABLED lets a variable of an instance take any next value, so it may hold where there is no step.
+    const isSubstituted = this.unfolding.enabledVariables.mentionsInstance(
+      withNeededDefinitions(taken, [this.lets]),
+    );
+    const steps = this.isEverything(subscript) && !isSubstituted ? this.steps(action) : undefined;
     return { kind: 'fairness', strong, steps, formula: { kind: 'or', operands: [happens, never] } };
   }
 

@@ -59,7 +59,7 @@ export class Unfolding {
   private readonly impure: ReadonlySet<CoreDefinition>;
   /** Recursive definitions that are being unfolded. */
   private readonly underWay = new Set<DefinitionSymbol>();
-  private readonly enabledVariables: EnabledVariables;
+  readonly enabledVariables: EnabledVariables;
   /** `TimeIsUp`, and the definitions that use it. */
   private readonly excusing = new Set<object>();
   private readonly budget = new UnfoldingBudget();
