@@ -1,7 +1,7 @@
 /** Tests on tuples, records and sets that are written out, which build none of them. */
 import type { Core } from '../../../compiler/internals.ts';
 import { compare, makeSet } from '../../../runtime/tla/index.ts';
-import { LONGEST_TUPLE } from '../words/comparable.ts';
+import { LONGEST_RECORD, LONGEST_TUPLE } from '../words/comparable.ts';
 import { Matches } from '../words/matches.ts';
 import { areEqual } from './equality.ts';
 import { inputsOf } from './inputs.ts';
@@ -25,7 +25,8 @@ export function enumerated(set: Core, scope: Scope): readonly Operand[] | undefi
 /** `<<a, x>> \in S` or `[f |-> a, g |-> x] \in S` in a loop that changes only x. Undefined for any other test. */
 export function matchInLoop(element: Core, set: Core, scope: Scope): string | undefined {
   const { code, subject } = scope;
-  const fields = element.kind === 'record' ? element.fields.toSorted((a, b) => compare(a.name, b.name)) : [];
+  const isRecord = element.kind === 'record' && element.fields.length <= LONGEST_RECORD;
+  const fields = isRecord ? element.fields.toSorted((a, b) => compare(a.name, b.name)) : [];
   const isTuple = element.kind === 'tuple' && element.elements.length <= LONGEST_TUPLE;
   const items = isTuple ? element.elements : fields.map(({ value }) => value);
   const changes = (core: Core): boolean => {

@@ -9,8 +9,9 @@ import { ABSENT, BASE, FUNCTION, INTEGER, MODEL_VALUE, SEQUENCE, SET, SHAPE, STR
 const ELEMENTS = 0;
 const VALUES = 1;
 
-/** A longer sequence has one shape for all its items, as has a function that is no record. */
+/** Longer sequences and records have one shape for all their items, as has any other function. */
 export const LONGEST_TUPLE = 6;
+export const LONGEST_RECORD = 16;
 
 /** True if comparing the word with any element of the SET certainly raises no error. */
 export function isComparable(heap: Heap, set: Word, word: Word): boolean {
@@ -39,7 +40,7 @@ function newShapeOf(heap: Heap, word: Word): Shape {
   const link = heap.linkOf(word);
   const keys = kind === SEQUENCE ? INTEGER : shapeOfItems(heap, link);
   let shape = shapes.withPart(FUNCTION, keysOf(size), keys);
-  if (kind === SEQUENCE ? size > LONGEST_TUPLE : keys !== STRING)
+  if (kind === SEQUENCE ? size > LONGEST_TUPLE : size > LONGEST_RECORD || keys !== STRING)
     return shapes.withPart(shape, VALUES, shapeOfItems(heap, word));
   if (shapes.isFull) return MIXED;
   const first = firstPartOf(heap, link, size);

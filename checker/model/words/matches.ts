@@ -27,7 +27,7 @@ export class Matches {
   /** The join of the set's elements and the tested one, without x. */
   private shape: Shape = MIXED;
 
-  /** A tuple has at most LONGEST_TUPLE items. */
+  /** `size` is at most LONGEST_TUPLE or LONGEST_RECORD. */
   constructor(heap: Heap, link: Word, size: number, open: number) {
     this.key = new Int32Array(size + 1).fill(ABSENT);
     this.size = size;

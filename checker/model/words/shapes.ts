@@ -17,8 +17,8 @@ export const MIXED: Shape = -1;
 /** A part is named by a number. This one stands for a join in the cache. */
 const JOIN = ABSENT;
 
-/** Further shapes are MIXED. */
-const MOST_SHAPES = 1 << 14;
+/** Each new shape copies its parts. After this many copies in all, further shapes are MIXED. */
+const MOST_COPIES = 1 << 17;
 
 interface Description {
   readonly kind: number;
@@ -30,6 +30,7 @@ export class Shapes {
   private readonly descriptions: Description[] = [];
   private readonly numbers = new Map<string, Shape>();
   private readonly results = new ResultCache(12);
+  private copies = 0;
 
   constructor() {
     for (const kind of [MODEL_VALUE, BOOLEAN, INTEGER, STRING, FUNCTION, SET])
@@ -37,7 +38,7 @@ export class Shapes {
   }
 
   get isFull(): boolean {
-    return this.descriptions.length >= MOST_SHAPES;
+    return this.copies >= MOST_COPIES;
   }
 
   join(a: Shape, b: Shape): Shape {
@@ -70,6 +71,7 @@ export class Shapes {
     if (this.isFull) return MIXED;
     const { kind, parts: old } = this.descriptions[shape] as Description;
     const parts = new Map(old);
+    this.copies += old.size + 1;
     for (const [name, part] of added) {
       const joined = this.join(parts.get(name) ?? part, part);
       if (joined === MIXED) return MIXED;
