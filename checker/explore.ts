@@ -78,8 +78,8 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     temporal.length === 0
       ? undefined
       : new TemporalCheck(model, temporal, supervisionOf(model, options), options);
-  // The caller wants every state of a graph. A formula that runs early could change the registers of later steps.
-  const monitor = options.keepGraph || setsRegisters(model) ? undefined : check;
+  // The caller wants every state of a graph. A formula that runs early would see other figures, or change registers.
+  const monitor = options.keepGraph || readsStatistics(model) || setsRegisters(model) ? undefined : check;
   const outcome = await describingOutOfMemory(
     () => 'the visited states',
     () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph, monitor),

@@ -100,7 +100,7 @@ async function compare(draw: Draw): Promise<readonly Sighting[]> {
   let slicesLeft = MOST_STATES;
   sliceFinely(() => --slicesLeft === 0);
   const { report: probe } = await checkModel(model, { firstLivenessCheck: Infinity });
-  const deepest = slicesLeft === 0 ? probe.depth - 1 : Infinity;
+  const deepest = slicesLeft <= 0 ? probe.depth - 1 : Infinity;
   slicesLeft = Infinity;
   const maximumDepth = Math.min(deepest, draw(4) === 0 ? 2 + draw(6) : Infinity);
   const common: CheckOptions = { order: draw(4) === 0 ? 'depth-first' : 'breadth-first', maximumDepth };

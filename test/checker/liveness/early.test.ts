@@ -26,6 +26,7 @@ Never == ~<>(made = 2)
 Neither == ~(<><<made' < made>>_made \/ <>(made = 2))
 Small == made < 40
 Sets == TLCSet(1, made)
+Gets == <>(made >= 0 /\ TLCGet("distinct") > 1000)
 ====`;
 
 const backlogOf = (most: number, rest: string): PreparedModel =>
@@ -112,6 +113,7 @@ describe('liveness during the search', () => {
   it.each([
     ['the caller keeps the graph', '', { keepGraph: true }],
     ['the spec sets registers', 'INVARIANT Sets', {}],
+    ['the spec reads figures of the search', 'PROPERTY Gets', {}],
   ])('there is no early check if %s', async (_, rest, options) => {
     const model = backlogOf(60, `Lazy PROPERTY Drains ${rest}`);
     const report = await check(model, { firstLivenessCheck: 1, ...options });

@@ -77,6 +77,15 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/liveness/many-instances.test.ts', 'the work on terms grows linearly: %s with %s']],
   },
   {
+    name: 'search-outruns-checks',
+    promise: 'A search runs at most 20 times ahead of its liveness checks.',
+    file: 'checker/temporal-check.ts',
+    edit: ['const MOST_LEAD = 20', 'const MOST_LEAD = 2000'],
+    caughtBy: [
+      ['checker/liveness/early.test.ts', 'the search waits for a check that it has left far behind'],
+    ],
+  },
+  {
     name: 'channel-survives-crash',
     promise: 'In the model, a crash empties a channel.',
     file: 'compiler/resolve/library-resources.ts',
