@@ -23,6 +23,7 @@ import type {
 } from './messages.ts';
 import { Pacer } from './pacer.ts';
 import { readRange } from './paging.ts';
+import { withPastReadFirst } from './past-reads.ts';
 import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
@@ -58,7 +59,9 @@ export function kvService(backend: Backend): Service {
         const isWrite = !isReadOnly(transaction);
         if (isWrite) call.requireWriter();
         const operation = checked(transaction);
-        const result = await (isWrite ? write(operation, call) : backend.execute(operation, call));
+        const result = await (isWrite
+          ? withPastReadFirst(backend, operation, call, (rest) => write(rest, call))
+          : backend.execute(operation, call));
         return txnResponse(request, result, backend.header(result.revision));
       },
     },

@@ -23,6 +23,18 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'etcd-past-read-in-the-log',
+    promise: 'A transaction that writes can read the past, however many changes followed.',
+    file: 'systems/raftkvs/etcd/past-reads.ts',
+    edit: ['reads.length === 0', 'true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd.test.ts',
+        'reads the past in a transaction that writes, however many changes followed',
+      ],
+    ],
+  },
+  {
     name: 'etcd-progress-below-start',
     promise: 'A watch gets no progress below its start.',
     file: 'systems/raftkvs/etcd/watch-stream.ts',

@@ -196,6 +196,37 @@ describe('the etcd API of one server', () => {
     expect(whole.kvs.at(-1)?.modified).toBeLessThanOrEqual(whole.header?.revision ?? 0);
   });
 
+  it('reads the past in a transaction that writes, however many changes followed', async () => {
+    const revision = (await client.call('Put', { key: 'old', value: 'then' })).header?.revision ?? 0;
+    const others = Array.from({ length: 127 }, (_, n) => put(`old/${n}`));
+    for (let round = 0; round < 8; round += 1)
+      await client.call('Txn', { success: [put('old', 'now'), ...others] });
+    const read = (at: number) => ({ requestRange: { key: 'old', revision: at } });
+    const present = revision + 8;
+    const answer = (value: string, at: number) => ({
+      responseRange: { header: { revision: at }, count: 1, kvs: [{ value }] },
+    });
+    // Scanning the later changes for each would exceed the limit of a call.
+    const reads = Array.from({ length: 120 }, () => read(revision));
+    const compare = [{ key: 'old', target: 0, version: 1 }];
+    const failure = [...reads, put('old', 'next'), { requestTxn: { success: [read(0), read(present)] } }];
+    expect(await client.call('Txn', { compare, success: [read(revision + 1)], failure })).toMatchObject({
+      succeeded: false,
+      responses: [
+        ...reads.map(() => answer('then', present)),
+        { responsePut: {} },
+        { responseTxn: { responses: [answer('next', present + 1), answer('now', present + 1)] } },
+      ],
+    });
+    const future = [put('old', 'last'), read(present + 9)];
+    await expect(client.call('Txn', { success: future })).rejects.toMatchObject({
+      code: status.OUT_OF_RANGE,
+    });
+    expect(await client.call('Txn', { success: [read(0)], failure: future })).toMatchObject({
+      responses: [answer('next', present + 1)],
+    });
+  });
+
   it('answers malformed and unknown calls, enforces deadlines, and counts them', async ({
     onTestFinished,
   }) => {
