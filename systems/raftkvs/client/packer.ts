@@ -15,6 +15,8 @@ const mostCharacters = 64 * 1024;
 const mostWritesUnderWay = 2;
 /** Those requests may be lost. */
 const longestGatheringMilliseconds = 100;
+/** Each request with scans may fill a long step of every server, and all later entries of the log wait for that. */
+const mostScansUnderWay = 2;
 
 export interface PackerOptions {
   readonly environment: Environment;
@@ -41,6 +43,11 @@ interface Pack {
   lastAnswer?: Promise<Answer | Failure> | undefined;
 }
 
+/** A pack of writes that scan ranges. Its time limit begins when its last caller joins. */
+interface ScanPack extends Pack {
+  sinceMilliseconds: number;
+}
+
 class JointInterest implements Interest {
   readonly caller = this;
   readonly goesAlone = false;
@@ -56,7 +63,7 @@ class JointInterest implements Interest {
 }
 
 /**
- * Packs the requests of one turn of the event loop into batches and queries. Only writes to a busy leader wait
+ * Packs the requests of one turn of the event loop into batches and queries. Only writes behind unanswered ones wait
  * beyond that turn. Each request gets the answer that it would have got alone.
  */
 export class Packer {
@@ -65,8 +72,11 @@ export class Packer {
   private readonly reads: Pack = { type: 'query', callers: [], characters: 0 };
   /** These may overtake other requests, so that a busy connection keeps its leases. */
   private readonly renewals: Pack = { type: 'batch', callers: [], characters: 0 };
+  /** These take turns, so that other writes pass between them. */
+  private readonly scans: ScanPack[] = [];
+  private scansUnderWay = 0;
   private isScheduled = false;
-  /** The callers of the packs that await an answer. The pool counts each pack as one request. */
+  /** The callers of the packs that await an answer or a turn. The pool counts each pack as one request. */
   private unanswered = 0;
   private writesUnderWay = 0;
   private gathering: Timer | undefined = undefined;
@@ -82,19 +92,44 @@ export class Packer {
     const operation = this.operationOf(request);
     // A transaction may have thousands of parts without any text.
     const characters = operation?.op === 'txn' ? sizeOfOperation(operation) : charactersOf(request);
-    if (operation === undefined || characters > mostCharacters || maySweep(operation))
-      return this.options.send(request);
+    if (operation === undefined) return this.options.send(request);
     const isRead = request.type === 'get' || request.type === 'query';
+    const goesAlone = characters > mostCharacters || maySweep(operation);
+    if (!isRead && mayScan(operation))
+      return this.join(this.nextScanPack(goesAlone), request, operation, goesAlone ? Infinity : characters);
+    if (goesAlone) return this.options.send(request);
     const pack = isRead ? this.reads : isUrgent ? this.renewals : this.writes;
+    if (this.isFull(pack)) this.seal(pack);
+    return this.join(pack, request, operation, characters);
+  }
+
+  private isFull({ callers, characters }: Pack): boolean {
     const { scale = 1 } = this.options;
-    if (pack.callers.length >= scale * mostOperations || pack.characters >= scale * mostCharacters)
-      this.seal(pack);
+    return callers.length >= scale * mostOperations || characters >= scale * mostCharacters;
+  }
+
+  private join(
+    pack: Pack,
+    request: Request,
+    operation: Operation,
+    characters: number,
+  ): Promise<Answer | Failure> {
     this.schedule();
     pack.characters += characters;
     pack.lastAnswer = new Promise((resolve, reject) =>
       pack.callers.push({ request, operation, resolve, reject }),
     );
     return pack.lastAnswer;
+  }
+
+  /** Reserves a place for one caller. */
+  private nextScanPack(mustBeEmpty: boolean): ScanPack {
+    let pack = this.scans.at(-1);
+    if (pack === undefined || mustBeEmpty || this.isFull(pack))
+      this.scans.push((pack = { type: 'batch', callers: [], characters: 0, sinceMilliseconds: 0 }));
+    pack.sinceMilliseconds = this.options.environment.clock.nowMilliseconds();
+    this.unanswered += 1;
+    return pack;
   }
 
   /** Undefined if the request must go alone. */
@@ -123,6 +158,12 @@ export class Packer {
         this.seal(this.writes),
       );
     this.seal(this.reads);
+    for (const pack of this.scans.splice(0, mostScansUnderWay - this.scansUnderWay)) {
+      this.scansUnderWay += 1;
+      this.unanswered -= pack.callers.length;
+      pack.lastAnswer?.then(this.endScan, this.endScan);
+      this.send(pack.type, pack.callers, pack.sinceMilliseconds);
+    }
   };
 
   private seal(pack: Pack): void {
@@ -142,6 +183,11 @@ export class Packer {
   private readonly endWrite = (): void => {
     this.writesUnderWay -= 1;
     if (this.gathering !== undefined) this.schedule();
+  };
+
+  private readonly endScan = (): void => {
+    this.scansUnderWay -= 1;
+    if (this.scans.length > 0) this.schedule();
   };
 
   private send(type: Pack['type'], callers: readonly Caller[], sinceMilliseconds: number): void {
@@ -183,6 +229,15 @@ export class Packer {
 function maySweep(operation: Operation): boolean {
   if (operation.op === 'txn') return operation.success.some(maySweep) || operation.failure.some(maySweep);
   return operation.op === 'revoke' || (operation.op === 'delete' && operation.end.length > 0);
+}
+
+/** The work of such an operation depends on the store, and not on the size of its request. */
+function mayScan(operation: Operation): boolean {
+  if (operation.op === 'range')
+    return operation.revision > 0 || (operation.end.length > 0 && operation.shows !== 'count');
+  if (operation.op !== 'txn') return false;
+  const { compare, success, failure } = operation;
+  return compare.some(({ end }) => end.length > 0) || success.some(mayScan) || failure.some(mayScan);
 }
 
 /** Gives the first callers their results, and returns the others. */

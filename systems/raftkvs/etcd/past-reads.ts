@@ -5,7 +5,13 @@
 import { sizeOfPairs } from '../client/pager.ts';
 import { mostOperations } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
-import type { KeyOperation, Result, ResultOf, Transaction, TransactionResult } from '../protocol/operations.ts';
+import type {
+  KeyOperation,
+  Result,
+  ResultOf,
+  Transaction,
+  TransactionResult,
+} from '../protocol/operations.ts';
 import type { Backend, Call } from './service.ts';
 
 type Answers = ReadonlyMap<KeyOperation, ResultOf<'pairs'>>;
@@ -44,10 +50,18 @@ function withoutAnswered(transaction: Transaction, answers: Answers): Transactio
     if (operation.op === 'txn') return withoutAnswered(operation, answers);
     return answers.has(operation) ? placeholder : operation;
   };
-  return { ...transaction, success: transaction.success.map(replace), failure: transaction.failure.map(replace) };
+  return {
+    ...transaction,
+    success: transaction.success.map(replace),
+    failure: transaction.failure.map(replace),
+  };
 }
 
-function withAnswers(result: TransactionResult, transaction: Transaction, answers: Answers): TransactionResult {
+function withAnswers(
+  result: TransactionResult,
+  transaction: Transaction,
+  answers: Answers,
+): TransactionResult {
   const results = result.results.map((inner, index) => {
     const operation = (result.ok ? transaction.success : transaction.failure)[index] as KeyOperation;
     if (operation.op === 'txn') return withAnswers(inner as TransactionResult, operation, answers);

@@ -38,6 +38,18 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'scans-fill-the-log',
+    promise: 'Other writes pass between transactions that scan ranges.',
+    file: 'systems/raftkvs/client/packer.ts',
+    edit: ['mostScansUnderWay - this.scansUnderWay', 'mostScansUnderWay'],
+    caughtBy: [
+      [
+        'systems/raftkvs/packer.test.ts',
+        'lets other writes pass those that scan ranges, of which two packs are under way',
+      ],
+    ],
+  },
+  {
     name: 'writes-gather-forever',
     promise: 'Writes gather for at most 100 ms.',
     file: 'systems/raftkvs/client/packer.ts',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/index.ts';
 import { ManualClock } from '../../../runtime/testing/index.ts';
 import { Packer } from '../../../systems/raftkvs/client/packer.ts';
-import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Transaction } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Answer, Failure, Request } from '../../../systems/raftkvs/protocol/requests.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
@@ -31,6 +31,32 @@ async function packed(
   };
   const packer = new Packer({ environment: nodeEnvironment(), send, hasRevisions: () => hasRevisions });
   return { answers: await Promise.all(requests.map((request) => packer.submit(request))), sent };
+}
+
+/** A packer whose requests end only through `ends`. `inTurns` submits one in each turn, and lists those that left. */
+function unanswered() {
+  const clock = new ManualClock();
+  const sent: string[] = [];
+  const starts: (number | undefined)[] = [];
+  const ends: ((error: Error) => void)[] = [];
+  const packer = new Packer({
+    environment: { ...nodeEnvironment(), clock, defer: queueMicrotask.bind(undefined) },
+    hasRevisions: () => true,
+    send: (request, sinceMilliseconds) => {
+      starts.push(sinceMilliseconds);
+      sent.push(`${request.type}${countOf(request) || ''}`);
+      return new Promise((_, reject) => ends.push(reject));
+    },
+  });
+  const inTurns = async (...requests: Request[]): Promise<string> => {
+    await setImmediate();
+    for (const request of requests) {
+      packer.submit(request).catch(() => undefined);
+      await setImmediate();
+    }
+    return sent.splice(0).join();
+  };
+  return { clock, sent, starts, ends, inTurns };
 }
 
 describe('a packer', () => {
@@ -70,30 +96,39 @@ describe('a packer', () => {
   });
 
   it('gathers writes behind two unanswered packs, until one ends or 100 ms pass', async () => {
-    const clock = new ManualClock();
-    const sent: string[] = [];
-    const ends: ((error: Error) => void)[] = [];
-    const packer = new Packer({
-      environment: { ...nodeEnvironment(), clock, defer: queueMicrotask.bind(undefined) },
-      hasRevisions: () => true,
-      send: (request) => {
-        sent.push(`${request.type}${countOf(request) || ''}`);
-        return new Promise((_, reject) => ends.push(reject));
-      },
-    });
-    const inTurns = async (...requests: Request[]): Promise<string> => {
-      await setImmediate();
-      for (const request of requests) {
-        packer.submit(request).catch(() => undefined);
-        await setImmediate();
-      }
-      return sent.splice(0).join();
-    };
+    const { clock, sent, ends, inTurns } = unanswered();
     expect(await inTurns(...three, ...three, { type: 'get', key: 'a' })).toBe('put,put,get');
     ends[0]?.(new Error('no answer'));
     expect(await inTurns(...three)).toBe('batch4');
     clock.advance(100);
     expect(sent).toEqual(['batch3']);
+  });
+
+  it('lets other writes pass those that scan ranges, of which two packs are under way', async () => {
+    const { clock, starts, ends, inTurns } = unanswered();
+    const range = { key: 'a', end: ['b'] };
+    const write = (parts: Partial<Transaction>): Request => ({
+      ...{ type: 'batch', key: '' },
+      ops: [{ op: 'txn', compare: [], success: [plainPut('a', '')], failure: [], ...parts }],
+    });
+    const reading = write({ failure: [wholeRange(range)] });
+    const compare = [{ ...range, field: 'version', relation: '>', operand: 0 }] as const;
+    const sweeping = write({ compare, success: [{ op: 'delete', ...range, withPairs: false }] });
+    const scans = [reading, reading, write({ compare }), reading, sweeping, reading];
+    expect(await inTurns(...scans, put('a'))).toBe('batch1,batch1,put');
+    const arrival = clock.nowMilliseconds();
+    clock.advance(1_000);
+    expect(await inTurns(write({ failure: [{ ...wholeRange(range), shows: 'count' }] }))).toBe('batch1');
+    for (const [index, next] of [
+      [0, 'batch2'],
+      [1, 'batch1'],
+      [4, 'batch1'],
+      [5, ''],
+    ] as const) {
+      ends[index]?.(new Error('no answer'));
+      expect(await inTurns()).toBe(next);
+    }
+    expect(starts.slice(-3)).toEqual([arrival, arrival, arrival]);
   });
 
   it('does not start the revisions of an upgraded cluster', async () => {
