@@ -1,4 +1,4 @@
-import type { ModelImpurities, ModelLayout, Span } from '../../compiler/internals.ts';
+import type { ModelExpression, ModelImpurities, ModelLayout, Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import { TlaEvaluationError, asBoolean, makeTupleFrom } from '../../runtime/tla/index.ts';
@@ -46,7 +46,15 @@ import type { Test } from './predicates.ts';
 import { Predicates } from './predicates.ts';
 import { Random } from './random.ts';
 import type { RowFormula } from './rows/index.ts';
-import { RowReceiver, RowSender, RowSymmetry, asRow, fingerprintOfWord, rowCollector } from './rows/index.ts';
+import {
+  RowProjection,
+  RowReceiver,
+  RowSender,
+  RowSymmetry,
+  asRow,
+  fingerprintOfWord,
+  rowCollector,
+} from './rows/index.ts';
 import { siteOf } from './sites.ts';
 import { ValueModel } from './value-model.ts';
 import { pack, unpack } from './words/packing.ts';
@@ -95,6 +103,7 @@ export class ExecutableModel implements Model {
   /** False if the specification leaves out the stuttering step of a terminated algorithm. */
   private readonly mayIdle: boolean;
   private readonly actions: readonly OwnAction[];
+  private readonly projection: RowProjection | undefined;
   private readonly view: RowFormula | undefined;
   private recorder: Recorder | undefined;
   private alternatives: Alternatives | undefined;
@@ -170,8 +179,9 @@ export class ExecutableModel implements Model {
       allowed: translated === undefined ? undefined : engine.stepsNamed(translated, undefined).allowed,
     }));
 
-    this.view = plan.view && engine.formula(plan.view.index, []);
-    this.hasView = this.view !== undefined;
+    this.projection = plan.view && this.projectionOf(plan.view.index);
+    this.view = plan.view && this.projection === undefined ? engine.formula(plan.view.index, []) : undefined;
+    this.hasView = plan.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
     const images = this.symmetricImages();
     this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, images) : undefined;
@@ -189,6 +199,20 @@ export class ExecutableModel implements Model {
 
   private constant(index: number): Value {
     return this.engine.evaluator.evaluate(index, [], []);
+  }
+
+  /** Undefined unless the VIEW only lists variables. The history of crashes counts in any view. */
+  private projectionOf(view: number): RowProjection | undefined {
+    const { analysis, expressions, population } = this.parts;
+    const parts = analysis.determination.unchangedParts((expressions[view] as ModelExpression).core);
+    if (!parts.every((part) => 'place' in part)) return undefined;
+    const slots = parts.flatMap((variable) =>
+      variable.place.kind === 'shared'
+        ? [variable.place.slot]
+        : ownersAmong(variable, population.places).map(({ slot }) => slot),
+    );
+    if (this.crashes !== undefined) slots.push(this.crashes.historySlot);
+    return new RowProjection(this.engine.rows, new Set(slots));
   }
 
   private symmetricImages(): readonly SymmetricImage[] {
@@ -325,7 +349,11 @@ export class ExecutableModel implements Model {
 
   fingerprint(state: State, into: Fingerprint): void {
     if (this.view !== undefined) this.fingerprintOfView(this.view, state, into);
-    else (this.symmetry ?? this.engine.rows).fingerprint(asRow(state), into);
+    else
+      (this.symmetry ?? this.engine.rows).fingerprint(
+        this.projection?.of(asRow(state)) ?? asRow(state),
+        into,
+      );
   }
 
   private fingerprintOfView(view: RowFormula, state: State, into: Fingerprint): void {

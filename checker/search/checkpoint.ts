@@ -14,10 +14,8 @@ import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
 const VERSION = 4;
-/** This version differs only in its graph, which does not say which states were expanded. */
-const VERSION_WITH_OTHER_GRAPH = 3;
-/** This version also has other fingerprints under a symmetry. */
-const VERSION_WITH_OTHER_SYMMETRY = 2;
+/** These versions differ only in their graphs, and in their fingerprints under a symmetry or a view. */
+const SIMILAR_VERSIONS: readonly number[] = [2, 3];
 
 /** Ends the identity of a search without optimisations. */
 export const UNOPTIMIZED = ' unoptimized';
@@ -167,13 +165,11 @@ export function readHead(
   pieces: Iterator<Uint8Array>,
   identity: string,
   mode: string,
-  { hasSymmetry, ledger }: Pick<Model, 'hasSymmetry' | 'ledger'>,
+  { hasSymmetry, hasView, ledger }: Pick<Model, 'hasSymmetry' | 'hasView' | 'ledger'>,
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
-  const hasSameFingerprints =
-    head.version === VERSION_WITH_OTHER_GRAPH ||
-    (head.version === VERSION_WITH_OTHER_SYMMETRY && !hasSymmetry);
+  const hasSameFingerprints = SIMILAR_VERSIONS.includes(head.version) && !hasSymmetry && !hasView;
   if (head.version !== VERSION && (!hasSameFingerprints || mode.endsWith(KEEPS_GRAPH)))
     throw new CheckpointMismatch('another version wrote it');
   if (head.identity === identity + UNOPTIMIZED || head.identity + UNOPTIMIZED === identity)

@@ -13,6 +13,7 @@ export { RememberedFormulas } from './remembered-formulas.ts';
 export { RowFormula } from './row-formula.ts';
 export { RowLayout } from './row-layout.ts';
 export { RowRunner } from './row-runner.ts';
+export { RowProjection } from './row-projection.ts';
 export { RowSymmetry, fingerprintOfWord } from './row-symmetry.ts';
 export { asRow } from './row.ts';
 export { Speculation } from './speculation.ts';

@@ -7,11 +7,13 @@ import type { Heap } from '../words/heap.ts';
 import { ImageHashes } from '../words/image-hashes.ts';
 import type { Word } from '../words/word.ts';
 import { BOXED, FUNCTION, SET, STRING } from '../words/word.ts';
-import { ImageSums, UNCOUNTED } from './image-sums.ts';
+import { ImageSums, NOTHING, UNCOUNTED } from './image-sums.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
 
 const RECENT_ROWS = 1 << 15;
+/** With more images, the shares of all members would not stay in the cache. */
+const MOST_IMAGES_OF_MEMBERS = 720;
 
 /**
  * Gives all symmetric images of a row one fingerprint. A cheap checksum first selects a few images, the same ones for
@@ -42,7 +44,10 @@ export class RowSymmetry {
       rows.heap,
       this.images.map(({ permutation }) => permutation),
     );
-    this.sums = new ImageSums(rows, this.images.length, this.writeShares.bind(this));
+    this.sums = new ImageSums(rows, this.images.length, {
+      counting: (word) => this.counting(word),
+      write: (part, key, value, shares, at) => this.writeShares(part, key, value, shares, at),
+    });
   }
 
   /** Most successors were generated a moment ago, in the very same image. */
@@ -97,24 +102,35 @@ export class RowSymmetry {
     spread(into);
   }
 
-  private writeShares(part: number, word: Word, shares: Int32Array, at: number): boolean {
-    const { hashes, targets } = this;
-    if (targets === undefined || isBulky(this.rows.heap, word)) return false;
+  private counting(word: Word): 'whole' | 'members' | 'none' {
+    const { heap } = this.rows;
+    if (this.targets === undefined) return 'none';
+    if (!isBulky(heap, word)) return 'whole';
+    return heap.kindOf(word) === BOXED || this.images.length > MOST_IMAGES_OF_MEMBERS ? 'none' : 'members';
+  }
+
+  private writeShares(part: number, key: Word, value: Word, shares: Int32Array, at: number): void {
+    const { hashes, targets = [] } = this;
     const count = targets.length;
     for (let image = 0; image < count; image += 1) {
       const target = (targets[image] as Int32Array)[part] as number;
-      hashes.compute(word, image);
+      hashes.compute(value, image);
+      let { low, high } = hashes;
+      if (key !== NOTHING) {
+        hashes.compute(key, image);
+        low = lowShare(hashes.low, low);
+        high = highShare(hashes.high, high);
+      }
       // The checksum is no half of the fingerprint, since choosing the least would cost that some of its bits.
-      shares[at + image] = lowShare(target, hashes.high);
-      shares[at + count + 2 * image] = lowShare(target, hashes.low);
-      shares[at + count + 2 * image + 1] = highShare(target, hashes.high);
+      shares[at + image] = lowShare(target, high);
+      shares[at + count + 2 * image] = lowShare(target, low);
+      shares[at + count + 2 * image + 1] = highShare(target, high);
     }
-    return true;
   }
 
   private fingerprintParts(row: Row, image: number, targets: Int32Array): void {
     const { candidate } = this;
-    const { shares, places } = this.sums;
+    const { shares, places, members } = this.sums;
     const offset = this.images.length + 2 * image;
     let low = 0;
     let high = 0;
@@ -124,6 +140,11 @@ export class RowSymmetry {
       if (place === UNCOUNTED) this.addShare(targets[part] as number, row[part] as Word, image);
       low = (low + (shares[place + offset] as number)) | 0;
       high = (high + (shares[place + offset + 1] as number)) | 0;
+      const { triples, end } = members[part] as (typeof members)[number];
+      for (let at = 2; at < end; at += 3) {
+        low = (low + (shares[(triples[at] as number) + offset] as number)) | 0;
+        high = (high + (shares[(triples[at] as number) + offset + 1] as number)) | 0;
+      }
     }
     candidate.low = (candidate.low + low) | 0;
     candidate.high = (candidate.high + high) | 0;

@@ -42,17 +42,18 @@ describe('a saved search', () => {
     expect(() => other.resume(saveAfter(10)[Symbol.iterator](), 'the text')).toThrow(CheckpointMismatch);
   });
 
-  it('a checkpoint of version 2 is resumed, unless the model has a symmetry', () => {
+  it.each([2, 3])('a checkpoint of version %i is resumed, unless the model merges states', (version) => {
     const [head, ...rest] = saveAfter(100);
-    const older = Buffer.from(JSON.stringify({ ...JSON.parse(new TextDecoder().decode(head)), version: 2 }));
-    const resume = (hasSymmetry: boolean): Search => {
-      const resumed = new Search({ ...toyModel(cube), hasSymmetry });
+    const older = Buffer.from(JSON.stringify({ ...JSON.parse(new TextDecoder().decode(head)), version }));
+    const resume = (merging: object): Search => {
+      const resumed = new Search({ ...toyModel(cube), ...merging });
       resumed.resume([older, ...rest][Symbol.iterator](), 'the text');
       while (!resumed.advance(Infinity));
       return resumed;
     };
-    expect(resume(false).outcome()).toEqual(search(toyModel(cube)));
-    expect(() => resume(true)).toThrow('another version wrote it');
+    expect(resume({}).outcome()).toEqual(search(toyModel(cube)));
+    expect(() => resume({ hasSymmetry: true })).toThrow('another version wrote it');
+    expect(() => resume({ hasView: true })).toThrow('another version wrote it');
   });
 
   it('a truncated checkpoint is rejected', () => {

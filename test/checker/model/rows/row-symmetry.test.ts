@@ -40,6 +40,17 @@ const value = fc.oneof(
   fc
     .array(fc.tuple(fc.constantFrom(a, b, c), fc.nat(1)))
     .map((pairs) => makeSet(pairs.map((pair) => makeTuple(...pair)))),
+  // A bag of messages.
+  fc
+    .uniqueArray(fc.tuple(fc.constantFrom(a, b, c), fc.nat(1), leaf), {
+      selector: ([to, n]) => `${toTlaString(to)} ${n}`,
+    })
+    .map((entries) =>
+      functionOn(
+        entries.map(([to, n]) => makeTuple(to, n)),
+        entries.map(([, , count]) => count),
+      ),
+    ),
 );
 const indexed = fc.oneof(
   { weight: 3, arbitrary: fc.tuple(value, value, value).map((values) => functionOn(names, values)) },
