@@ -1,4 +1,7 @@
-/** `npx tsx bench/optimisations.ts` switches off each of the checker's optimisations in turn, and times the search alone. */
+/**
+ * `npx tsx bench/optimisations.ts [SPEC CONFIG]` switches off each of the checker's optimisations in turn, and measures the
+ * CPU time of the search alone. An optimisation that gains less than 3 % on every model should be removed.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -20,14 +23,15 @@ const sourceOf = (path: string): Source => new Source(path, readFileSync(path, '
 const sourceIfThere = (path: string): Source | undefined => (existsSync(path) ? sourceOf(path) : undefined);
 
 const [, script = '', spec, config = '', off = ''] = process.argv;
-if (spec === undefined) {
-  for (const search of searches.filter((each) => /MC_small|RingTermination|CrateSlide/u.test(each.config))) {
+if (spec === undefined || off === '') {
+  const usual = searches.filter((each) => /MC_small|RingTermination|CrateSlide/u.test(each.config));
+  for (const search of spec === undefined ? usual : [{ spec, config }]) {
     // Each variant gets a fresh process, so that none profits from another's warm-up.
     const times = switches.map(
       (name) =>
         `${name} ${execFileSync(process.execPath, [...process.execArgv, script, search.spec, search.config, name], { encoding: 'utf8' })}`,
     );
-    console.log(`${basename(search.config)}, seconds without:\n  ${times.join(', ')}`);
+    console.log(`${basename(search.config)}, CPU seconds without:\n  ${times.join(', ')}`);
   }
 } else {
   const { value } = buildModel({
@@ -37,7 +41,8 @@ if (spec === undefined) {
     tuning: { [off]: false },
   });
   const search = new Search(value as Model);
-  const begin = performance.now();
+  const begin = process.cpuUsage();
   while (!search.advance(64));
-  process.stdout.write(((performance.now() - begin) / 1000).toFixed(1));
+  const { user, system } = process.cpuUsage(begin);
+  process.stdout.write(((user + system) / 1e6).toFixed(2));
 }
