@@ -1,6 +1,7 @@
 /** Connects the layers of a model: the generated code on its machine, rows, and packed code. */
 import { isSlotBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { firstInitialState } from './first-initial-state.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { CrashSteps } from './machine/crash-steps.ts';
 import { Evaluator } from './machine/evaluator.ts';
@@ -13,6 +14,7 @@ import type { TransitionInstance } from './machine/transition-instances.ts';
 import { instancesOf } from './machine/transition-instances.ts';
 import { TransitionRunner } from './machine/transition-runner.ts';
 import type { ModelParts } from './model-parts.ts';
+import type { SlotValues } from './model.ts';
 import { PackedCompiler } from './packed/index.ts';
 import type { StepSet } from './rows/index.ts';
 import {
@@ -81,7 +83,8 @@ function rowEngineOf(
   const { places, procSet } = parts.population;
   const { constants, runtime } = parts.spec;
   const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
-  const keys = splits ? splitKeys(layout, sections, parts.transitions, places, stepping) : new Map();
+  const first = (): SlotValues | undefined => firstInitialState(parts, machine, stepping);
+  const keys = splits ? splitKeys(layout, sections, parts.transitions, places, first) : new Map();
   const rows = new RowLayout(sizeOf(layout, places), keys, new Heap(heap));
   const whole = ownSteps?.beside(stepping, rows.slotCount) ?? stepping;
   const stepsNamed = (name: string, self: Value | undefined): StepSet => {

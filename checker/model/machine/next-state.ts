@@ -19,6 +19,11 @@ import type { Machine } from './machine.ts';
 /** A variable by its index, or within ENABLED a variable of an instance by a tuple that starts with its name. */
 type Target = Value;
 
+/** The elements of a larger set such as `[S -> T]` are built one at a time, since they might not fit in memory. */
+const MOST_LISTED = 1 << 17;
+/** A choice from a still larger set would take hours, so it is reported as too large. */
+export const MOST_CANDIDATES = 1 << 28;
+
 /** Entries of the trail that are not slots. */
 const INSTANCE_VALUE = -1;
 const CHOICE = -2;
@@ -116,15 +121,17 @@ export class NextState {
   }
 
   /** The values that `x' \in set` allows. */
-  candidates(target: Target, set: Value, site: Site): readonly Value[] {
+  candidates(target: Target, set: Value, site: Site): Iterable<Value> {
     const known = this.valueOf(target);
     if (known !== undefined) return memberOf(known, set, site) ? [known] : [];
     return this.choices(set, this.nameOf(target), site);
   }
 
   /** The elements of a set that `name` is chosen from. */
-  choices(set: Value, name: string, site: Site): readonly Value[] {
-    return elements(finite(set, name, site), site);
+  choices(set: Value, name: string, site: Site): Iterable<Value> {
+    const size = elementCount(finite(set, name, site), site);
+    const isStreamed = size > MOST_LISTED && size <= MOST_CANDIDATES && (set as TlaSet).listed === null;
+    return isStreamed ? oneByOne(set as TlaSet) : elements(set, site);
   }
 
   hasChoices(set: Value, name: string, site: Site): boolean {
@@ -245,6 +252,10 @@ export class NextState {
     const name = typeof target === 'number' ? this.variables[target]?.name : applyFunction(target, 1);
     return `${String(name)}${this.isInitial ? '' : "'"}`;
   }
+}
+
+function* oneByOne(set: TlaSet): Generator<Value> {
+  for (let position = 0; position < set.size; position += 1) yield set.elementAt(position);
 }
 
 function finite(set: Value, name: string, site: Site): Value {

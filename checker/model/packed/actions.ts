@@ -145,7 +145,7 @@ export class ActionCompiler {
     return { ...scope, next, state: this.purpose === 'initial' ? next : scope.state };
   }
 
-  private all([first, ...others]: readonly Core[], scope: Scope, rest: Rest): void {
+  all([first, ...others]: readonly Core[], scope: Scope, rest: Rest): void {
     if (first === undefined) rest(determined(scope));
     else if (others.length === 0) this.action(first, scope, rest);
     else this.action(first, scope, (next) => this.all(others, this.at(next, scope), rest));
@@ -261,7 +261,7 @@ export class ActionCompiler {
   }
 
   /** TLC evaluates every branch of a guard while a variable is undetermined, so an error in a later branch shows. */
-  private guard(core: Core, scope: Scope): string {
+  guard(core: Core, scope: Scope): string {
     const { code } = scope;
     if (this.purpose === 'enabled' || isComplete(scope)) return boolOf(core, scope);
     if (core.kind === 'let') return this.guard(core.body, enterLet(core, scope));

@@ -112,6 +112,17 @@ export function application(core: Application, scope: Scope): Operand {
   return invoke(binding, argumentsOf(core, scope), scope);
 }
 
+/** The body of a top-level operator that is not recursive, with its parameters bound to the arguments. */
+export function enterDefinition(
+  core: Application,
+  scope: Scope,
+): { readonly body: Core; readonly inner: Scope } {
+  const { params, body } = scope.subject.analysis.definitions.get(
+    core.operator as DefinitionSymbol,
+  ) as CoreOperatorDefinition;
+  return { body, inner: withArguments(params, argumentsOf(core, scope), { ...scope, names: noNames }) };
+}
+
 function argumentsOf({ operator, args }: Application, scope: Scope): readonly Binding[] {
   const { subject } = scope;
   return args.map((argument, position) => {

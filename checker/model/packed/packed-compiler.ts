@@ -11,12 +11,12 @@ import type { ModelParts } from '../model-parts.ts';
 import type { SlowReason } from '../profiler.ts';
 import { Phase, during } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
-import type { Purpose } from './actions.ts';
 import { ActionCompiler, isComplete } from './actions.ts';
 import { giveStep, hasStep } from './algorithm-steps.ts';
 import { Code, TooLarge } from './code.ts';
 import { constantDefinitionsOf, constantValueOf } from './constant-definitions.ts';
 import { compileExpression } from './expressions.ts';
+import { InitialCompiler } from './initial-states.ts';
 import { load } from './load.ts';
 import { MOST_CHOSEN, bind, forEach, iterable } from './loops.ts';
 import { bail, word, wordOf } from './operands.ts';
@@ -43,7 +43,7 @@ export class PackedCompiler implements PackedCode {
     rows: RowLayout,
     steps: readonly ModelStep[],
     instances: readonly TransitionInstance[] | undefined,
-    algorithm: Algorithm,
+    algorithm: Algorithm | undefined,
   ) {
     const { layout, analysis } = parts;
     this.parts = parts;
@@ -71,27 +71,36 @@ export class PackedCompiler implements PackedCode {
     };
   }
 
-  initialStates(): Speculation<StepCode> | undefined {
+  /** With a `limit`, each choice takes only that many elements of its set. */
+  initialStates(limit?: number): Speculation<StepCode> | undefined {
     const { layout, plan, population } = this.parts;
     const { initial } = plan.specification;
-    if (initial !== undefined) return this.transition(initial.index, [], 'initial');
+    const compiler = new InitialCompiler(limit);
+    if (initial !== undefined) {
+      const { core } = this.parts.transitions[initial.index] as Transition;
+      return this.compile(`initial states ${limit}`, 'out', [], (scope) =>
+        compiler.predicate(core, { ...scope, state: undetermined }, (next) =>
+          give(NOBODY, { ...scope, state: next, next }),
+        ),
+      );
+    }
     if (layout.declarations.some(({ instance }) => instance !== undefined)) return this.refuse('archetype');
     const isSimple = layout.procedures.every(
       (each) => isPlain(each, this.subject) && hasSimpleValues(each, this.subject),
     );
     if (!isSimple || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
       return this.refuse('construct');
-    return this.compile('initial values', 'out', [], (scope) =>
-      compileInitialValues(population.places, { ...scope, state: undetermined }),
+    return this.compile(`initial values ${limit}`, 'out', [], (scope) =>
+      compileInitialValues(population.places, compiler, { ...scope, state: undetermined }),
     );
   }
 
   step(step: number): Speculation<StepCode> | undefined {
     const instance = this.instances?.[step];
-    if (instance !== undefined) return this.transition(instance.index, instance.ranges.flat(), 'step');
+    if (instance !== undefined) return this.transition(instance.index, instance.ranges.flat());
     const { layout, population, sections, plan } = this.parts;
     const action = plan.specification.actions[step - this.steps.length];
-    if (action !== undefined) return this.transition(action.index, [], 'step', step);
+    if (action !== undefined) return this.transition(action.index, [], step);
     const { process, label } = this.steps[step] as ModelStep;
     const { declaration, base, self = false } = population.places[process] as ProcessPlace;
     const own = layout.declarations[declaration];
@@ -126,7 +135,6 @@ export class PackedCompiler implements PackedCode {
   private transition(
     index: number,
     elements: readonly Value[],
-    purpose: Purpose,
     own = NOBODY,
   ): Speculation<StepCode> | undefined {
     const { core, ranges } = this.parts.transitions[index] as Transition;
@@ -135,14 +143,14 @@ export class PackedCompiler implements PackedCode {
         const range = ranges[depth];
         const fixed = args[depth];
         if (range === undefined)
-          new ActionCompiler(purpose).action(core, scope, (next) => give(own, { ...scope, next }));
+          new ActionCompiler('step').action(core, scope, (next) => give(own, { ...scope, next }));
         else if (fixed !== undefined) within(depth + 1, bind(range.pattern, word(fixed), scope));
         else
           forEach(iterable(scope.compile(range.set, scope), scope, MOST_CHOSEN), scope, (element) =>
             within(depth + 1, bind(range.pattern, element, scope)),
           );
       };
-      within(0, purpose === 'initial' ? { ...outer, state: undetermined } : outer);
+      within(0, outer);
     });
   }
 

@@ -12,6 +12,7 @@ import type {
 import { branchesOf, parameterVariables, programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import { delay } from './calls.ts';
+import type { InitialCompiler } from './initial-states.ts';
 import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
 import { bail, boolOf, literal, toWord, word } from './operands.ts';
 import { compileCall, compileReturn } from './procedures.ts';
@@ -142,7 +143,11 @@ interface Initialiser {
 }
 
 /** The initial states of an algorithm without archetypes, in the order of `SectionRunner.initialStates`. */
-export function compileInitialValues(processes: readonly ProcessPlace[], outer: Scope): void {
+export function compileInitialValues(
+  processes: readonly ProcessPlace[],
+  choices: InitialCompiler,
+  outer: Scope,
+): void {
   const { code } = outer;
   const { layout } = outer.subject;
   const bodyOf = ({ declaration }: ProcessPlace): LoweredArchetype =>
@@ -168,10 +173,9 @@ export function compileInitialValues(processes: readonly ProcessPlace[], outer: 
       const { names } = isLast ? outer : withName(scope, symbol, value);
       initialise(others, { ...scope, state, names }, [...writes, put(variable, process, value)]);
     };
-    const value =
-      initial === undefined ? literal(defaultInitValue, scope) : inner.compile(initial.value, inner);
-    if (initial?.relation === '\\in') forEach(iterable(value, inner, MOST_CHOSEN), inner, proceed);
-    else proceed(value);
+    if (initial?.relation === '\\in') forEach(choices.elements(initial.value, inner), inner, proceed);
+    else
+      proceed(initial === undefined ? literal(defaultInitValue, scope) : inner.compile(initial.value, inner));
   };
   const locals = processes.flatMap((process) =>
     bodyOf(process).variables.map((variable) => ({ ...variable, process })),

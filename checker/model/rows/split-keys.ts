@@ -8,8 +8,7 @@ import type {
 } from '../../../compiler/internals.ts';
 import { anyCore, coreChildren, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, TlaFunctionLike } from '../../../runtime/tla/index.ts';
-import type { Stepping } from '../machine/section-runner.ts';
+import { TlaFunctionLike } from '../../../runtime/tla/index.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import { ownersAmong } from '../machine/machine.ts';
 import type { SlotValues } from '../model.ts';
@@ -29,14 +28,14 @@ export function splitKeys(
   sections: readonly ModelSection[],
   transitions: readonly Transition[],
   places: readonly ProcessPlace[],
-  runner: Stepping,
+  firstInitial: () => SlotValues | undefined,
 ): ReadonlyMap<number, readonly Value[]> {
   const candidates = new Map(
     layout.pc === undefined ? updatedByIndex(layout, transitions) : usedByIndex(layout, sections),
   );
   for (const variable of referredByIndex(layout)) candidates.set(variable, []);
   const domains = new Map<number, readonly Value[]>();
-  const values = candidates.size === 0 ? undefined : firstInitial(runner);
+  const values = candidates.size === 0 ? undefined : firstInitial();
   for (const [variable, assigned] of candidates)
     for (const slot of slotsOf(variable, layout, places)) {
       const value = values?.[slot];
@@ -167,20 +166,4 @@ function keepsDomain(value: Core, keys: readonly Value[], isTarget: (core?: Core
     default:
       return isTarget(value);
   }
-}
-
-class Found extends Error {}
-
-/** Undefined if there is none, or if it fails to evaluate. The search reports that. */
-function firstInitial(runner: Stepping): SlotValues | undefined {
-  let first: SlotValues | undefined;
-  try {
-    runner.initialStates((values) => {
-      first = values.slice();
-      throw new Found();
-    });
-  } catch (error) {
-    if (!(error instanceof Found || error instanceof TlaEvaluationError)) throw error;
-  }
-  return first;
 }

@@ -11,7 +11,42 @@ type Row = readonly [
 const corners = ['checker/model/packed/corners.test.ts', 'on %s'] as const;
 const staysFormula = ['checker/model/packed/fast-path.test.ts', 'stays a formula with %s'] as const;
 
+const initial = 'checker/model/packed/initial-states.test.ts';
+const images = [
+  'checker/model/rows/row-symmetry.test.ts',
+  'rows share a fingerprint exactly if they are images of each other: $what',
+] as const;
+
 const rows: readonly Row[] = [
+  [
+    'early-test-hides-error',
+    'packed/initial-states.ts',
+    'const settled = this.settled(rest, inner);',
+    'const settled = rest;',
+    [initial, 'and its error in %s'],
+  ],
+  [
+    'initial-guard-stops-early',
+    'packed/initial-states.ts',
+    'return isGuard\n',
+    'return false\n',
+    [initial, 'and its error in %s'],
+  ],
+  [
+    'selected-values-collected',
+    'words/selection.ts',
+    'heap.mark(heap.stack[at] as Word);',
+    ';',
+    [initial, 'rejected candidates are collected, and the others survive'],
+  ],
+  ['member-value-ignored', 'rows/image-sums.ts', ' && triples[at + 1] === value', '', images],
+  [
+    'last-members-stay',
+    'rows/image-sums.ts',
+    'for (; next < end; next += 3)',
+    'for (; next < 0; next += 3)',
+    images,
+  ],
   [
     'parts-never-clash',
     'words/shapes.ts',

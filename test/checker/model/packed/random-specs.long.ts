@@ -6,6 +6,7 @@ import { drawFrom, randomSpec } from '../rows/random-algorithms.ts';
 import { walkBoth } from '../rows/same-walk.ts';
 import { modelOf } from '../specs.ts';
 import { randomActions } from './random-actions.ts';
+import { randomInitialStates } from './random-initial-states.ts';
 import { randomTypes } from './random-types.ts';
 import { randomWrapper } from './random-wrappers.ts';
 
@@ -47,6 +48,7 @@ describe.each([
   { kind: 'algorithm', make: randomSpec, seeds: [2, 6, 17, 23, 25, 32, 37, 56, 63, 81] },
   { kind: 'plain spec', make: randomActions, seeds: [2, 3, 5, 7, 8] },
   { kind: 'wrapped algorithm', make: randomWrapper, seeds: [1, 5, 12, 23] },
+  { kind: 'initial states', make: randomInitialStates, seeds: [3, 8, 12, 19] },
   { kind: 'types', make: randomTypes, seeds: [1, 2, 3, 123, 151, 37505278] },
 ])('random $kind', ({ make, seeds }) => {
   it.each([...seeds, ...more])(
