@@ -1,26 +1,21 @@
 /** Caches the values of costly expressions by their inputs, across states. */
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { anyCore, operatorUsedBy } from '../../../compiler/internals.ts';
-import { CachePolicy } from '../rows/index.ts';
+import { DIRECT_KEYS, ExpressionCache } from '../words/expression-cache.ts';
 import { ABSENT, LOW, MEMO } from '../words/word.ts';
-import { ResultCache } from '../words/result-cache.ts';
-import type { Inputs } from './inputs.ts';
 import { LOOP_COST, inputsOf, numberOf } from './inputs.ts';
+import { namesOf, wordsOf } from './keys.ts';
 import { fromWord, isLiteral, lazy, lazyOf, pushAll, toScalar, wordText } from './operands.ts';
 import { shared } from './outlining.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
-import type { Caches } from './subject.ts';
 
-/** The time of a look-up among the recent results and among all, in the units of `Inputs.cost`. */
-const RECENT_COST = 12;
-const LOOKUP_COST = 40;
-const RECENT_BITS = 9;
+/** The time of a look-up, in the units of `Inputs.cost`. Keys that go through the stack take longer. */
+const DIRECT_COST = 12;
+const STACKED_COST = 24;
+const COST_PER_KEY = 4;
+/** A cost is a guess, so no hit counts for more look-ups than this. */
+const MOST_GAIN = 30;
 const LEAST_OUTLINED_COST = 150;
-const COST_PER_INPUT = 4;
-/** A miss allocates an entry, and so costs this many look-ups. */
-const LOOKUPS_PER_MISS = 3;
-/** The misses that a cache may have before its first hit. */
-const FIRST_MISSES = 2000;
 
 /**
  * Compiles an expression with `inline`, behind a cache if that is likely to pay. A constant is evaluated once. `use`
@@ -35,30 +30,31 @@ export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, 
     wiring === undefined ? undefined : `${use} ${numberOf(core)} ${numberOf(scope.compile)} ${wiring}`;
   const compile =
     inputs.cost < LEAST_OUTLINED_COST ? inline : (): Operand => shared(identity, inputs, scope, inline);
+  const { code, subject } = scope;
+  if (words.length === 0 && code.varying.length > 0) return constant(scope, compile);
+  const isKey = (name: string): boolean => !isLiteral(name) && !code.isPersistent(name);
+  const names = inputs.keys.flatMap(namesOf);
+  const positions = names.flatMap((name, at) => (isKey(name) && names.indexOf(name) === at ? [at] : []));
+  const lookup =
+    positions.length <= DIRECT_KEYS ? DIRECT_COST : STACKED_COST + COST_PER_KEY * positions.length;
   // An expression that reads all that varies never sees the same inputs again.
-  if (scope.code.varying.every((text) => words.includes(text))) return compile();
-  if (words.length === 0) return constant(scope, compile);
-  const { caches } = scope.subject;
+  const isCovered = (text: string): boolean =>
+    names.some((name) => text === name || text.startsWith(`${name}[`));
+  if (inputs.cost < 2 * lookup || code.varying.every(isCovered)) return compile();
   const key = identity ?? inputs;
-  if (!caches.has(key)) caches.set(key, newCaches(inputs, scope));
-  const { recent, all } = caches.get(key) as Caches;
-  const slowly = all === undefined ? compile : (): Operand => memoised(words, all, scope, compile);
-  if (recent === undefined) return slowly();
-  const { code } = scope;
-  const [cache, keys] = [code.external(recent), [...words, 0, 0].slice(0, 3).join(', ')];
-  const result = code.declare(`${cache}.get(${keys})`);
-  return unlessKnown(result, words, scope, slowly, `${cache}.set(${keys}, ${result});`);
-}
-
-function newCaches({ words, cost }: Inputs, { subject }: Scope): Caches {
-  const { heap } = subject.rows;
-  const recent = words.length <= 3 && cost >= 2 * RECENT_COST ? new ResultCache(RECENT_BITS) : undefined;
-  if (recent !== undefined) heap.markers.push(() => recent.clear());
-  const lookup = LOOKUP_COST + COST_PER_INPUT * words.length;
-  if (cost < 2 * lookup) return { recent, all: undefined };
-  const hit = Math.round(Math.min(cost / lookup - 1, 30));
-  const policy = new CachePolicy({ hit, miss: LOOKUPS_PER_MISS, firstMisses: FIRST_MISSES });
-  return { recent, all: { computation: heap.newComputation(), policy } };
+  const gain = Math.min(inputs.cost / lookup - 1, MOST_GAIN);
+  if (!subject.caches.has(key))
+    subject.caches.set(key, new ExpressionCache(subject.rows.heap, positions.length, gain));
+  const cache = code.external(subject.caches.get(key));
+  const all = inputs.keys.flatMap((each) => wordsOf(each, scope));
+  const keys = positions.map((at) => all[at] as string);
+  const isDirect = keys.length <= DIRECT_KEYS;
+  const args = isDirect
+    ? [...keys, 0, 0, 0].slice(0, DIRECT_KEYS).join(', ')
+    : `heap, ${pushAll(keys, scope)}`;
+  const result = code.declare(`${cache}.${isDirect ? 'get' : 'find'}(${args})`);
+  const store = `${cache}.${isDirect ? 'set' : 'store'}(${args}, ${result});`;
+  return unlessKnown(result, names.filter(isKey), scope, compile, store);
 }
 
 /** Evaluates an expression when it is first reached, and keeps its value. A literal stays one. */
@@ -99,30 +95,13 @@ export function constantSet(set: Core, scope: Scope): Operand {
   });
 }
 
-/** Looks an expression up by `inputs` before evaluating it. Without a policy, the cache is never switched off. */
-export function memoised(
-  inputs: readonly string[],
-  { computation, policy }: NonNullable<Caches['all']>,
-  scope: Scope,
-  compile: () => Operand,
-): Scalar {
-  const { code } = scope;
-  const result = code.declare(String(ABSENT));
-  const entry = code.declare('0');
-  const judge = policy && code.external(policy);
-  code.block(judge === undefined ? '' : `if (${judge}.isTried())`, () => {
-    code.add(`${entry} = heap.intern(${MEMO}, ${computation}, ${pushAll(inputs, scope)});`);
-    code.add(`${result} = heap.cells[${entry} + ${LOW}];`);
-    if (judge !== undefined)
-      code.add(`if (${result} === ${ABSENT}) ${judge}.missed(); else ${judge}.found();`);
-  });
-  return unlessKnown(
-    result,
-    inputs,
-    scope,
-    compile,
-    `if (${entry} !== 0) heap.cells[${entry} + ${LOW}] = ${result};`,
-  );
+/** Looks an expression up by `inputs` before evaluating it. No entry is lost while the code runs. */
+export function memoised(inputs: readonly string[], scope: Scope, compile: () => Operand): Scalar {
+  const { code, subject } = scope;
+  const computation = subject.rows.heap.newComputation();
+  const entry = code.declare(`heap.intern(${MEMO}, ${computation}, ${pushAll(inputs, scope)})`);
+  const result = code.declare(`heap.cells[${entry} + ${LOW}]`);
+  return unlessKnown(result, inputs, scope, compile, `heap.cells[${entry} + ${LOW}] = ${result};`);
 }
 
 /** If the variable `result` is ABSENT, computes it and runs the statement `store`. */

@@ -330,15 +330,10 @@ export function recursiveElement(f: Core, key: Core, scope: Scope): Scalar | und
       const inputs = inputsOf(f, outer);
       if (inputs === undefined) return bail(outer);
       // Without its cache, a function such as Fibonacci's takes exponential time.
-      return memoised(
-        [...inputs.words, element.text],
-        { computation: outer.subject.rows.heap.newComputation() },
-        outer,
-        () => {
-          outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
-          return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
-        },
-      );
+      return memoised([...inputs.words, element.text], outer, () => {
+        outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
+        return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
+      });
     },
   );
 }

@@ -7,7 +7,7 @@ import { enabled, isUnchanged, primed } from './actions.ts';
 import { isStep } from './algorithm-steps.ts';
 import { cached } from './caching.ts';
 import { application, enterLet, force, recursiveElement } from './calls.ts';
-import { elementOf, except } from './functions.ts';
+import { domainOfFunction, elementOf, except } from './functions.ts';
 import { armsOf, conditional, shortCircuit } from './logic.ts';
 import { choose, functionLiteral, quantifier, setFilter, setMap, unionOfMembers } from './loops.ts';
 import { areEqual } from './equality.ts';
@@ -198,7 +198,7 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
     case '\\notin':
       return bool((operator === '\\in' ? '' : '!') + membership(left, right, scope));
     case 'DOMAIN':
-      return lazy(scope.code.compute(`domain(heap, ${lazyOf(left, scope)})`));
+      return domainOfFunction(compileExpression(left, scope), scope);
     case "'":
       return primed(left, scope);
     case 'UNCHANGED':

@@ -1,13 +1,19 @@
-/** Function application and EXCEPT. */
+/** Function application, DOMAIN and EXCEPT. */
 import type { Core } from '../../../compiler/internals.ts';
 import { elementAt, indexOfKey } from './variables.ts';
-import { toLazy, toWord, word, wordOf } from './operands.ts';
+import { lazy, pinned, requireSplit, toLazy, toWord, word, wordOf } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import { AT_SIGN, withName } from './scope.ts';
 
 export function elementOf(f: Operand, key: string, scope: Scope): Scalar {
   if (f.type === 'spread') return elementAt(f, indexOfKey(f, key, scope), scope);
   return word(scope.code.compute(`apply(heap, ${toLazy(f, scope)}, ${key})`));
+}
+
+export function domainOfFunction(f: Operand, scope: Scope): Scalar {
+  if (f.type !== 'spread') return lazy(scope.code.compute(`domain(heap, ${toLazy(f, scope)})`));
+  requireSplit(f, scope);
+  return pinned(f.storage.domain, scope);
 }
 
 /** A key outside the domain throws when the old value is read. The generated code then takes over, and warns. */

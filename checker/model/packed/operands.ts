@@ -122,9 +122,16 @@ export function toScalar(operand: Operand, scope: Scope): Scalar {
   });
 }
 
-/** The code that reads an element from the row, without pending updates. Bails out if the function has changed its domain. */
-export function storedElement({ storage, row }: Spread, index: string, { code }: Scope): string {
+/** Bails out if the function has changed its domain. */
+export function requireSplit({ storage, row }: Spread, { code }: Scope): void {
   if (storage.whole !== undefined) code.bailIf(`${row}[${storage.whole}] !== ${ABSENT}`);
+}
+
+/** The code that reads an element from the row, without pending updates. */
+export function storedElement(spread: Spread, index: string, scope: Scope): string {
+  const { storage, row } = spread;
+  const { code } = scope;
+  requireSplit(spread, scope);
   const entry = (table: Int32Array): string => entryOf(table, index, () => code.external(table));
   return storage.isNested
     ? `rows.wordIn(${row}, ${entry(storage.slots as Int32Array)})`

@@ -7,19 +7,11 @@ import type {
 } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
-import type { CachePolicy, NamedSteps, RowLayout, StepSet } from '../rows/index.ts';
-import type { ResultCache } from '../words/result-cache.ts';
+import type { NamedSteps, RowLayout, StepSet } from '../rows/index.ts';
+import type { ExpressionCache } from '../words/expression-cache.ts';
 import type { Word } from '../words/word.ts';
 import type { Code, Outline } from './code.ts';
 import type { Storage } from './storage.ts';
-
-/** The caches of one expression. Each is absent if it is unlikely to pay. */
-export interface Caches {
-  /** A small table that stays in the CPU's cache. */
-  readonly recent: ResultCache | undefined;
-  /** MEMO objects, which last until the next garbage collection. */
-  readonly all: { readonly computation: number; readonly policy?: CachePolicy } | undefined;
-}
 
 /** The outlined code of an expression. */
 export interface SharedFunction {
@@ -56,7 +48,7 @@ export interface Subject {
   /** Undefined if there is none, or if running a step twice would show. */
   readonly algorithm: Algorithm | undefined;
   readonly procSet: Value;
-  readonly caches: Map<unknown, Caches>;
+  readonly caches: Map<unknown, ExpressionCache>;
   readonly functions: Map<string, SharedFunction>;
   /** The constant definitions that packed code has evaluated. Later code has them as literals. */
   readonly constantWords: Map<object, Word>;

@@ -1,7 +1,7 @@
 /** Reads and writes of variables, and of the elements of spread functions. */
 import type { ModelVariable } from '../../../compiler/internals.ts';
 import { indexIn } from '../words/order.ts';
-import { SET } from '../words/word.ts';
+import { ABSENT, SET } from '../words/word.ts';
 import { bail, isLiteral, storedElement, toWord, word } from './operands.ts';
 import type { Operand, Scalar, Scope, Spread, StateView } from './scope.ts';
 import { entryOf } from './storage.ts';
@@ -22,26 +22,33 @@ function slotOf({ name, place }: ModelVariable): number {
 }
 
 /** The index of a key in the domain of a spread function. Bails out if it is not there. */
-export function indexOfKey({ storage: { keys, domain } }: Spread, key: string, scope: Scope): string {
+export function indexOfKey(spread: Spread, key: string, scope: Scope): string {
+  const index = indexOrNegative(spread, key, scope);
+  if (isLiteral(index)) return Number(index) < 0 ? bail(scope).text : index;
+  scope.code.bailIf(`${index} < 0`);
+  return index;
+}
+
+function indexOrNegative({ storage: { keys, domain } }: Spread, key: string, scope: Scope): string {
   const { code } = scope;
   const { heap } = scope.subject.rows;
-  if (heap.kindOf(domain) !== SET) return bail(scope).text;
-  if (isLiteral(key)) {
-    const index = indexIn(heap, domain, Number(key));
-    return index < 0 ? bail(scope).text : String(index);
-  }
+  if (heap.kindOf(domain) !== SET) return '-1';
+  if (isLiteral(key)) return String(indexIn(heap, domain, Number(key)));
   const words = keys.map((_, index) => heap.itemOf(domain, index));
   const [first = 0] = words;
-  if (words.every((each, index) => each === first + index)) {
-    code.bailIf(`${key} < ${first} || ${key} >= ${first + words.length}`);
-    return code.compute(`${key} - ${first}`);
-  }
+  if (words.every((each, index) => each === first + index))
+    return code.compute(`${key} >= ${first} && ${key} < ${first + words.length} ? ${key} - ${first} : -1`);
   const comparisons = `${words.map((each, index) => `${key} === ${each} ? ${index} : `).join('')}-1`;
-  const index = code.compute(
-    words.length <= MOST_COMPARED ? comparisons : `indexIn(heap, ${domain}, ${key})`,
-  );
-  code.bailIf(`${index} < 0`);
-  return index;
+  return code.compute(words.length <= MOST_COMPARED ? comparisons : `indexIn(heap, ${domain}, ${key})`);
+}
+
+/** The element of a flat spread function without updates, or ABSENT where reading it would bail out. */
+export function peekAt(spread: Spread, key: string, scope: Scope): string {
+  const { code } = scope;
+  const index = indexOrNegative(spread, key, scope);
+  if (Number(index) < 0) return String(ABSENT);
+  const element = `${spread.row}[${entryOf(spread.storage.parts, index, (table) => code.external(table))}]`;
+  return isLiteral(index) ? element : code.compute(`${index} < 0 ? ${ABSENT} : ${element}`);
 }
 
 /** A key is compared inline with this many elements of a set at most. */

@@ -10,6 +10,7 @@ import type { Word } from './word.ts';
 import {
   ABSENT,
   BASE,
+  BOXED,
   FUNCTION,
   HEAD,
   ITEMS,
@@ -19,6 +20,7 @@ import {
   LIST,
   SEQUENCE,
   SET,
+  STRING,
 } from './word.ts';
 
 const runtime = {
@@ -76,6 +78,25 @@ export function apply(heap: Heap, f: Word, key: Word): Word {
 function applySlowly(heap: Heap, f: Word, key: Word): Word {
   const index = indexOfKey(heap, f, key);
   return index >= 0 ? heap.itemOf(f, index) : slowly(heap, runtime.apply, f, key);
+}
+
+/** `f[key]`, or ABSENT if that fails. Either operand may be ABSENT. */
+export function peek(heap: Heap, f: Word, key: Word): Word {
+  const index = indexOfKey(heap, f, key);
+  if (index >= 0) return heap.itemOf(f, index);
+  const kind = heap.kindOf(f);
+  return (kind === BOXED || kind === STRING) && key !== ABSENT ? peekSlowly(heap, f, key) : ABSENT;
+}
+
+function peekSlowly(heap: Heap, f: Word, key: Word): Word {
+  const { top } = heap;
+  try {
+    return slowly(heap, runtime.apply, f, key);
+  } catch (error) {
+    if (!(error instanceof tla.TlaEvaluationError)) throw error;
+    heap.top = top;
+    return ABSENT;
+  }
 }
 
 /** The key must be in the domain. */

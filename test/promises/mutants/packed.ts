@@ -48,6 +48,14 @@ const rows: readonly Row[] = [
     images,
   ],
   [
+    'cache-ignores-whole',
+    'packed/keys.ts',
+    'reach.isUsed || reach.parts.size > size',
+    '(reach.isUsed && reach.parts.size === 0) || reach.parts.size > size',
+    corners,
+  ],
+  ['instance-is-fair', 'plan/formula-planner.ts', ' && !isSubstituted', '', staysFormula],
+  [
     'parts-never-clash',
     'words/shapes.ts',
     'if (joined === MIXED) return MIXED;',

@@ -251,6 +251,17 @@ Lazy(a, b) == Cardinality({<<i, j>> \in (0..2) \X (0..2) : \E k \in 1..a : i + j
       .map((each) => tla`((${each}) /\ Move) \/ (Move /\ (${each}))`)
       .join(tla` \/ `),
   ),
+  'caches that are keyed by parts, or by two states': withValues(
+    tla`LET f == <<x, y>> IN {i + f[1] : i \in 0..1}; LET f == IF x = 0 THEN m ELSE [a |-> y] IN {IF x = 0 THEN i ELSE f.a : i \in 0..1};
+      LET f == <<<<x, y>>, <<y, x>>>> IN {{At(f, k)[1] + i : i \in 0..1} : k \in 1..2}; LET f == <<x, y>> IN {<<f[1], Len(f), f>> : i \in 0..1};
+      LET f == <<x, 1>> IN {IF y = 0 THEN 0 ELSE f[y] : i \in 0..1}; {x' + i : i \in {y}}; {UNCHANGED <<x, i>> : i \in {y}};
+      {LET G(j) == x + j IN G(i)' : i \in {y}}; {Both(LAMBDA j : x + j + i) : i \in {y}}; {Twice(<<x, y>>, i) : i \in 1..2};
+      LET f == [i \in 1..300 |-> x + i] IN {IF y = 0 THEN i ELSE f[y] : i \in 0..1}`,
+    tla`At(f, k) == f[k]
+Both(G(_)) == <<G(1), G(1)'>>
+RECURSIVE Twice(_, _)
+Twice(f, k) == IF k = 0 THEN {} ELSE {f[k] + i : i \in 0..1} \cup Twice(f, k - 1)`,
+  ),
   'tests of enumerations': withValues(
     tla`x \in {y, 2}; x \in {y, m}; x \in {x, IF y = 0 THEN "a" ELSE 1}; {x, y} \subseteq {0, 1}; {x, y} \subseteq Nat \ {y - x};
       {x, m} \subseteq {"a"}; {m, x} \subseteq {"a"}; {<<x>>, <<IF y = 0 THEN "a" ELSE 1>>} \subseteq Seq(Nat); {x} \subseteq y`,

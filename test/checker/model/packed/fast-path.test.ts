@@ -3,7 +3,9 @@ import type { ExecutableModel } from '../../../../checker/model/executable-model
 import { StepOracle } from '../../../../checker/model/machine/step-oracle.ts';
 import { PackedCompiler } from '../../../../checker/model/packed/index.ts';
 import { Speculation } from '../../../../checker/model/rows/index.ts';
+import { ExpressionCache } from '../../../../checker/model/words/expression-cache.ts';
 import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
+import { Shapes } from '../../../../checker/model/words/shapes.ts';
 import { itInBulk } from '../../../bulk.ts';
 import type { SpecTexts } from '../specs.ts';
 import { explore, modelOf, pluscal } from '../specs.ts';
@@ -180,6 +182,7 @@ VARIABLES x, y
 vars == <<x, <<y>>>>
 Set(i) == x' = i /\ y' = y
 Flip == y' = 1 - y /\ x' = x
+I == INSTANCE Inner WITH v <- x + y
 Either(i) == Set(i) \/ Flip
 Next == ${next || tla`Flip \/ \E i \in 0..2 : Set(i)`}
 Spec == x = 0 /\ y = 0 /\ [][Next]_vars /\ ${formula}
@@ -187,6 +190,7 @@ Moves == x' # x
 Shallow == TLCGet("level") < 3
 ====`,
     config: `SPECIFICATION Spec ${config}`,
+    modules: withAction('').modules ?? {},
   });
 
   it.each([
@@ -209,12 +213,43 @@ Shallow == TLCGet("level") < 3
     ['a range that cannot be listed', fair(tla`WF_vars(\E i \in Nat : Set(i))`)],
     ['an action constraint', fair('WF_vars(Set(0))', '', 'ACTION_CONSTRAINT Moves')],
     ['a constraint on the level', fair('WF_vars(Set(0))', '', 'CONSTRAINT Shallow')],
+    ['a variable of an instance', fair('WF_vars(I!Up)', tla`Flip \/ I!Up`)],
     ['a view', fair('WF_vars(Flip)', '', 'VIEW vars')],
   ])('stays a formula with %s', (_, texts) => {
     const { fairness, assumedFormulas } = modelOf(texts);
     expect(fairness).toEqual([]);
     expect(assumedFormulas).toHaveLength(1);
   });
+});
+
+describe('a costly expression is cached by the parts that it reads', () => {
+  it.each([
+    ['an element', 'z[x]', 3],
+    ['an element of an argument', 'At(z, x)', 3],
+    ['two states', "x' - x", 3],
+  ])('%s', (_, part, most) => {
+    const spec = tla`---- MODULE Spec ----
+EXTENDS Integers
+VARIABLES x, z
+At(f, k) == f[k]
+Init == x = 0 /\ z = [i \in 0..2 |-> 0]
+Next == x' = (x + 1) % 3 /\ \E v \in 0..2 : z' = [z EXCEPT ![x] = v]
+Costly(k) == \A i \in 0..9 : \E j \in 0..9 : i + j > k - 9
+Act == Costly(${part})
+====`;
+    const spies = (['set', 'store'] as const).map((method) => vi.spyOn(ExpressionCache.prototype, method));
+    expect(explore(modelOf({ spec, config: 'INIT Init NEXT Next ACTION_CONSTRAINT Act' })).distinct).toBe(81);
+    const outer = spies.flatMap(({ mock }) => mock.contexts).filter((each, _, all) => each === all.at(-1));
+    expect(outer.length).toBeGreaterThan(0);
+    expect(outer.length).toBeLessThanOrEqual(3 * most);
+  });
+});
+
+it('the shapes of many string domains take bounded work', () => {
+  const join = vi.spyOn(Shapes.prototype, 'join');
+  const log = tla`{[k \in {ToString(j) : j \in i..i + 14} |-> x] : i \in 1..250}`;
+  expect(costOf(tla`[a |-> x] \notin ${log}`).bailouts).toBe(0);
+  expect((join.mock.contexts[0] as Shapes).isFull).toBe(true);
 });
 
 describe('membership is decided on words', () => {

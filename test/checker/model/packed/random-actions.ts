@@ -35,7 +35,7 @@ const forms: Readonly<Record<Type, string>> = {
     FoldSet(+, $int, $set); Fold(LAMBDA ~int : $$int, $seq); Total; 2 ^ ($int % 3); ($int * 900000000) % 3
     LET g_[~int \in Nat] == IF _ = 0 THEN $int ELSE g_[_ - 1] + $$int IN g_[2]
     LET g_[~int \in D] == $$int IN g_[$int % 3]; Plus[$int % 3, $int % 3]; Shifted($int)[$int % 3]
-    Later($int % 3, $int)`,
+    Later($int % 3, $int); At(f, $int % 3); At(r, "v"); Len(At(<<q, $seq>>, 1 + ($int % 2))); Cardinality(DOMAIN f)`,
   bool: String.raw`$int < $int; $int = $int; $int \in $set; $set \subseteq $set; $fun = $fun; $seq # $seq; $rec \in $recs
     $bool /\ $bool; $bool \/ $bool; $bool => $bool; $bool <=> $bool; ~ $bool; $rec.k = "a"; $rec.k # nil
     \E ~int \in $set : $$bool; \A ~rec \in $recs : $$bool; \E ~set \in SUBSET $set : $$bool; $int \in DOMAIN $seq
@@ -64,6 +64,7 @@ VARIABLES n, b, s, q, f, r, m
 D == 0..K
 Zero == [i \in D |-> 0]
 Pick(c, x, y) == IF c THEN x ELSE y
+At(g, k) == g[k]
 Twice(F(_), x) == F(F(x))
 RECURSIVE Sum(_), Fold(_, _), Later(_, _)
 Sum(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN x + Sum(S \ {x})
@@ -166,10 +167,11 @@ Inv1 == TRUE /\ ${expression('bool', 3, [])}
 Inv2 == ENABLED <<A0(1)>>_<<n, f, s>>
 Act0 == A1(0)
 Act1 == ${expression('int', 3, [])}' = n \/ UNCHANGED ${expression('set', 2, [])}
+Act2 == \E i \in D : ${expression('bool', 3, [['i', 'int'], ...types.map((type) => [`${variables[type]}'`, type] as const)])}
 ====`;
   return {
     spec,
     config:
-      'INIT Init NEXT Next CONSTANTS K = 2 nil = nil INVARIANTS Inv0 Inv1 Inv2 ACTION_CONSTRAINTS Act0 Act1',
+      'INIT Init NEXT Next CONSTANTS K = 2 nil = nil INVARIANTS Inv0 Inv1 Inv2 ACTION_CONSTRAINTS Act0 Act1 Act2',
   };
 }
