@@ -27,8 +27,11 @@ import { realBehaviour } from './trace/index.ts';
 /** A smaller search ends within moments, so it may as well report complete counts. */
 const FIRST_SIZE = 30_000;
 
-/** The share of the time that early checks may spend on work which the last check repeats. */
-const REPEATED_SHARE = 0.05;
+/**
+ * The share of the time that early checks may spend on work which the last check repeats. Snapshots and garbage
+ * collection cost about as much again.
+ */
+const REPEATED_SHARE = 0.03;
 /** The search waits once it is this many times as large as an unchecked snapshot. Those add up to a tenth of its graph. */
 const MOST_LEAD = 20;
 /** The time that a command takes before its search begins. */

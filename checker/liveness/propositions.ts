@@ -56,6 +56,8 @@ class Verdicts {
 
 /** The clock is read for one evaluation in so many. */
 const TIMED_ONE_IN = 31;
+/** Reading the clock can make an evaluation seem this much longer, which is more than a simple one takes. */
+const CLOCK_MILLISECONDS = 0.0005;
 
 /** The results of running the spec on a graph. They stay valid while that graph grows, so later checks share them. */
 export class Evaluations {
@@ -77,14 +79,12 @@ export class Evaluations {
 
   /** Pass the result to `end` after the evaluation. */
   begin(): number | undefined {
-    if (++this.count % TIMED_ONE_IN !== 0) return undefined;
-    // Reading the clock may take as long as the evaluation, so that time is measured and left out.
-    const before = this.now();
-    return 2 * this.now() - before;
+    return ++this.count % TIMED_ONE_IN === 0 ? this.now() : undefined;
   }
 
   end(begin: number | undefined): void {
-    if (begin !== undefined) this.milliseconds += (this.now() - begin) * TIMED_ONE_IN;
+    if (begin !== undefined)
+      this.milliseconds += Math.max(0, this.now() - begin - CLOCK_MILLISECONDS) * TIMED_ONE_IN;
   }
 }
 

@@ -54,7 +54,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'later-join-misnumbers',
     promise: 'Several workers record the same graph as one, in every snapshot.',
     file: 'checker/parallel/graph-share.ts',
-    edit: ['run.id + place - run.place', 'run.id + place'],
+    edit: ['run.id + place - run.place', 'run.id'],
     caughtBy: [['checker/liveness/early.test.ts', 'each snapshot of several threads extends the one before']],
   },
   {
