@@ -59,7 +59,7 @@ describe('packed code gives the initial states of the generated code, in their o
     ['a test before one that rejects everything', tla`x \in 0..1 /\ y \in 0..1 /\ 1 \div y > 0 /\ 1 > 2`],
     ['a test before one on an earlier variable', tla`x \in 0..1 /\ y \in 0..1 /\ 1 \div y > 0 /\ x > 1`],
     ['a set before such a test', tla`x \in 0..1 /\ y \in Nat /\ x > 1`],
-    ['the second branch of a guard', tla`x \in 0..1 /\ (x = 0 \/ 1 \div x = 1) /\ y = 0`],
+    ['the second branch of a guard', tla`x \in 0..1 /\ (x < 1 \/ 1 \div x > 0) /\ y = 0`],
   ])('and its error in %s', (_, init) => {
     expect(() => explore(modelOf(withInit(init)))).toThrow();
     expectSameStates(withInit(init));
