@@ -263,15 +263,16 @@ RECURSIVE Twice(_, _)
 Twice(f, k) == IF k = 0 THEN {} ELSE {f[k] + i : i \in 0..1} \cup Twice(f, k - 1)`,
   ),
   'tests of enumerations': withValues(
-    tla`x \in {y, 2}; x \in {y, m}; x \in {x, IF y = 0 THEN "a" ELSE 1}; {x, y} \subseteq {0, 1}; {x, y} \subseteq Nat \ {y - x};
+    tla`m \in {x, "a"}; x \in {y, 2}; x \in {y, m}; x \in {x, IF y = 0 THEN "a" ELSE 1}; {x, y} \subseteq {0, 1}; {x, y} \subseteq Nat \ {y - x};
       {x, m} \subseteq {"a"}; {m, x} \subseteq {"a"}; {<<x>>, <<IF y = 0 THEN "a" ELSE 1>>} \subseteq Seq(Nat); {x} \subseteq y`,
   ),
   'tuples and records that a loop looks for': withValues(
-    tla`{i \in 0..2 : <<x, i>> \in S(y)}; {i \in 0..2 : <<i, x>> \in S(y)}; {i \in {"a", m} : <<x, i>> \in S(y)};
-      {i \in 0..2 : <<"a", i>> \in S(y)}; {i \in 0..2 : <<i>> \in S(y)}; {i \in 0..2 : [a |-> x, b |-> i] \in S(y)};
-      {i \in 0..2 : [b |-> x, a |-> i] \in T(y)}; {i \in 0..2 : [a |-> i] \in T(y)}; {i \in 0..2 : <<x, i>> \in y};
-      {i \in 0..2 : <<x, i>> \in {y}}; {<<i, j>> \in (0..2) \X (0..2) : <<i, j>> \in S(y)}`,
-    tla`S(k) == {<<i, i + k>> : i \in 0..1} \cup {<<>>, m, <<m, k>>, <<k, "a", 1>>}
+    tla`{i \in 0..2 : <<x, i>> \in Id(S(y))}; {i \in 0..2 : <<i, x>> \in Id(S(y))}; {i \in {"a", m} : <<x, i>> \in Id(S(y))};
+      {i \in 0..2 : <<"a", i>> \in Id(S(y))}; {i \in 0..2 : <<i>> \in Id(S(y))}; {i \in 0..2 : [a |-> x, b |-> i] \in Id(S(y))};
+      {i \in 0..2 : [b |-> x, a |-> i] \in Id(T(y))}; {i \in 0..2 : [a |-> i] \in Id(T(y))}; {i \in 0..2 : <<x, i>> \in y};
+      {i \in 0..2 : <<x, i>> \in {y}}; {<<i, j>> \in (0..2) \X (0..2) : <<i, j>> \in Id(S(y))}`,
+    tla`Id(a) == a
+S(k) == {<<i, i + k>> : i \in 0..1} \cup {<<>>, m, <<m, k>>, <<k, "a", 1>>}
 T(k) == {[a |-> i, b |-> k] : i \in 0..1} \cup {[a |-> "a"], [b |-> 1, c |-> k]}`,
   ),
   'recursive actions': withAction(

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { setOutputHook } from '../../../../runtime/tla/index.ts';
 import { walkBoth } from '../rows/same-walk.ts';
 import { explore, modelOf } from '../specs.ts';
@@ -7,7 +7,9 @@ import { cornerSpecs, withValue } from './corner-specs.ts';
 describe('packed code matches the generated code', () => {
   it.each(Object.entries(cornerSpecs))('on %s', (_, texts) => {
     const plain = modelOf({ ...texts, tuning: { packs: false, remembers: false } });
-    expect(walkBoth(modelOf(texts), plain, texts.modules === undefined ? 60 : 9).states).toBeGreaterThan(8);
+    const walk = vi.fn(() => walkBoth(modelOf(texts), plain, texts.modules === undefined ? 60 : 9).states);
+    expect(walk).not.toThrow();
+    expect(walk.mock.results[0]?.value).toBeGreaterThan(8);
   });
 });
 
