@@ -16,7 +16,7 @@ Typed == f \\in [P -> 0..3]
 Low == \\A p \\in P : f[p] < 2
 Moves == []<>(\\E p \\in P : f[p] > 0)
 Sym == Permutations(P)
-View == <<f>>`);
+View == {<<p, f[p]>> : p \\in P}`);
 const config = 'SPECIFICATION Spec CONSTANT P = {a, b, c} INVARIANT Typed';
 
 async function profiled(
