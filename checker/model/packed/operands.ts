@@ -167,11 +167,18 @@ export function toBool(operand: Operand, scope: Scope): string {
   return `(${text} === ${TRUE})`;
 }
 
-export function intOf(core: Core, scope: Scope): string {
-  const operand = scope.compile(core, scope);
+export function toInt(operand: Operand, scope: Scope): string {
   const text = toLazy(operand, scope);
   if (operand.type !== 'int') scope.code.bailIf(`${text} >= ${BASE}`);
   return text;
+}
+
+/** An integer, even one that no word holds. Specs often compare with one that stands for infinity. */
+export function numberOf(core: Core, scope: Scope): string {
+  const operand = scope.compile(core, scope);
+  const text = toLazy(operand, scope);
+  if (operand.type === 'int') return text;
+  return scope.code.compute(`${text} < ${BASE} ? ${text} : boxedInteger(heap, ${text})`);
 }
 
 export const lazyOf = (core: Core, scope: Scope): string => toLazy(scope.compile(core, scope), scope);

@@ -14,17 +14,20 @@ import {
   bool,
   boolOf,
   int,
-  intOf,
   isLiteral,
   lazy,
   lazyOf,
+  numberOf,
   pinned,
   pushAll,
   toBool,
+  toInt,
   toLazy,
+  toScalar,
   toWord,
   word,
   wordOf,
+  wordText,
 } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 
@@ -38,28 +41,40 @@ function small(expression: string, { code }: Scope): Scalar {
   return int(result);
 }
 
-const arithmetic =
-  (write: (a: string, b: string) => string, fold: (a: number, b: number) => number): FastPath =>
-  ([left, right], scope) => {
-    const a = intOf(left, scope);
-    const b = intOf(right, scope);
-    const folded = fold(Number(a), Number(b));
-    return Math.abs(folded) < BASE ? int(String(folded)) : small(write(a, b), scope);
+/** An operator on small integers. If an operand is a large constant, as in `0..2147483647`, the runtime computes it. */
+const onIntegers =
+  (name: keyof typeof tla, write: (integers: readonly [string, string], scope: Scope) => Operand): FastPath =>
+  (args, scope) => {
+    const operands = args.map((argument) => toScalar(scope.compile(argument, scope), scope));
+    if (operands.some(({ type, text }) => type === 'word' && isLiteral(text)))
+      return callOnWords(
+        scope.subject.runtime[name] as RuntimeOperator['call'],
+        operands.map(wordText),
+        scope,
+      );
+    return write(operands.map((operand) => toInt(operand, scope)) as [string, string], scope);
   };
 
-const division =
-  (write: (a: string, b: string) => string): FastPath =>
-  ([left, right], scope) => {
-    const a = intOf(left, scope);
-    const b = intOf(right, scope);
-    if (!(Number(b) > 0)) scope.code.bailIf(`${b} <= 0`);
-    return int(scope.code.compute(write(a, b)));
-  };
+const arithmetic = (
+  name: keyof typeof tla,
+  write: (a: string, b: string) => string,
+  fold: (a: number, b: number) => number,
+): FastPath =>
+  onIntegers(name, ([a, b], scope) => {
+    const folded = fold(Number(a), Number(b));
+    return Math.abs(folded) < BASE ? int(String(folded)) : small(write(a, b), scope);
+  });
+
+const division = (name: keyof typeof tla, write: (a: string, b: string) => string): FastPath =>
+  onIntegers(name, ([a, b], { code }) => {
+    if (!(Number(b) > 0)) code.bailIf(`${b} <= 0`);
+    return int(code.compute(write(a, b)));
+  });
 
 const comparison =
   (operator: string): FastPath =>
   ([left, right], scope) =>
-    bool(`(${intOf(left, scope)} ${operator} ${intOf(right, scope)})`);
+    bool(`(${numberOf(left, scope)} ${operator} ${numberOf(right, scope)})`);
 
 /** Calls a function of `words/`. The first `lazyCount` arguments may be LAZY. */
 const direct =
@@ -72,30 +87,32 @@ const direct =
 /** By the name of the runtime's function. */
 const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
   add: arithmetic(
+    'add',
     (a, b) => `${a} + ${b}`,
     (a, b) => a + b,
   ),
   subtract: arithmetic(
+    'subtract',
     (a, b) => `${a} - ${b}`,
     (a, b) => a - b,
   ),
   // Multiplying by zero may give -0, which would turn rows into arrays of floats.
   multiply: arithmetic(
+    'multiply',
     (a, b) => `${a} === 0 || ${b} === 0 ? 0 : ${a} * ${b}`,
     (a, b) => a * b,
   ),
-  divide: division((a, b) => `${a} >= 0 ? (${a} / ${b}) | 0 : ~(~${a} / ${b})`),
-  modulo: division((a, b) => `${a} >= 0 ? ${a} % ${b} : ${b} - 1 - ~${a} % ${b}`),
-  negate: ([operand], scope) => {
-    const a = intOf(operand, scope);
-    return int(isLiteral(a) ? String(-Number(a)) : scope.code.compute(`0 - ${a}`));
-  },
+  divide: division('divide', (a, b) => `${a} >= 0 ? (${a} / ${b}) | 0 : ~(~${a} / ${b})`),
+  modulo: division('modulo', (a, b) => `${a} >= 0 ? ${a} % ${b} : ${b} - 1 - ~${a} % ${b}`),
+  negate: onIntegers('negate', ([a], { code }) =>
+    int(isLiteral(a) ? String(-Number(a)) : code.compute(`0 - ${a}`)),
+  ),
   power: (args, scope) => small(callRuntime((a, b) => tla.power(a, b), args, scope).text, scope),
   lessThan: comparison('<'),
   lessOrEqual: comparison('<='),
   greaterThan: comparison('>'),
   greaterOrEqual: comparison('>='),
-  interval: ([low, high], scope) => ({ type: 'interval', low: intOf(low, scope), high: intOf(high, scope) }),
+  interval: onIntegers('interval', ([low, high]) => ({ type: 'interval', low, high })),
   head: direct('head', 1),
   tail: direct('tail', 1),
   append: direct('append', 1),
@@ -167,11 +184,16 @@ export function environmentVariable(record: Core, name: Core, scope: Scope): Ope
 
 /** Calls a pure function of the runtime, and caches the result. */
 export function callRuntime(call: RuntimeOperator['call'], args: readonly Core[], scope: Scope): Scalar {
-  const operator: RuntimeOperator = { computation: scope.subject.rows.heap.newComputation(), call };
-  const start = pushAll(
+  return callOnWords(
+    call,
     args.map((argument) => lazyOf(argument, scope)),
     scope,
   );
+}
+
+function callOnWords(call: RuntimeOperator['call'], words: readonly string[], scope: Scope): Scalar {
+  const operator: RuntimeOperator = { computation: scope.subject.rows.heap.newComputation(), call };
+  const start = pushAll(words, scope);
   return lazy(scope.code.declare(`popCall(heap, ${scope.code.external(operator)}, ${start})`));
 }
 

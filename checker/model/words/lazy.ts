@@ -156,6 +156,13 @@ function setIn(heap: Heap, word: Word): TlaSet {
   return value;
 }
 
+/** The value of a word that is no small integer. Bails out unless it is a large one. */
+export function boxedInteger(heap: Heap, word: Word): number {
+  const value = heap.kindOf(word) === BOXED ? unpack(heap, word) : undefined;
+  if (typeof value !== 'number') throw BAILOUT;
+  return value;
+}
+
 const SHORTEST_PREFIX = 16;
 const PREFIX_GROWTH = 4;
 /** The LINK of a list that has all elements of its set. */

@@ -72,6 +72,12 @@ describe('typical specs run packed, without bailouts', () => {
       'a type invariant': withInvariant(
         tla`[a |-> <<x>>, b |-> {y}, c |-> m :> x] \in [a : Seq(Nat), b : SUBSET (0..2), c : [{m} -> Int]]`,
       ),
+      'comparisons with a large integer': withInvariant(
+        tla`\A i \in {x, 2147483647} : i > -2147483647 /\ (i >= 2147483647 \/ i < 3)`,
+      ),
+      'a range up to a large integer': withInvariant(
+        tla`x \in 0..2147483647 /\ <<y>> \in Seq(0..2147483647)`,
+      ),
       'UNION of sets of functions': withInvariant(
         tla`[a |-> <<x, y>>] \in [a : UNION {[1..2 -> 0..99]}] /\ <<x, y>> \in UNION {[1..2 -> x..99], [1..3 -> 0..99]}`,
       ),
