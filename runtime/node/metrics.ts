@@ -4,6 +4,7 @@ import { ContextConfigError, loadFailure } from '../kernel/errors.ts';
 import type { DurableStore, Scheduler } from '../kernel/index.ts';
 import type { Hub, NetworkCounters } from '../net/index.ts';
 import { rule } from '../option-faults.ts';
+import { directoryBytes, directoryOf } from '../resources/durable/directory-size.ts';
 import { checkResourceOptions } from '../resources/options.ts';
 import type { Census } from './instances/census.ts';
 
@@ -60,13 +61,10 @@ export async function nodeMetrics(
   { scheduler, hub, store, histograms = [] }: MetricSources,
   instances: readonly Counted[],
 ): Promise<string> {
-  const help = 'Time to write and sync a batch of durable changes.';
   const metrics = [
     ...(instances.length === 0 ? [] : await instanceMetrics(instances)),
     ...labelMetrics(activityOf(scheduler)),
-    ...(store === undefined
-      ? []
-      : [histogram({ name: 'mpcal_sync_seconds', help, series: [[{}, store.syncs]] })]),
+    ...(store === undefined ? [] : await storeMetrics(store)),
     ...histograms.map(histogram),
     ...(hub === undefined ? [] : networkMetrics(hub.counters)),
   ];
@@ -97,6 +95,23 @@ function labelMetrics(activities: ReadonlyMap<string, LabelActivity>): Metric[] 
     ),
     metric('mpcal_waiting', 'Archetypes that wait at the label now.', ({ waiting }) => waiting),
   ];
+}
+
+async function storeMetrics({ syncs, storage }: DurableStore): Promise<Metric[]> {
+  const help = 'Time to write and sync a batch of durable changes.';
+  const metrics = [histogram({ name: 'mpcal_sync_seconds', help, series: [[{}, syncs]] })];
+  const directory = directoryOf(storage);
+  if (directory === undefined) return metrics;
+  // The other metrics matter most when the disk has failed.
+  const bytes = await directoryBytes(directory).catch(() => undefined);
+  if (bytes !== undefined)
+    metrics.push({
+      name: 'mpcal_storage_bytes',
+      help: 'Size of the files in the data directory.',
+      type: 'gauge',
+      values: [{ labels: {}, value: bytes }],
+    });
+  return metrics;
 }
 
 async function instanceMetrics(instances: readonly Counted[]): Promise<Metric[]> {

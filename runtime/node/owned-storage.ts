@@ -1,4 +1,5 @@
 import type { Storage, StorageOperation } from '../kernel/index.ts';
+import { directoryOf } from '../resources/durable/directory-size.ts';
 import { openRecord, sealRecord } from '../resources/durable/durable-record.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
 import { ResourceError } from '../resources/errors.ts';
@@ -50,12 +51,14 @@ function writingFirst(operation: StorageOperation, storage: IdentifiedStorage): 
   const unwritten = [operation];
   const write: Storage['write'] = (batch) =>
     storage.write(unwritten.length === 0 ? batch : [...unwritten.splice(0), ...batch]);
+  const directory = directoryOf(storage);
   return {
     incarnation: storage.incarnation,
     origin: storage.origin,
     entries: storage.entries.bind(storage),
     close: storage.close.bind(storage),
     write,
+    ...(directory !== undefined && { directory }),
     ...(storage.keys && { keys: storage.keys.bind(storage) }),
     ...(storage.page && { page: storage.page.bind(storage) }),
     ...(storage.get && { get: storage.get.bind(storage) }),

@@ -29,7 +29,7 @@ function lockedDatabase(directory: string, reason: string, cause: unknown): Reso
 /** The `level` package puts LevelDB's own error in `cause`. */
 export function databaseFailure(
   directory: string,
-  attempted: 'opened' | 'read',
+  attempted: 'opened' | 'read' | 'compacted',
   error: unknown,
 ): ResourceError {
   if (error instanceof ResourceError) return error;

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Level } from 'level';
 import { rule } from '../../option-faults.ts';
 import { checkResourceOptions } from '../options.ts';
+import { Compactor } from './compaction/compactor.ts';
 import { DirectoryGuard } from './directory-guard.ts';
 import type { StoredEntry } from './durable-record.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
@@ -56,6 +57,8 @@ export class LevelStorage implements IdentifiedStorage {
   private readonly guard: DirectoryGuard;
   private readonly location: Location;
   private readonly syncMark: SyncMarkWriter;
+  private readonly compactor: Compactor;
+  private readonly scans = new Set<Promise<unknown>>();
   private readonly signal = new FailureSignal<ResourceError>();
   /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
   private last: Promise<void> = Promise.resolve();
@@ -79,6 +82,11 @@ export class LevelStorage implements IdentifiedStorage {
     this.location = found.location;
     this.syncMark = new SyncMarkWriter(directory);
     this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
+    this.compactor = new Compactor(database, {
+      deleteKeys: (keys) => this.enqueue(() => this.deleteSynced(keys)),
+      scansEnded: () => Promise.allSettled(this.scans),
+      fail: (error) => void this.signal.fail(databaseFailure(directory, 'compacted', error)),
+    });
   }
 
   onFailure(listener: (error: Error) => void): () => void {
@@ -114,16 +122,19 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   write(batch: readonly StorageOperation[]): Promise<void> {
-    return this.enqueue(() => this.writeSynced(batch));
+    return this.enqueueIfOpen(async () => {
+      await this.writeSynced(batch);
+      this.compactor.noteWrite(batch);
+    });
   }
 
   /** Stores another identity before any later write, so that programs which do not know it refuse the directory. */
   setIdentity(identity: string): Promise<void> {
-    return this.enqueue(() => setOwner(this.database, identity));
+    return this.enqueueIfOpen(() => setOwner(this.database, identity));
   }
 
   close(): Promise<void> {
-    this.closing ??= this.last.then(() => this.closeNow());
+    this.closing ??= this.last.then(() => this.compactor.finish()).then(() => this.closeNow());
     return this.closing;
   }
 
@@ -136,7 +147,13 @@ export class LevelStorage implements IdentifiedStorage {
     return { keys, values };
   }
 
-  private async scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
+  private scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
+    const scan = this.scanNow(prefix, values, range).finally(() => this.scans.delete(scan));
+    this.scans.add(scan);
+    return scan;
+  }
+
+  private async scanNow(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
     const bounds = range ?? { gte: wanted, lt: endOf(wanted) };
@@ -167,6 +184,13 @@ export class LevelStorage implements IdentifiedStorage {
       this.syncMark.close();
     }
     if (!isInPlace) throw this.signal.fail(this.removed());
+  }
+
+  /** The compactor may still write while the storage closes, but nobody else. */
+  private enqueueIfOpen(write: () => Promise<void>): Promise<void> {
+    if (this.closing === undefined) return this.enqueue(write);
+    const closed = new ResourceError('STORAGE_WRITE_FAILED', `the database in ${this.directory} is closed`);
+    return Promise.reject(this.signal.failure ?? closed);
   }
 
   private enqueue(write: () => Promise<void>): Promise<void> {
@@ -221,6 +245,11 @@ export class LevelStorage implements IdentifiedStorage {
       ),
       syncedBatch,
     );
+  }
+
+  private deleteSynced(keys: readonly Buffer[]): Promise<void> {
+    const deletions = keys.map((key) => ({ type: 'del', key }) as const);
+    return this.database.batch<Buffer, Uint8Array>(deletions, { ...synced, keyEncoding: 'buffer' });
   }
 
   /** Yields to the event loop while passing a large batch to LevelDB. The write is still atomic. */

@@ -1,6 +1,9 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { newMemoryStorage, nodeEnvironment } from '../../../runtime/index.ts';
+import { newMemoryStorage, nodeEnvironment, openNode } from '../../../runtime/index.ts';
 import { ManualClock } from '../../../runtime/testing/index.ts';
+import { temporaryFolder } from '../net/tls/world.ts';
 import { outputTo, settle, spec, testNode } from './fixtures.ts';
 
 describe('the metrics of a node', () => {
@@ -33,6 +36,19 @@ describe('the metrics of a node', () => {
       'mpcal_sync_seconds_bucket{le="+Inf"} 2',
       'mpcal_sync_seconds_count 2',
     ]);
+  });
+
+  it('show the size of the data directory, and still come if it is gone', async () => {
+    const directory = join(temporaryFolder(), 'data');
+    const node = await openNode({ self: 1, directory });
+    const size = async (): Promise<number> =>
+      Number(/^mpcal_storage_bytes (\d+)$/m.exec(await node.metrics())?.[1]);
+    const before = await size();
+    await node.store?.storage.write([{ kind: 'put', key: 'a', value: new Uint8Array(100_000) }]);
+    expect((await size()) - before).toBeCloseTo(100_000, -4);
+    await node.close();
+    rmSync(directory, { recursive: true });
+    expect(await node.metrics()).not.toContain('mpcal_storage_bytes');
   });
 
   it('are served over HTTP until the node closes', async () => {

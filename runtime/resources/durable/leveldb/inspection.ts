@@ -105,8 +105,8 @@ class LogChain {
     if (this.interrupted !== undefined && first !== undefined) {
       throw new Damage(file, `has writes after one that is missing: ${this.interrupted}`);
     }
-    // LevelDB starts a log when the previous one is full, or on opening, when older logs become obsolete. So an empty
-    // log cannot precede one with data.
+    // LevelDB starts a log when the previous one is full, after the write that precedes each of our compactions, or on
+    // opening, when older logs become obsolete. So an empty log cannot precede one with data.
     if (first === undefined) this.emptyFile ??= file;
     else if (this.emptyFile !== undefined) {
       throw new Damage(this.emptyFile, `is cut off at its beginning, although there is ${file}`);

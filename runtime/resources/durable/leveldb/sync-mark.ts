@@ -65,13 +65,33 @@ export class SyncMarkWriter {
     this.log = undefined;
   }
 
+  /**
+   * Moves to the log that has the last write. A compaction may already have begun a later one, which is still empty and
+   * need not survive a power failure. It may even have deleted the log, and then the write is in a table.
+   */
   private findLog(): void {
-    const numbers = readdirSync(this.directory).map(logNumberOf);
-    const number = Math.max(0, ...numbers.filter((other) => other !== undefined));
-    if (number === (this.log?.number ?? 0)) return;
-    if (this.log !== undefined) closeSync(this.log.file);
-    const name = `${String(number).padStart(6, '0')}.log`;
-    this.log = { number, file: openSync(join(this.directory, name), constants.O_RDONLY) };
-    this.bytes = fstatSync(this.log.file).size;
+    const numbers = readdirSync(this.directory).flatMap((name) => logNumberOf(name) ?? []);
+    for (const number of numbers.sort((a, b) => b - a)) {
+      if (number <= (this.log?.number ?? 0)) return;
+      const file = this.openLog(number);
+      if (file === undefined) return;
+      const bytes = fstatSync(file).size;
+      if (bytes > 0 || this.log === undefined) {
+        if (this.log !== undefined) closeSync(this.log.file);
+        this.log = { number, file };
+        this.bytes = bytes;
+        return;
+      }
+      closeSync(file);
+    }
+  }
+
+  private openLog(number: number): number | undefined {
+    try {
+      return openSync(join(this.directory, `${String(number).padStart(6, '0')}.log`), constants.O_RDONLY);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      throw error;
+    }
   }
 }

@@ -1,0 +1,23 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { Storage } from '../../kernel/environment.ts';
+import type { LevelStorage } from './level-storage.ts';
+
+/** A database has a file for each megabyte. Asynchronous calls for all of them would queue in front of its writes. */
+const filesPerTurn = 200;
+
+/** Undefined for a storage that has no directory. */
+export function directoryOf(storage: Storage): string | undefined {
+  return (storage as Partial<LevelStorage>).directory;
+}
+
+/** The total size of the files in a directory, which may change meanwhile. */
+export async function directoryBytes(directory: string): Promise<number> {
+  let bytes = 0;
+  for (const [position, name] of readdirSync(directory).entries()) {
+    bytes += statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0;
+    if ((position + 1) % filesPerTurn === 0) await setImmediate();
+  }
+  return bytes;
+}
