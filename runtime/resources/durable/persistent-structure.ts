@@ -201,7 +201,10 @@ export async function openStructure<Structure>(
 ): Promise<Structure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   return withKey(domain, prefix, `the persistent structure ${name}`, async (releaseKey) => {
-    const { value, records } = await loadStructure(prefix, await settledStorage(domain), sizes);
+    const storage = await settledStorage(domain);
+    const { value, records } = await loadStructure(prefix, storage, sizes);
+    const deletions = records.takeGarbage();
+    if (deletions.length > 0) await storage.write(deletions);
     return create(records, initial, value, domain, releaseKey);
   });
 }

@@ -1,5 +1,5 @@
 import type { Writing } from '../../kernel/background-writes.ts';
-import type { Storage } from '../../kernel/environment.ts';
+import type { Storage, StorageOperation } from '../../kernel/environment.ts';
 import type { WriteBatch } from '../../kernel/resource.ts';
 import type { Value } from '../../tla/index.ts';
 import { corrupt } from './durable-record.ts';
@@ -28,7 +28,7 @@ type Reader = Pick<Storage, 'entries' | 'keys' | 'get'>;
 
 interface Parts {
   readonly prefix: string;
-  readonly sizes: Required<Pick<RecordSizes, 'pageBytes' | 'deletedPerBatch'>>;
+  readonly sizes: Required<Pick<RecordSizes, 'pageBytes'>>;
   readonly pages: PageWriter;
   readonly index: RecoveredStructure;
   readonly edits: StructureRecords | undefined;
@@ -68,6 +68,14 @@ export class StoredStructure {
     yield* (this.staging = pages.stage(value));
   }
 
+  /** The deletions of the records that no commit needs. On loading, those are what a crash or an earlier release left. */
+  takeGarbage(): StorageOperation[] {
+    const { garbage } = this.parts.pages;
+    const deletions = Array.from(garbage, (key) => ({ kind: 'delete', key }) as const);
+    garbage.clear();
+    return deletions;
+  }
+
   /** Adds the operations that change the stored value from `before` to `after`, in small steps. */
   *collect(before: Value | undefined, after: Value, batch: WriteBatch): Generator<void, void> {
     if (this.edits !== undefined && this.staging === undefined) {
@@ -85,15 +93,12 @@ export class StoredStructure {
   }
 
   private *collectPages(value: Value, batch: WriteBatch): Generator<void, void> {
-    const { prefix, sizes, pages, index } = this.parts;
-    let deletable = sizes.deletedPerBatch;
+    const { prefix, pages, index } = this.parts;
     for (const writing of [this.staging ?? [], pages.stage(value)]) {
       for (const operation of writing) {
         if (operation?.kind === 'put') {
           if (batch.putAhead === undefined) batch.put(operation.key, operation.value);
           else batch.putAhead(operation.key, operation.value);
-          // Deleting has to outrun adding.
-          deletable += 2;
         }
         yield;
       }
@@ -106,11 +111,8 @@ export class StoredStructure {
       for (const key of this.edits.keys()) pages.garbage.add(key);
       this.edits = undefined;
     }
-    for (const key of pages.garbage) {
-      if (deletable-- === 0) break;
-      pages.garbage.delete(key);
-      batch.delete(key);
-    }
+    // This may be the last write for a long time, so no garbage is left for a later one.
+    for (const { key } of this.takeGarbage()) batch.delete(key);
   }
 }
 

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { MemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
+import { newPersistentStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
 import { repairStoredIntegers } from '../../../../runtime/resources/durable/repair-integers.ts';
 import { loadStructure } from '../../../../runtime/resources/durable/stored-structure.ts';
 import type { StoredStructure } from '../../../../runtime/resources/durable/stored-structure.ts';
@@ -143,9 +144,17 @@ describe('a structure in pages', () => {
     disk.writtenBytes = 0;
     await disk.commit(table(4_900, 5_000));
     expect(disk.writtenBytes).toBeLessThan(5_000);
-    await disk.restart();
-    await disk.stage(disk.value as Value, Infinity);
     expect(disk.bytes).toBeLessThan(20_000);
+  });
+
+  it('deletes on opening the pages that a crash has left', async () => {
+    const disk = await diskWith(table(2, 400));
+    const committedBytes = disk.bytes;
+    await disk.stage(table(2, 5_000), Infinity);
+    expect(disk.bytes).toBeGreaterThan(5 * committedBytes);
+    await newPersistentStructure('s', disk, 0);
+    expect(disk.bytes).toBe(committedBytes);
+    await disk.load();
   });
 
   it('compares equal trees that share no node in bounded steps', async () => {
