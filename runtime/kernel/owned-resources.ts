@@ -2,8 +2,22 @@ import { DurableStore } from './durable-store.ts';
 import { reasonOf } from './errors.ts';
 import type { Carrier, Resource } from './resource.ts';
 
-/** The number of live contexts that use each resource or carrier, unless it is 0. */
+/** The number of live contexts and nodes that use each resource or carrier, unless it is 0. */
 const users = new WeakMap<object, number>();
+
+export function userCountOf(thing: object): number {
+  return users.get(thing) ?? 0;
+}
+
+export function addUser(thing: object): void {
+  users.set(thing, userCountOf(thing) + 1);
+}
+
+export function removeUser(thing: object): void {
+  const others = userCountOf(thing) - 1;
+  if (others === 0) users.delete(thing);
+  else users.set(thing, others);
+}
 
 /**
  * Everything that closes with a context or a node: first its resources, then the stores, then the hubs. Anything that another
@@ -22,29 +36,12 @@ export class OwnedResources {
     for (const resource of resources) this.add(resource);
   }
 
-  add(resource: Resource): void {
-    if (this.used.has(resource)) return;
-    this.resources.push(resource);
-    for (const part of partsOf(resource)) {
-      this.use(part);
-      for (const carrier of part.sharedCarriers()) this.use(carrier);
-    }
-  }
-
-  /** Its resources and their parts, apart from those that others use too. */
-  unshared(): Resource[] {
-    const isUnshared = (part: Resource): boolean => (users.get(part) ?? 0) === (this.used.get(part) ?? 0);
-    return this.resources.flatMap(partsOf).filter(isUnshared);
-  }
-
   /** Drops the claims of a context that has ended. */
   giveUp(): void {
     this.used.forEach((share, thing) => {
       if (share === 0) return;
       this.used.set(thing, 0);
-      const others = (users.get(thing) as number) - 1;
-      if (others === 0) users.delete(thing);
-      else users.set(thing, others);
+      removeUser(thing);
     });
   }
 
@@ -70,10 +67,19 @@ export class OwnedResources {
     }
   }
 
+  private add(resource: Resource): void {
+    if (this.used.has(resource)) return;
+    this.resources.push(resource);
+    for (const part of partsOf(resource)) {
+      this.use(part);
+      for (const carrier of part.sharedCarriers()) this.use(carrier);
+    }
+  }
+
   private use(thing: object): void {
     if (this.used.get(thing) === 1) return;
     this.used.set(thing, 1);
-    users.set(thing, (users.get(thing) ?? 0) + 1);
+    addUser(thing);
   }
 }
 

@@ -14,9 +14,10 @@ export interface Claim {
 
 /** The endpoints and output channels of a node. It tells the host when no archetype will serve them. */
 export class HostEnds {
-  /** For each, the number of starts that were given it and have not ended. */
+  /** For each, the number of starts that were given it and have not ended, unless that is 0. */
   private readonly starts = new Map<HostEnd, number>();
-  private readonly madeByNode = new Set<Resource>();
+  private readonly claimed = new WeakSet<Resource>();
+  private readonly madeByNode = new WeakSet<Resource>();
 
   add(endpoint: Resource): void {
     this.madeByNode.add(endpoint);
@@ -26,6 +27,7 @@ export class HostEnds {
   claim(params: object | undefined): Claim {
     const ends = Object.values(params ?? {}).flatMap(endsIn);
     for (const end of ends) {
+      this.claimed.add(end);
       this.count(end, 1);
       end.resume();
     }
@@ -42,14 +44,16 @@ export class HostEnds {
     };
   }
 
-  close(cause: unknown): void {
-    for (const end of [...this.madeByNode, ...this.starts.keys()])
-      if (end instanceof Endpoint) void end.close(cause);
+  /** @param kept The resources of the node that are still in memory. */
+  close(cause: unknown, kept: readonly Resource[]): void {
+    const known = kept.filter((resource) => this.madeByNode.has(resource) || this.claimed.has(resource));
+    for (const end of [...known, ...this.starts.keys()]) if (end instanceof Endpoint) void end.close(cause);
   }
 
   private count(end: HostEnd, change: number): number {
     const starts = (this.starts.get(end) ?? 0) + change;
-    this.starts.set(end, starts);
+    if (starts === 0) this.starts.delete(end);
+    else this.starts.set(end, starts);
     return starts;
   }
 }

@@ -10,7 +10,7 @@ import type {
 } from '../kernel/index.ts';
 import type { AssumptionOptions, Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
-import { OwnedResources, partsOf } from '../kernel/owned-resources.ts';
+import { partsOf } from '../kernel/owned-resources.ts';
 import { isCreating } from '../kernel/resource.ts';
 import { linkedArchetypes } from '../kernel/typed-bindings.ts';
 import type { Hub, Transport } from '../net/index.ts';
@@ -42,6 +42,7 @@ import { HostEnds } from './host-ends.ts';
 import { Instances } from './instances/instances.ts';
 import type { BoundParams, IdOf, InputOf, InstancesOptions, RefParamsOf } from './instances/instances.ts';
 import { textOf } from './instances/rows.ts';
+import { afterClose, KeptResources } from './kept-resources.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { nodeMetrics } from './metrics.ts';
@@ -111,14 +112,14 @@ export class SystemNode<Self = Plain> {
   readonly store: DurableStore | undefined;
   readonly scheduler: Scheduler;
   private readonly parts: Parts;
-  private readonly owned: OwnedResources;
+  private readonly kept: KeptResources;
   private readonly contexts = new Set<MPCalContext>();
   /** By name. Undefined while they open. */
   private readonly allInstances = new Map<string, Instances | undefined>();
   private readonly hostEnds = new HostEnds();
   private readonly binder: Binder = new Binder(this, (resource) => this.own(resource));
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
-  private readonly nestedResources: Pick<resources.NestedArchetype, 'inspect' | 'close'>[] = [];
+  private readonly nestedResources = new Set<Pick<resources.NestedArchetype, 'inspect' | 'close'>>();
   /** The reads from the storage that have not finished. */
   private readonly opening = new Set<Promise<unknown>>();
   /** Fails if the node has closed without waiting for everything. */
@@ -138,7 +139,7 @@ export class SystemNode<Self = Plain> {
     [this.scheduler, this.hub, this.store] = [scheduler, hub, store];
     this.environment = scheduler.environment;
     this.transport = hub.transport;
-    this.owned = new OwnedResources([], store === undefined ? [hub] : [store, hub]);
+    this.kept = new KeptResources(store === undefined ? [hub] : [store, hub]);
     this.clock = this.own(resources.newClock({ environment: this.environment }));
   }
 
@@ -199,7 +200,9 @@ export class SystemNode<Self = Plain> {
   ): resources.NestedArchetype<Read, Written> {
     this.requireOpen();
     const nested = resources.newNestedArchetype(factory, { ...options, scheduler: this.parts.scheduler });
-    if (!isCreating()) this.nestedResources.push(nested);
+    if (isCreating()) return nested;
+    this.nestedResources.add(nested);
+    afterClose(nested, () => this.nestedResources.delete(nested));
     return this.own(nested);
   }
 
@@ -268,7 +271,7 @@ export class SystemNode<Self = Plain> {
     const opening =
       checked?.then(() => resources.newReplicatedVariable(all)) ?? resources.newReplicatedVariable(all);
     // Even a node that has begun to close must own it, so that the replica stops before the hub and the store.
-    await this.opened(opening.then((variable) => this.owned.add(variable)));
+    await this.opened(opening.then((variable) => this.kept.add(variable)));
     return opening;
   }
 
@@ -316,7 +319,7 @@ export class SystemNode<Self = Plain> {
     if (this.allInstances.has(key))
       throw new ContextConfigError(`the instances ${key} are open already; give each kind its own name`);
     const { scheduler, clock, binder } = this;
-    const home = { store, scheduler, clock, binder, keep: (resource: Resource) => this.owned.add(resource) };
+    const home = { store, scheduler, clock, binder, keep: (resource: Resource) => this.kept.add(resource) };
     this.allInstances.set(key, undefined);
     const open = async (): Promise<Instances> => {
       const id = toTlaString(toValue(this.self as Plain));
@@ -402,13 +405,18 @@ export class SystemNode<Self = Plain> {
       if ((this.closing ?? this.graceful) === undefined) {
         if (home !== undefined) all.unshift(withStateHome(home));
         const complete = !isBound ? given : { ...given, params: { ...given.params, ...made.params } };
-        context = this.newContext(factory, complete as Bindings, all);
+        context = factory(complete as Bindings, withScheduler(this.parts.scheduler), ...all);
+        const reachable = reachableByHost(context, made, method);
+        for (const resource of reachable) this.kept.add(resource);
         for (const work of made.work) work(ended.signal).catch((error: unknown) => this.fail(error));
         onStarted?.({ ...Object.fromEntries(context.refParams), ...made.resources });
         await this.runContext(context);
         const [ofHost, ofNode] = claims;
         ofHost?.finish(!isInstance && this.closing === undefined);
         ofNode?.finish(this.closing === undefined);
+        // A resource may have gained parts.
+        for (const resource of reachable) this.kept.add(resource);
+        await this.release(made, method);
       }
     } catch (error) {
       // A program with one archetype has nothing left to do, and must be able to end.
@@ -441,10 +449,18 @@ export class SystemNode<Self = Plain> {
     return true;
   }
 
+  /** Lets go of what the node has created for a start. The context has closed whatever it alone could reach. */
+  private async release(made: Binding, method: Method): Promise<void> {
+    if (this.closing !== undefined) return;
+    for (const part of Object.values(made.params).flatMap(partsOf))
+      if (hasTimers(part) && this.kept.isUnused(part)) part.onUnused();
+    await this.binder.release(made, method);
+  }
+
   private fail(error: unknown): void {
     this.failure ??= { error };
     void this.close().catch(() => undefined);
-    this.hostEnds.close(this.failure.error);
+    this.hostEnds.close(this.failure.error, this.kept.all());
   }
 
   private allContexts(): MPCalContext[] {
@@ -469,10 +485,12 @@ export class SystemNode<Self = Plain> {
       contexts.map((context) => limit.within(context.close(), `the resources of ${context.archetype.name}`)),
     );
     // Nested archetypes use the node's other resources, so they stop first.
-    const bound = this.owned.unshared().filter((part) => part instanceof resources.NestedArchetype);
+    const bound = this.kept
+      .all()
+      .filter((part) => part instanceof resources.NestedArchetype && this.kept.isUnused(part));
     const nested = [...new Set([...this.nestedResources, ...bound])];
     await settle(nested.map((one) => limit.within(one.close(), 'a nested archetype')));
-    await settle([this.owned.close((part) => this.closePart(part))]);
+    await settle([this.kept.close((part) => this.closePart(part))]);
     const parts = failures.flatMap((one) =>
       one instanceof AggregateError ? (one.errors as unknown[]) : [one],
     );
@@ -496,17 +514,6 @@ export class SystemNode<Self = Plain> {
     const { limit, hub, store } = this.parts;
     const isExempt = (): boolean => part === hub || isLingering(part);
     return limit.within(part.close(), part === store ? 'its storage' : part.constructor.name, isExempt);
-  }
-
-  /** The node keeps the bound resources open, because a later archetype may get them too. */
-  private newContext<Bindings>(
-    factory: Factory<Bindings>,
-    bindings: Bindings,
-    configs: readonly MPCalContextConfig[],
-  ): MPCalContext {
-    const context = factory(bindings, withScheduler(this.parts.scheduler), ...configs);
-    for (const resource of context.refParams.values()) this.owned.add(resource);
-    return context;
   }
 
   private async runContext(context: MPCalContext): Promise<void> {
@@ -567,10 +574,24 @@ export class SystemNode<Self = Plain> {
   private own<Kind extends Resource>(resource: Kind): Kind {
     if (isCreating()) return resource;
     // A node that has begun to close owns it too, so that it has stopped before the store and the hub do.
-    this.owned.add(resource);
+    this.kept.add(resource);
     if (this.closing !== undefined) void resource.close();
     return resource;
   }
+}
+
+/** The node keeps these open, because the host may give them to a later archetype. */
+function reachableByHost(context: MPCalContext, made: Binding, method: Method): Resource[] {
+  const bound = new Set(Object.values(made.params));
+  const ofHost = [...context.refParams.values()].filter((resource) => !bound.has(resource));
+  return method === 'start' ? [...ofHost, ...Object.values(made.resources)] : ofHost;
+}
+
+function hasTimers(
+  part: Resource,
+): part is resources.TimerResource | resources.CustomInChan | resources.FailureDetector {
+  const kinds = [resources.TimerResource, resources.CustomInChan, resources.FailureDetector];
+  return kinds.some((kind) => part instanceof kind);
 }
 
 function isLingering(part: Carrier): boolean {

@@ -16,7 +16,7 @@ import type { Maker, Order, Workshop } from './makers.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
-import { claimName, defaultName } from './stored-names.ts';
+import { claimName, defaultName, isNamedByProcess } from './stored-names.ts';
 import type { Method, NodeMailboxesOptions } from './types.ts';
 
 /** What a host has passed for one start. */
@@ -62,12 +62,14 @@ export function startOf(
 export class Binder {
   private readonly node: Workshop;
   private readonly keep: (resource: Resource) => void;
-  /** The resources that outlive a start: mailboxes, and variables that are shared or stored. */
+  /** The resources that outlive a start: mailboxes, replicas, and variables that are shared or stored for the whole node. */
   private readonly lasting = new Pool();
+  /** The stored variables of processes with ids of their own. There may be any number, and a later start reads them again. */
+  private readonly storedByProcess = new Pool();
   /** For each shared variable, true if the node creates its resource, and false if the host does. */
   private readonly isBoundByNode = new Map<string, boolean>();
 
-  /** @param keep Lets the node close a resource. */
+  /** @param keep Leaves a resource for the node to close. The context closes all others. */
   constructor(node: Workshop, keep: (resource: Resource) => void) {
     this.node = node;
     this.keep = keep;
@@ -82,7 +84,6 @@ export class Binder {
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
-        this.keep(resource);
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =
           plan.mapping.isOwnElement === true ? newHashMap([[start.iface.self, resource]]) : resource;
@@ -104,7 +105,14 @@ export class Binder {
   /** Undoes `bind` after a refusal. */
   async discard(binding: Binding): Promise<void> {
     await Promise.allSettled(binding.opening);
-    await this.lasting.giveBack(binding);
+    await Promise.all([this.lasting.giveBack(binding), this.storedByProcess.giveBack(binding)]);
+  }
+
+  /** Called when the archetype has ended. `node.start` has given its resources to the host, so they stay open. */
+  async release(binding: Binding, method: Method): Promise<void> {
+    this.lasting.keepOpen(binding);
+    if (method === 'start') await this.storedByProcess.handOut(binding);
+    await this.discard(binding);
   }
 
   /** Throws if the host has given a shared variable its own resource in one start, and left it to the node in another. */
@@ -147,17 +155,12 @@ export class Binder {
         `${mapping.place}: a node has one replica of ${parameter}, but this process has an id of its own. ` +
           `List the ids of the nodes in the option ${model === 'Crdt' ? 'peers' : 'replicas'}.`,
       );
-    const isLasting = mapping.isShared === true || plan.isStored || modelTraits[model].isLocal !== true;
     const shared: Order['shared'] = (agreed, create) => {
       if (method === 'instances') return create();
       const key = [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
-      return (isLasting ? this.lasting : binding.pool).take(
-        key,
-        binding,
-        `${archetype.name}.${parameter}`,
-        agreed,
-        create,
-      );
+      const pool = this.poolOf(start, plan) ?? binding.pool;
+      const made = pool.take(key, binding, `${archetype.name}.${parameter}`, agreed, create);
+      return pool === binding.pool ? made : this.kept(made);
     };
     const order: Order = {
       ...{ node: this.node, parameter, name, indices, ids, shared },
@@ -171,6 +174,19 @@ export class Binder {
       alongside: (work) => void binding.work.push(work),
     };
     return (makers[model] as Maker<object>).make(order, options);
+  }
+
+  /** Undefined if the resource belongs to one start. */
+  private poolOf(start: Start, plan: Plan): Pool | undefined {
+    if (plan.mapping.isShared === true || modelTraits[plan.model].isLocal !== true) return this.lasting;
+    if (!plan.isStored) return undefined;
+    return isNamedByProcess(start, plan, this.id) ? this.storedByProcess : this.lasting;
+  }
+
+  private kept<Made extends Resource | Promise<Resource>>(made: Made): Made {
+    if (made instanceof Promise) return made.then((resource: Resource) => this.kept(resource)) as Made;
+    this.keep(made);
+    return made;
   }
 
   private get id(): Value {

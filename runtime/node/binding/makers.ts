@@ -47,7 +47,7 @@ export interface Order {
   /** The set of mailboxes that the variable stands for. */
   mailboxes(options: NodeMailboxesOptions): resources.Mailboxes;
   /** Creates the resource, unless another parameter on this node is the same variable. The options must then agree. */
-  shared<Made>(options: object, create: () => Made): Made;
+  shared<Made extends Resource | Promise<Resource>>(options: object, create: () => Made): Made;
   /** Runs `work` once the archetype has started. `ended` aborts when that ends. A failure is that of the node. */
   alongside(work: (ended: AbortSignal) => Promise<void>): void;
 }
@@ -143,7 +143,7 @@ async function feed(
   ended.addEventListener('abort', () => void (async () => iterator.return?.())().catch(() => undefined));
   try {
     for (let next = await iterator.next(); next.done !== true && !ended.aborted; next = await iterator.next())
-      await channel.send(next.value);
+      await channel.supply(next.value);
     exhaustedChannels.add(channel);
   } catch (error) {
     if (!ended.aborted && !hasCode(error, 'RESOURCE_CLOSED')) throw error;

@@ -1,22 +1,29 @@
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { Resource } from '../../kernel/index.ts';
+import { afterClose } from '../kept-resources.ts';
 
 interface Entry {
+  readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly made: unknown;
-  readonly users: Set<object>;
+  /** The number of starts that have taken it, and have not given it back. */
+  users: number;
+  staysOpen: boolean;
 }
 
 /** Gives all parameters that are one variable the same resource. */
 export class Pool {
   private readonly entries = new Map<string, Entry>();
+  private readonly takenBy = new WeakMap<object, Set<Entry>>();
 
   /** Throws a ContextConfigError if the resource exists with other options. */
   take<Made>(key: string, user: object, parameter: string, options: object, create: () => Made): Made {
     const entry: Entry = this.entries.get(key) ?? {
+      key,
       options: { ...options },
       made: create(),
-      users: new Set(),
+      users: 0,
+      staysOpen: false,
     };
     const [other] =
       Object.entries(options).find(([name, value]) => value !== undefined && value !== entry.options[name]) ??
@@ -25,16 +32,42 @@ export class Pool {
       throw new ContextConfigError(
         `${parameter} shares its resource with an earlier start, which had another ${other}. Pass the same value to both.`,
       );
-    // Two are enough to know that it is shared, and a node may have any number of starts.
-    if (entry.users.size < 2) entry.users.add(user);
+    const taken = this.takenBy.get(user) ?? new Set();
+    if (!taken.has(entry)) entry.users += 1;
+    this.takenBy.set(user, taken.add(entry));
     this.entries.set(key, entry);
     return entry.made as Made;
   }
 
-  /** Closes what only a refused start has taken, so that a corrected one begins afresh. */
+  /** Lets the resources that `user` has taken outlive all their users. */
+  keepOpen(user: object): void {
+    for (const entry of this.takenBy.get(user) ?? []) entry.staysOpen = true;
+  }
+
+  /** Like `keepOpen`, but once the host has closed a resource, the next start gets a new one. */
+  async handOut(user: object): Promise<void> {
+    const entries = [...(this.takenBy.get(user) ?? [])].filter(({ staysOpen }) => !staysOpen);
+    this.keepOpen(user);
+    for (const entry of entries) afterClose((await entry.made) as Resource, () => this.forget(entry));
+  }
+
+  /** Closes the resources whose last user this was, unless they stay open. The next start gets new ones. */
   async giveBack(user: object): Promise<void> {
-    const own = [...this.entries].filter(([, { users }]) => users.size === 1 && users.has(user));
-    for (const [key] of own) this.entries.delete(key);
-    await Promise.allSettled(own.map(async ([, { made }]) => ((await made) as Resource).close()));
+    const taken = [...(this.takenBy.get(user) ?? [])];
+    this.takenBy.delete(user);
+    for (const entry of taken) entry.users -= 1;
+    await Promise.allSettled(taken.map((entry) => this.closeIfUnused(entry)));
+  }
+
+  /** It forgets and closes in one step, since a stored name cannot be opened twice. */
+  private async closeIfUnused(entry: Entry): Promise<void> {
+    const resource = await Promise.resolve(entry.made).catch(() => undefined);
+    if (entry.users > 0 || entry.staysOpen || this.entries.get(entry.key) !== entry) return;
+    this.entries.delete(entry.key);
+    await (resource as Resource | undefined)?.close();
+  }
+
+  private forget(entry: Entry): void {
+    if (this.entries.get(entry.key) === entry) this.entries.delete(entry.key);
   }
 }

@@ -13,10 +13,14 @@ const stemOf = ({ archetype }: Pick<Start, 'archetype'>, { parameter, mapping }:
 const isPrivate = ({ mapping }: Plan): boolean =>
   mapping.variable === undefined || mapping.isOwnElement === true;
 
-/** The node's own id is left out, as it may be an address that changes. */
+/** True if the default name ends with the id of the process. The node's own id is left out, as it may be an address that changes. */
+export function isNamedByProcess({ iface }: Pick<Start, 'iface'>, plan: Plan, node: Value): boolean {
+  return isPrivate(plan) && !sameValue(iface.self, node);
+}
+
 export function defaultName(start: Pick<Start, 'archetype' | 'iface'>, plan: Plan, node: Value): string {
-  const { self } = start.iface;
-  return stemOf(start, plan) + (isPrivate(plan) && !sameValue(self, node) ? `[${toTlaString(self)}]` : '');
+  const suffix = isNamedByProcess(start, plan, node) ? `[${toTlaString(start.iface.self)}]` : '';
+  return stemOf(start, plan) + suffix;
 }
 
 /**

@@ -89,6 +89,8 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   private closure: (() => ResourceError) | undefined = undefined;
   private suspension: ResourceError | undefined = undefined;
   private readonly warner: Warner;
+  /** Node only: called when `isAwaited` may have become true. */
+  onAwaited: ((resource: Resource) => void) | undefined = undefined;
 
   constructor(requests: Schema<Request>, replies: Schema<Reply>, options: EndpointOptions) {
     super();
@@ -108,6 +110,11 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   /** The number of calls that await their answer. */
   get pending(): number {
     return this.unsettled;
+  }
+
+  /** Node only. */
+  get isAwaited(): boolean {
+    return this.unsettled > 0;
   }
 
   /**
@@ -139,6 +146,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
       };
       this.unsettled += 1;
       this.unread.push(call);
+      if (this.unsettled === 1) this.onAwaited?.(this);
       if (signal !== undefined) call.stopListening = onAbort(signal, () => this.giveUp(call, signal.reason));
       this.wake();
     });

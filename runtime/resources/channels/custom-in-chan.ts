@@ -97,6 +97,11 @@ export class CustomInChan extends Resource {
     return Promise.resolve();
   }
 
+  /** Node only: no context uses it now, so its alarm must not keep it in memory. The next wait sets the alarm again. */
+  onUnused(): void {
+    this.alarm.disarm();
+  }
+
   protected override readValue(attempt: Attempt): Value | undefined {
     if (this.closed) throw closedError('custom input channel');
     if (!this.signalsRestartInterval && !this.restartsInterval && this.isDue()) return this.takeDefault();

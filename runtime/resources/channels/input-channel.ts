@@ -32,6 +32,9 @@ export class InputChannel<T = Plain> extends Resource {
   private readonly senders = new Deque<WaitingSender>();
   private taken = 0;
   private closed = false;
+  private hasHostWaited = false;
+  /** Node only: called when `isAwaited` may have become true. */
+  onAwaited: ((resource: Resource) => void) | undefined = undefined;
 
   constructor(options: InputChannelOptions<T> = {}) {
     super();
@@ -60,6 +63,21 @@ export class InputChannel<T = Plain> extends Resource {
    * channel closes first.
    */
   send(input: T): Promise<void> {
+    const sent = this.supply(input);
+    if (this.senders.length > 0) {
+      this.hasHostWaited = true;
+      this.onAwaited?.(this);
+    }
+    return sent;
+  }
+
+  /** Node only. */
+  get isAwaited(): boolean {
+    return this.hasHostWaited && this.senders.length > 0;
+  }
+
+  /** Node only: like `send`, for a sender that need not hear of `close`. */
+  supply(input: T): Promise<void> {
     return new Promise((resolve, reject) => {
       const value = this.admit(input);
       if (this.offer(value)) resolve();

@@ -59,6 +59,8 @@ export class OutputChannel<T = Value> extends Resource {
   private isSuspended = false;
   /** Node only: called whenever the last committed value has been consumed. */
   onDrained: (() => void) | undefined = undefined;
+  /** Node only: called when `isAwaited` may have become true. */
+  onAwaited: ((resource: Resource) => void) | undefined = undefined;
 
   constructor(options: OutputChannelOptions<T> = {}) {
     super();
@@ -102,6 +104,7 @@ export class OutputChannel<T = Value> extends Resource {
       return Promise.reject(closedError('output channel'));
     return new Promise((resolve, reject) => {
       this.receivers.push({ resolve, reject });
+      this.onAwaited?.(this);
     });
   }
 
@@ -140,6 +143,11 @@ export class OutputChannel<T = Value> extends Resource {
   /** Node only. */
   get isDrained(): boolean {
     return this.outstanding === 0;
+  }
+
+  /** Node only. */
+  get isAwaited(): boolean {
+    return this.receivers.length > 0;
   }
 
   /** Node only: until `resume`, `receive` behaves as after `close`, because no archetype would write. */

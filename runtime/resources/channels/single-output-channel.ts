@@ -19,6 +19,9 @@ export class SingleOutputChannel<T = Value> extends Resource {
   private reject: (error: Error) => void = () => {};
   private outcome = this.newOutcome();
   private isSuspended = false;
+  private wasAsked = false;
+  /** Node only: called when `isAwaited` may have become true. */
+  onAwaited: ((resource: Resource) => void) | undefined = undefined;
 
   constructor(schema?: Schema<T>) {
     super();
@@ -34,6 +37,8 @@ export class SingleOutputChannel<T = Value> extends Resource {
    * one. If the value is lost, rejects with the cause, such as a DurabilityError.
    */
   receive(): Promise<T> {
+    this.wasAsked = true;
+    this.onAwaited?.(this);
     return this.outcome;
   }
 
@@ -56,6 +61,11 @@ export class SingleOutputChannel<T = Value> extends Resource {
     if (!this.closed && !this.committed) this.reject(closedError('single output channel'));
     this.closed = true;
     return Promise.resolve();
+  }
+
+  /** Node only. */
+  get isAwaited(): boolean {
+    return this.wasAsked && !this.committed && !this.closed && !this.isSuspended;
   }
 
   /** Node only: until `resume`, `receive` behaves as after `close`, because no archetype would write. */

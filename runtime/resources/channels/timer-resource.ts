@@ -115,6 +115,11 @@ export class TimerResource extends Resource {
     return Promise.resolve();
   }
 
+  /** Node only: no context uses it now, so its alarm must not keep it in memory. The next wait sets the alarm again. */
+  onUnused(): void {
+    this.alarm.disarm();
+  }
+
   protected override readValue(_attempt: Attempt): Value {
     if (this.closed) throw closedError('timer');
     if (this.resetWritten) return false;

@@ -40,7 +40,7 @@ export class FailureDetector extends Resource {
   private readonly pullIntervalMilliseconds: number;
   private readonly timeoutMilliseconds: number;
   private readonly context: NetContext & { readonly counters: ReturnType<typeof newCounters> };
-  private readonly suspicions = new ValueMap<Suspicion>();
+  private suspicions = new ValueMap<Suspicion>();
   private readonly clients = new Map<string, MonitorClient>();
   private pull: NetTimer | undefined = undefined;
   private timeout: NetTimer | undefined = undefined;
@@ -81,10 +81,22 @@ export class FailureDetector extends Resource {
   override async close(): Promise<void> {
     if (this.closed) return;
     this.closed = true;
+    this.stopPolling();
+    await Promise.all([...this.suspicions.values()].map((suspicion) => suspicion.close()));
+  }
+
+  /** Node only: no context uses it now. Monitoring starts anew at the next read. */
+  onUnused(): void {
+    this.stopPolling();
+    this.suspicions = new ValueMap();
+  }
+
+  private stopPolling(): void {
     this.pull?.cancel();
     this.timeout?.cancel();
+    this.pull = this.timeout = undefined;
     for (const client of this.clients.values()) client.close();
-    await Promise.all([...this.suspicions.values()].map((suspicion) => suspicion.close()));
+    this.clients.clear();
   }
 
   private watch(id: Value): Suspicion {

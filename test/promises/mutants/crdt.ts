@@ -243,8 +243,8 @@ export const crdtMutants: readonly CodeMutant[] = [
     promise: 'A close that resolves has stored all that a replica shows.',
     file: 'runtime/node/node.ts',
     edit: [
-      'this.owned.add(resource);\n    if (this.closing',
-      'if (!this.closing) this.owned.add(resource);\n    if (this.closing',
+      'this.kept.add(resource);\n    if (this.closing',
+      'if (!this.closing) this.kept.add(resource);\n    if (this.closing',
     ],
     caughtBy: [
       ['runtime/node/node.test.ts', 'closes a resource that was still opening before it closes the storage'],

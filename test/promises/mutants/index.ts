@@ -6,6 +6,7 @@ import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
+import { nodeMutants } from './node.ts';
 import { storageToolMutants } from './storage-tools.ts';
 import { packedMutants } from './packed.ts';
 import { postgresMutants } from './postgres.ts';
@@ -30,6 +31,7 @@ const areas = {
   kernel: kernelMutants,
   nested: nestedMutants,
   network: networkMutants,
+  node: nodeMutants,
   packed: packedMutants,
   postgres: postgresMutants,
   'storage-tools': storageToolMutants,

@@ -110,11 +110,11 @@ describe('a finished instance', () => {
     const node = await testNode({ storage: lasting() });
     const params = () => ({ work: rt.newIncrementalMap(() => node.task(() => 1)) });
     const fans = await node.instances('fan', spec.newAFan, { params });
-    const before = node['owned']['used'].size;
+    const before = node['kept']['references'].length;
     await fans.start('a');
     await fans.wait('a');
     await settle();
-    expect([node.inspect(), node['owned']['used'].size]).toEqual([[], before]);
+    expect([node.inspect(), node['kept']['references'].length]).toEqual([[], before]);
   });
 
   it('is deleted after the retention, also across a restart', async () => {
