@@ -219,8 +219,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.frame = resumed.frame;
       this.label = resumed.label;
       this.keeper?.warnOfDoubts(this.scheduler);
-      // An archetype may wait for long, and the next program may have no `migrate`.
-      if (this.keeper?.isMigrated === true) this.keeper.save(resumed.frame, resumed.label, this);
+      if (this.keeper?.savesAtOnce === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
       else this.makeReady();
       return;

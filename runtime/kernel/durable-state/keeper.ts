@@ -17,9 +17,11 @@ import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
-import type { DurableStateOptions } from './migration.ts';
+import type { DurableStateOptions, Resumer } from './migration.ts';
+import { isOfOtherSpec, otherSpecWarning } from './other-spec.ts';
 import { ownerOf, ReturnPoints } from './return-points.ts';
 import { requireEncoding } from './storable.ts';
+import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { Tasks } from './tasks.ts';
 
@@ -54,7 +56,7 @@ interface Bindings {
 /** Creates the reference to a variable of a frame. `owner` names its archetype or procedure. */
 type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
 
-const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks'];
+const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks', 'spec'];
 /** Without and with `types`, and each without and with `stamp`. */
 const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
@@ -68,8 +70,37 @@ const callRecords = [callFields, [...callFields, 'sites']].map(
 /** The doubts of which each node has warned. Thousands of instances may share one. */
 const warned = new WeakMap<Scheduler, Set<string>>();
 
+/** Returns the doubts of which a node has yet to warn, and counts them as reported. */
+function unreported(scheduler: Scheduler, doubts: readonly string[]): readonly string[] {
+  const known = warned.get(scheduler);
+  const fresh = doubts.filter((doubt) => known?.has(doubt) !== true);
+  if (fresh.length > 0) warned.set(scheduler, new Set([...(known ?? []), ...fresh]));
+  return fresh;
+}
+
 /** The keeper commits its variable itself, so no attempt has to know of it. */
 const noAttempt: Attempt = { self: false, touch: () => undefined };
+
+/** Describes a process of a compiled module for `fittingState`. */
+export function resumerOf(
+  archetype: MPCalArchetype,
+  iface: ArchetypeInterface,
+  resources: ReadonlyMap<string, Resource>,
+  { version, isInstance }: Pick<Resumer, 'version' | 'isInstance'>,
+): Resumer & { readonly routines: Routines; readonly tasks: Tasks } {
+  return {
+    routines: Routines.of(archetype),
+    sections: archetype.jumpTable,
+    returnPoints: ReturnPoints.of(archetype),
+    resources,
+    self: iface.self,
+    version,
+    schemas: archetype.schemas?.(iface) ?? {},
+    types: digestOfTypes(archetype.module, iface.constants),
+    tasks: new Tasks(resources, iface.self),
+    isInstance,
+  };
+}
 
 /** Adds an archetype's label, variables and call stack to each section's durable changes, and restores them. */
 export class StateKeeper {
@@ -80,9 +111,15 @@ export class StateKeeper {
   private readonly self: Value;
   private readonly version: number;
   private readonly types: string | undefined;
+  /** Empty for a module without a digest. */
+  private readonly spec: string;
   readonly tasks: Tasks;
   /** True if `migrate` has made the state from which the archetype resumes. */
   readonly isMigrated: boolean;
+  /** True if another spec has stored that state under the same version. */
+  readonly isOfOtherSpec: boolean;
+  /** True if that state must be replaced at once, since the archetype may wait until a later deployment. */
+  readonly savesAtOnce: boolean;
   /** See `FittingState`. */
   readonly doubts: readonly string[];
   private readonly returnPoints: ReturnPoints;
@@ -104,34 +141,27 @@ export class StateKeeper {
 
   /** Throws a StoredStateError. */
   constructor(home: StateHome, archetype: MPCalArchetype, iface: ArchetypeInterface, bindings: Bindings) {
-    const { self } = iface;
     const { variable, version = 1, migrate, instance } = home;
     const { value } = variable;
     const isInstance = instance !== undefined;
     this.instance = instance;
-    const routines = Routines.of(archetype);
-    const sections = archetype.jumpTable;
+    const resumer = resumerOf(archetype, iface, bindings.refParams, { version, isInstance });
+    const { routines } = resumer;
     this.variable = variable;
     this.routines = routines;
-    this.sections = sections;
-    this.self = self;
+    this.sections = archetype.jumpTable;
+    this.self = iface.self;
     this.version = version;
-    const tasks = new Tasks(bindings.refParams, self);
-    this.tasks = tasks;
-    const schemas = archetype.schemas?.(iface) ?? {};
-    const types = (this.types = digestOfTypes(archetype.module, iface.constants));
-    const returnPoints = (this.returnPoints = ReturnPoints.of(archetype));
-    const resources = bindings.refParams;
-    const fitting =
-      value === false
-        ? undefined
-        : fittingState(
-            value,
-            { routines, sections, self, version, schemas, types, tasks, isInstance, returnPoints, resources },
-            migrate,
-          );
+    this.tasks = resumer.tasks;
+    this.types = resumer.types;
+    this.spec = archetype.module.digest ?? '';
+    this.returnPoints = resumer.returnPoints;
+    const fitting = value === false ? undefined : fittingState(value, resumer, migrate);
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
+    this.isOfOtherSpec = isOfOtherSpec(value, version, archetype.module);
+    // The next program may have no `migrate`, and must find a digest. An instance has one in its row.
+    this.savesAtOnce = this.isMigrated || (!isInstance && this.spec !== '' && specOf(value) === undefined);
     this.doubts = fitting?.doubts ?? [];
     this.unchanged = new Map(
       (isInstance ? [] : routines.main.valueParameters).map((name) => [
@@ -171,7 +201,7 @@ export class StateKeeper {
         referencesIn(frame)[routine.fieldOf(name)] = resourceAt(call.references[name] as string);
     }
     const top = stack.at(-1) as Activation;
-    if (!this.isMigrated && stack.length === 1) {
+    if (!this.savesAtOnce && stack.length === 1) {
       this.lastValues = this.variablesIn(bottom);
       this.saved = { label: top.label, tasks: this.tasks.underWay(), values: this.lastValues };
     }
@@ -179,10 +209,13 @@ export class StateKeeper {
   }
 
   warnOfDoubts(scheduler: Scheduler): void {
-    const known = warned.get(scheduler);
-    const fresh = this.doubts.filter((doubt) => known?.has(doubt) !== true);
+    if (this.isOfOtherSpec) {
+      const subject = this.instance ? `instances of ${this.instance.name}` : this.routines.main.name;
+      if (unreported(scheduler, [subject]).length > 0)
+        scheduler.environment.warn?.(otherSpecWarning(subject, this.version, 'another spec'));
+    }
+    const fresh = unreported(scheduler, this.doubts);
     if (fresh.length === 0) return;
-    warned.set(scheduler, new Set([...(known ?? []), ...fresh]));
     const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)}, and any like it, at a point that is not verified:`;
     const remedy = 'If it must continue elsewhere, raise version and set the label in migrate.';
     scheduler.environment.warn?.(new StoredStateError(heading, fresh, remedy));
@@ -226,6 +259,7 @@ export class StateKeeper {
       this.variablesRecord([...values]),
       stack === undefined ? emptyTuple : callsOf(stack, (at) => this.labelName(at)),
       tasks,
+      this.spec,
     ];
     const { types, stamp } = this;
     const [stateRecord, stampedRecord] = stateRecords[

@@ -20,7 +20,7 @@ import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 
 export interface DurableStateOptions {
-  /** Raise it when variables change their meaning, or their shape if they have no types. Default: 1. */
+  /** Raise it when the spec changes. A node warns if it resumes another spec's state under the same one. Default: 1. */
   readonly version?: number;
   /**
    * Called if the stored state does not fit the spec or has another version. Returns a state that fits. It replaces

@@ -73,6 +73,12 @@ export function stampOf(stored: Value): string | undefined {
   return typeof stamp === 'string' ? stamp : undefined;
 }
 
+/** The digest of the spec that has stored a state. Undefined if its release or its module has none. */
+export function specOf(stored: Value): string | undefined {
+  const spec = isRecord(stored) ? stored.get('spec') : undefined;
+  return typeof spec === 'string' && spec !== '' ? spec : undefined;
+}
+
 function stringsIn(tuple: Value): readonly string[] {
   return [...asTuple(tuple)].map((each) => asString(each));
 }

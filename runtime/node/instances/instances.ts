@@ -23,7 +23,7 @@ import {
   runsSpec,
   titleOf,
 } from './requests.ts';
-import type { Request } from './requests.ts';
+import type { Request, Result } from './requests.ts';
 import { instanceOf, listedInstanceOf, textOf } from './rows.ts';
 import type { Instance, InstanceId } from './rows.ts';
 import { Share } from './share.ts';
@@ -128,9 +128,9 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     table: InstanceTable,
     share: Share,
     clock: Clock,
-    convert: Conversions | undefined,
+    versions: Versions,
   ) {
-    this.versions = new Versions(name, program, convert);
+    this.versions = versions;
     this.census = new Census(() => this.counts(), clock);
     [this.name, this.program, this.table, this.share] = [name, program, table, share];
     this.closed = new Promise((resolve, reject) => {
@@ -189,7 +189,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       table,
       share,
       scheduler.environment.clock,
-      options.convert,
+      new Versions(name, program, warn, options.convert),
     ));
     share.gained();
     if (!isShared)
@@ -231,7 +231,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
 
   /** Resolves once the instance has finished, has failed or was stopped. */
   async wait(id: Id, options?: CallOptions): Promise<Instance<Id>> {
-    const row = (await this.ask(id, 'wait', signalOf('wait', options))) as InstanceRow;
+    const row = (await this.ask(id, 'wait', signalOf('wait', options))) as Result;
     return this.versions.resultOf(row) as Instance<Id>;
   }
 
@@ -338,9 +338,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     try {
       const request = versions.admit(decodeRequest(bytes), version);
       const result = await this.share.perform(id, request, signal);
-      // An earlier release would not test this itself.
-      if (request.op === 'wait' && version !== versions.own)
-        versions.requireReadable(result as InstanceRow, version);
+      if (request.op === 'wait') return encodeReply(request, versions.resultFor(result as Result, version));
       return encodeReply(
         request,
         request.op === 'call' ? versions.replyTo(request, result, version) : result,

@@ -4,7 +4,9 @@ import { currentAsyncContext } from '../../async-context.ts';
 import { Audit } from '../../kernel/assumptions/audit.ts';
 import { bindConstants, shortName } from '../../kernel/binding.ts';
 import { settingsOf, withAssumptions } from '../../kernel/config.ts';
-import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
+import { resumerOf } from '../../kernel/durable-state/keeper.ts';
+import { fittingState } from '../../kernel/durable-state/migration.ts';
+import type { DurableStateOptions, FittingState } from '../../kernel/durable-state/migration.ts';
 import { ContextConfigError, Interruptible, Resource, VariableResource } from '../../kernel/index.ts';
 import type {
   ArchetypeInterface,
@@ -65,6 +67,7 @@ export class Program {
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
   /** Changes with whatever can change the condition of a wait, apart from `params` and constant operators. */
   readonly digest: string;
+  readonly version: number;
   readonly options: ProgramOptions;
   /** The line of each label. */
   readonly places: ReadonlyMap<string, string | undefined>;
@@ -72,6 +75,8 @@ export class Program {
   readonly inHostContext = currentAsyncContext();
   /** The parameters that were reported for keeping instances in memory. */
   readonly warnedOf = new Set<string>();
+  /** The `digest` of the same program in release 0.2.0. */
+  private readonly firstDigest: string;
   private readonly factory: Factory;
   private readonly isShared: boolean;
   private readonly binder: Binder;
@@ -95,6 +100,7 @@ export class Program {
       );
     this.factory = factory;
     this.archetype = archetype;
+    this.version = version;
     this.options = options;
     this.isShared = isShared;
     this.binder = node.binder;
@@ -111,9 +117,14 @@ export class Program {
     // A strict node refuses wrong constants now, instead of parking every stored instance.
     new Audit(archetype, { ...scope, ...bindConstants(archetype, given) }, given, node.scheduler);
     const code = module.digest ?? jumpTable.map(({ body }) => String(body));
-    const whole = JSON.stringify([digestEdition, code, version, texts]);
-    this.digest = createHash('sha256').update(whole).digest('hex').slice(0, 12);
+    this.digest = digestOf([digestEdition, code, version, texts]);
+    this.firstDigest = digestOf([code, version, texts, [...given.constantOperators.values()].map(String)]);
     this.places = new Map(jumpTable.map((section) => [this.labelOf(section.name), section.place]));
+  }
+
+  /** True if the `program` of a row is the digest of another spec or version, or of other constants. */
+  differsFrom(program = ''): boolean {
+    return /^[0-9a-f]{12}$/u.test(program) && program !== this.digest && program !== this.firstDigest;
   }
 
   /** `AOrder.wait` becomes `wait`, and a procedure's label stays. */
@@ -200,6 +211,28 @@ export class Program {
     return { params: result as Bound['params'], created, shared, endpoints };
   }
 
+  /** The state from which an instance would resume. Throws the reason why it could not. Nothing runs or is stored. */
+  fit(state: Value): FittingState {
+    const { archetype, version, options } = this;
+    const self = fieldOf(state, 'self') as InstanceId;
+    return this.inHostContext(() => {
+      const { params, created } = this.bind(self);
+      try {
+        const missing = archetype.requiredRefParams.map(shortName).filter((name) => !(name in params));
+        if (missing.length > 0)
+          throw new ContextConfigError(`${archetype.name}: params does not bind ${missing.join(', ')}`);
+        const resources = new Map(Object.entries(params));
+        const resumer = resumerOf(archetype, { ...this.scope, self }, resources, {
+          version,
+          isInstance: true,
+        });
+        return fittingState(state, resumer, options.migrate);
+      } finally {
+        discard(created);
+      }
+    });
+  }
+
   /** The schemas of an endpoint, even if no instance has been in memory. */
   typesOf(name: string, id: InstanceId): Types {
     if (this.endpointTypes === undefined) this.inHostContext(() => discard(this.bind(id).created));
@@ -265,6 +298,10 @@ export class Program {
 /** Closes resources that no context has used. A map would close its elements, which may be shared. */
 export function discard(created: readonly Resource[]): void {
   for (const resource of created) if (partsOf(resource).length === 1) resource.close().catch(() => {});
+}
+
+function digestOf(parts: readonly unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12);
 }
 
 function choiceAmong(wrong: unknown, names: readonly string[]): string {

@@ -15,7 +15,10 @@ export type Standing = Pick<InstanceRow, 'status' | 'time' | 'error' | 'program'
 
 export const running: Standing = { status: 'running', time: 0, error: undefined, program: undefined };
 
-/** The `program` of an instance that the last one could not resume. It is no digest, so every start tries again. */
+/**
+ * The `program` of an instance that the last one could not resume. It is no digest, so every start tries again. The
+ * instance is parked, or keeps its status while it waits for the program that has stored it.
+ */
 export const unfit = 'unfit';
 
 const leaves: EncodedLeaves = new WeakMap();

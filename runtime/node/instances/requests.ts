@@ -49,14 +49,21 @@ export function decodeRequest(bytes: Uint8Array): Request {
   return { ...request, input: Object.fromEntries(names.map((name) => [name, fieldOf(values, name)])) };
 }
 
-interface ReplyHeader {
+/** The row of an instance that has ended, on its way to a `wait`. */
+export interface Result extends InstanceRow {
+  /** The owner's `convert` lets the caller have it, whatever its version is. */
+  readonly isConverted?: boolean | undefined;
+}
+
+interface ReplyHeader extends Pick<Result, 'isConverted'> {
   readonly result?: boolean;
   readonly error?: Failure;
 }
 
-/** @param reply A row for a wait, a value for a call, and otherwise a boolean. */
+/** @param reply A `Result` for a wait, a value for a call, and otherwise a boolean. */
 export function encodeReply(request: Request, reply: unknown): Uint8Array {
-  if (request.op === 'wait') return withHeader({}, encodeRow(reply as InstanceRow));
+  if (request.op === 'wait')
+    return withHeader({ isConverted: (reply as Result).isConverted }, encodeRow(reply as Result));
   if (request.op !== 'call') return withHeader({ result: reply });
   return withHeader({}, encodeValue(reply as Value));
 }
@@ -68,9 +75,9 @@ export function encodeFailure(error: unknown): Uint8Array {
 /** Throws the owner's error. */
 export function decodeReply(request: Request, bytes: Uint8Array, program: Program): unknown {
   const [header, body] = splitHeader(bytes);
-  const { result, error } = header as ReplyHeader;
+  const { result, error, isConverted } = header as ReplyHeader;
   if (error !== undefined) throw errorFrom(error);
-  if (request.op === 'wait') return decodeRow(body);
+  if (request.op === 'wait') return { ...decodeRow(body), isConverted } satisfies Result;
   if (request.op !== 'call') return result;
   return program.typesOf(request.endpoint, request.self).replies.fromValue(decodeValue(body), 'the reply');
 }

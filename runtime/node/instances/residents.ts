@@ -1,4 +1,6 @@
 /** The instances that are in memory: how they come, and how they leave. */
+import { otherSpecWarning } from '../../kernel/durable-state/other-spec.ts';
+import { specOf } from '../../kernel/durable-state/stored-state.ts';
 import { errorOf, reasonOf } from '../../kernel/errors.ts';
 import { DeadlockError } from '../../kernel/index.ts';
 import type { Resource, Scheduler } from '../../kernel/index.ts';
@@ -67,7 +69,8 @@ export class Residents implements RecordHome, StayHome {
   /** The time since which each has rested, the longest first. */
   private readonly resting = new Map<Stay, number>();
   private readonly alarm: Alarm;
-  private hasMetNewer = false;
+  /** The problems that were reported. Thousands of instances may share one. */
+  private readonly reported = new Set<'newer' | 'other program'>();
 
   constructor(options: ResidentsOptions) {
     this.options = options;
@@ -134,19 +137,19 @@ export class Residents implements RecordHome, StayHome {
 
   /** Set for an instance that a newer program has stored. This one leaves it as it is. */
   refusalOf(record: InstanceRecord): ResourceError | undefined {
-    const [stored, own] = [versionOf(record.value), this.program.options.version ?? 1];
+    const stored = versionOf(record.value);
+    const own = this.program.version;
     if (stored <= own) return undefined;
-    const message = `${this.titleOf(record.id)} has version ${stored}, but the program has version ${own}. Such instances wait unchanged. Run the newer program, or give this one a higher version and migrate.`;
+    const message = `${this.titleOf(record.id)} has version ${stored}, but the program has version ${own}. Such instances wait for their program. Run the newer program, or give this one a higher version and migrate.`;
     const refusal = new ResourceError('INSTANCE_VERSION', message);
-    if (!this.hasMetNewer) this.scheduler.environment.warn?.(refusal);
-    this.hasMetNewer = true;
+    this.warnOnce('newer', refusal);
     return refusal;
   }
 
   /** Resumes a stored instance, or returns the reason why it cannot. Unless it is newer, it is then parked. */
   async resume(record: InstanceRecord): Promise<Error | undefined> {
     const refusal = this.refusalOf(record);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return this.setAside(record, refusal);
     const self = fieldOf(record.value, 'self') as InstanceId;
     const wasCut = this.mayHaveBeenCut(record);
     let probation: Probation | undefined;
@@ -165,6 +168,7 @@ export class Residents implements RecordHome, StayHome {
       const enter = (): Stay => new Stay(self, {}, record, this);
       const stay = probation?.run(enter) ?? enter();
       if (probation !== undefined) stay.putOn(probation);
+      this.compareDigestOfRow(record);
       if (record.standing?.status !== 'waiting') record.update(running);
       void this.run(stay);
       return undefined;
@@ -185,6 +189,30 @@ export class Residents implements RecordHome, StayHome {
     this.resting.delete(stay);
     if (this.resting.size === 0) this.alarm.disarm();
     return (stay.leaving ??= this.end(stay, why, closed));
+  }
+
+  private warnOnce(problem: 'newer' | 'other program', warning: Error): void {
+    if (!this.reported.has(problem)) this.scheduler.environment.warn?.(warning);
+    this.reported.add(problem);
+  }
+
+  /** A state of an earlier release does not name its spec. If it waits, its row has a digest that includes constants. */
+  private compareDigestOfRow({ value, standing }: InstanceRecord): void {
+    const { program } = this;
+    if (specOf(value) !== undefined || versionOf(value) !== program.version) return;
+    if (!program.differsFrom(standing?.program)) return;
+    const author = 'another spec or with other constants';
+    this.warnOnce('other program', otherSpecWarning(`instances of ${this.name}`, program.version, author));
+  }
+
+  /** An instance that waits for another program keeps its state, its status and its deadline. Its error says why. */
+  private async setAside(record: InstanceRecord, refusal: Error): Promise<Error> {
+    const standing = record.standing as Standing;
+    if (hasEnded(standing)) return refusal;
+    const { status, time } = standing;
+    record.update({ status, time, error: storableError(refusal.message), program: unfit });
+    await record.synced();
+    return refusal;
   }
 
   /** True if an earlier process had to do what comes next: go on, meet a deadline, or migrate. */

@@ -27,7 +27,7 @@ export interface Instance<Id = InstanceId> extends Times {
   readonly version: number;
   /** The Unix time in milliseconds at which a waiting instance goes on without a call. */
   readonly deadline: number | undefined;
-  /** The reason why it has failed, or why its row cannot be read. */
+  /** The reason why it has failed, why it waits for another program, or why its row cannot be read. */
   readonly error: string | undefined;
 }
 

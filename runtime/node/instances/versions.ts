@@ -1,13 +1,22 @@
 /** The border between versions of a program. Data crosses it only through a function of the host. */
-import { plainStateOf } from '../../kernel/durable-state/migration.ts';
 import { reasonOf, synchronous } from '../../kernel/errors.ts';
 import { closedFault, rule } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
-import { asInteger, encodeValue, fieldOf, fromValue, toValue } from '../../tla/index.ts';
+import {
+  asInteger,
+  emptyTuple,
+  encodeValue,
+  fieldOf,
+  fromValue,
+  isRecord,
+  makeRecordFromObject,
+  mergeFunctions,
+  toValue,
+} from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Program } from './program.ts';
 import { inDoubt, titleOf } from './requests.ts';
-import type { Request } from './requests.ts';
+import type { Request, Result } from './requests.ts';
 import { instanceOf, stateOf } from './rows.ts';
 import type { Instance } from './rows.ts';
 import type { InstanceRow } from './table.ts';
@@ -20,6 +29,8 @@ export interface Conversion {
   request?(request: unknown, endpoint: string): unknown;
   /** From our reply to theirs. */
   reply?(reply: unknown, endpoint: string): unknown;
+  /** From our variables of an instance that has ended to theirs, for `wait`. */
+  result?(variables: Readonly<Record<string, unknown>>): object;
 }
 
 export type Conversions = Readonly<Record<number, Conversion>>;
@@ -30,9 +41,9 @@ export function versionOf(state: Value): number {
 
 export function conversionsFault(conversions: Conversions | undefined, own: number): string | undefined {
   if (conversions === undefined) return undefined;
-  const form = `convert must map versions below ${own} to functions, as in { 1: { input, request, reply } }`;
+  const form = `convert must map versions below ${own} to functions, as in { 1: { input, request, reply, result } }`;
   if (typeof conversions !== 'object' || conversions === null) return form;
-  const rules = { input: rule.callback, request: rule.callback, reply: rule.callback };
+  const rules = { input: rule.callback, request: rule.callback, reply: rule.callback, result: rule.callback };
   for (const [version, conversion] of Object.entries(conversions)) {
     if (!/^\d+$/u.test(version) || Number(version) >= own) return `${form}, but has ${version}`;
     const fault = closedFault(conversion, rules, `convert.${version}.`);
@@ -45,10 +56,13 @@ export class Versions {
   readonly own: number;
   private readonly name: string;
   private readonly program: Program;
+  private readonly warn: (warning: Error) => void;
   private readonly conversions: Conversions;
+  private hasWarned = false;
 
-  constructor(name: string, program: Program, conversions: Conversions = {}) {
-    this.own = program.options.version ?? 1;
+  constructor(name: string, program: Program, warn: (warning: Error) => void, conversions: Conversions = {}) {
+    this.own = program.version;
+    this.warn = warn;
     this.name = name;
     this.program = program;
     this.conversions = conversions;
@@ -96,28 +110,57 @@ export class Versions {
     }
   }
 
-  /** Throws INSTANCE_VERSION if an instance has ended with a state that is too new for the version `reader`. */
-  requireReadable(row: InstanceRow, reader: number | undefined): void {
+  /** The result of a `wait` of the version `reader`. Throws INSTANCE_VERSION if it is too new for that. */
+  resultFor(row: InstanceRow, reader: number | undefined): Result {
     const version = versionOf(stateOf(row));
-    if (reader !== undefined && version <= reader) return;
-    const message = `${titleOf(this.name, row.id)} has the status ${row.status}, but a state of version ${version}. Ask a process of that version for the result.`;
-    throw new ResourceError('INSTANCE_VERSION', message);
+    if (reader !== undefined && version <= reader) return row;
+    const conversion = this.conversions[reader ?? NaN];
+    if (conversion === undefined || version > this.own) throw this.tooNew(row);
+    if (conversion.result === undefined) return { ...row, isConverted: true };
+    try {
+      const { variables } = instanceOf(this.migrated(row), this.program.schemas);
+      const converted = toValue(synchronous(conversion.result(variables)) as Plain, 'the result');
+      return withVariables(row, reader as number, converted);
+    } catch (cause) {
+      throw this.tooNew(row, cause);
+    }
   }
 
   /** The result of `wait`. Nothing resumes an instance that has ended, so its variables are migrated for each reader. */
-  resultOf(row: InstanceRow): Instance {
+  resultOf(row: Result): Instance {
     const { schemas, options } = this.program;
     const stored = instanceOf(row, schemas);
-    if (stored.version > this.own) this.requireReadable(row, this.own);
-    if (stored.version === this.own || options.migrate === undefined) return stored;
+    if (stored.version > this.own && row.isConverted !== true) throw this.tooNew(row);
+    if (stored.version >= this.own || options.migrate === undefined) return stored;
     try {
-      const difference = `it has version ${stored.version}, but the program has version ${this.own}`;
-      const migrated = options.migrate(plainStateOf(stateOf(row), schemas), [difference]);
-      const state = encodeValue(toValue({ ...synchronous(migrated), version: this.own } as unknown as Plain));
-      return { ...stored, version: this.own, variables: instanceOf({ ...row, state }, schemas).variables };
-    } catch {
-      // That may be why it has failed. Its `version` says that it is as it was stored.
-      return stored;
+      return instanceOf(this.migrated(row), schemas);
+    } catch (cause) {
+      // The caller must still learn that the instance has ended, perhaps for this very reason.
+      if (stored.error !== undefined) return stored;
+      const error = `wait gives ${titleOf(this.name, row.id)} in the form of version ${stored.version}, because ${reasonOf(cause)}`;
+      if (!this.hasWarned) this.warn(new ResourceError('INSTANCE_VERSION', error, { cause }));
+      this.hasWarned = true;
+      return { ...stored, error };
     }
   }
+
+  /** The row with the variables of our version. Throws if it could not resume. */
+  private migrated(row: InstanceRow): InstanceRow {
+    const state = stateOf(row);
+    if (versionOf(state) === this.own) return row;
+    return withVariables(row, this.own, makeRecordFromObject(this.program.fit(state).state.variables));
+  }
+
+  private tooNew(row: InstanceRow, cause?: unknown): ResourceError {
+    const failure = cause === undefined ? '' : ` convert failed: ${reasonOf(cause)}`;
+    const message = `${titleOf(this.name, row.id)} has the status ${row.status}, but a state of version ${versionOf(stateOf(row))}. Ask a process of that version for the result.${failure}`;
+    return new ResourceError('INSTANCE_VERSION', message, { cause });
+  }
+}
+
+function withVariables(row: InstanceRow, version: number, variables: Value): InstanceRow {
+  if (variables !== emptyTuple && !isRecord(variables))
+    throw new TypeError('the result must be an object with the variables');
+  const changes = makeRecordFromObject({ version, variables });
+  return { ...row, state: encodeValue(mergeFunctions(changes, stateOf(row))) };
 }

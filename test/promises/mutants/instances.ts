@@ -320,8 +320,53 @@ export const instancesMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/node/instances/moving.test.ts', 'no input or result passes unconverted']],
   },
   {
+    name: 'other-spec-in-silence',
+    promise: "A node warns if it resumes another spec's state under the same version.",
+    file: 'runtime/kernel/durable-state/keeper.ts',
+    edit: ['if (this.isOfOtherSpec) {', 'if (false) {'],
+    caughtBy: [['runtime/node/other-spec.test.ts', 'a node warns once of the %s instances of another spec']],
+  },
+  {
+    name: 'other-spec-of-old-release',
+    promise: 'A node notices the waiting instances of another spec that an earlier release has stored.',
+    file: 'runtime/node/instances/residents.ts',
+    edit: ['this.compareDigestOfRow(record);', ''],
+    caughtBy: [
+      [
+        `${folder}/stored-instances.test.ts`,
+        'a node warns once if it resumes the orders of 0.2.0 with another spec',
+      ],
+    ],
+  },
+  {
+    name: 'left-behind-without-error',
+    promise: 'The error of an instance with a higher version says what it waits for.',
+    file: 'runtime/node/instances/residents.ts',
+    edit: ['error: storableError(refusal.message)', 'error: undefined'],
+    caughtBy: [
+      [
+        `${folder}/moving.test.ts`,
+        'an instance that a rollback has left behind has an error until its program is back',
+      ],
+    ],
+  },
+  {
+    name: 'result-unconverted',
+    promise: '`convert` gives the `wait` of an older process its own form of the result.',
+    file: 'runtime/node/instances/versions.ts',
+    edit: ['conversion.result === undefined', 'true'],
+    caughtBy: [[`${folder}/moving.test.ts`, 'with convert, an old process can wait for a newer instance']],
+  },
+  {
+    name: 'result-migrated-in-silence',
+    promise: '`wait` says why it could not migrate a result.',
+    file: 'runtime/node/instances/versions.ts',
+    edit: ['stored.error !== undefined', 'true'],
+    caughtBy: [[`${folder}/moving.test.ts`, 'wait says so if migrate %s']],
+  },
+  {
     name: 'version-newer-parked',
-    promise: 'An instance with a higher version waits unchanged.',
+    promise: 'An instance with a higher version waits for its program.',
     file: 'runtime/node/instances/residents.ts',
     edit: ['stored <= own', 'true'],
     caughtBy: [

@@ -56,9 +56,8 @@ async function deploy(
     await settle();
     await node.close();
     spy.mockRestore();
-    seen.push(
-      ...node.warnings.flatMap((warning) => (warning instanceof rt.StoredStateError ? 'warned' : [])),
-    );
+    // other-spec.test.ts has the warning that every changed spec gets.
+    for (const { message } of node.warnings) if (message.includes('not verified')) seen.push('warned');
   }
   return seen.join(' ');
 }

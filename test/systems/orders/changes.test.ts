@@ -165,7 +165,7 @@ async function deployed(from: string, to: string, options: DurableStateOptions):
         if (status === 'finished' && done.has(`ship ${id}`) === done.has(`refund ${id}`))
           findings.add('NoMoneyKept');
       }
-      expect(node.warnings.filter((warning) => warning instanceof rt.StoredStateError)).toEqual([]);
+      expect(node.warnings.filter(({ message }) => message.includes('not verified'))).toEqual([]);
     }
     await node.close();
   }

@@ -284,7 +284,48 @@ describe('between two versions', () => {
     await expect(ask('due', 'get')).rejects.toMatchObject(refused);
     await expect(orders.retry('stopped')).rejects.toMatchObject(refused);
     await expect(orders.wait('ended')).rejects.toMatchObject(refused);
-    expect([await orders.list(), failures]).toEqual([stored, []]);
+    const [due, ...ended] = stored;
+    const error = expect.stringContaining('has version 2, but the program has version 1');
+    expect([await orders.list(), failures]).toEqual([[{ ...due, error }, ...ended], []]);
+  });
+
+  it('an instance that a rollback has left behind has an error until its program is back', async () => {
+    const newer = await openShop(lasting(), { version: 2 });
+    await newer.start('a');
+    await newer.pass(0);
+    const stored = await newer.orders.get('a');
+    await newer.node.close();
+    const old = await openShop(newer.storage);
+    expect(await old.orders.get('a')).toMatchObject({ status: 'waiting', error: expect.any(String) });
+    await old.node.close();
+    expect(await (await openShop(newer.storage, { version: 2 })).orders.get('a')).toEqual(stored);
+  });
+
+  it.each([
+    ['throws', () => JSON.parse('{') as never],
+    ['gives a state that does not fit', (stored: rt.StoredState) => ({ ...stored, variables: {} })],
+  ])('wait says so if migrate %s', async (_, wrong) => {
+    const old = await openShop();
+    await old.start('a');
+    await old.ask('a', 'end');
+    await old.node.close();
+    const { orders, warnings } = await openShop(old.storage, { version: 2, migrate: wrong });
+    const asStored = { status: 'finished', version: 1, error: expect.stringContaining('migrate') };
+    expect([await orders.wait('a'), await orders.wait('a')]).toMatchObject([asStored, asStored]);
+    expect(warnings).toMatchObject([refused]);
+  });
+
+  it('with convert, an old process can wait for a newer instance', async () => {
+    const resultWith = async (conversion: object): Promise<unknown> => {
+      const { newer, old } = await beside({ 1: conversion });
+      const ended = old.orders.wait('a').catch((error: unknown) => error);
+      await newer.ask('a', 'end');
+      return ended;
+    };
+    expect(await resultWith({})).toMatchObject({ status: 'finished', version: 3, variables: { share: 20 } });
+    const result = ({ share }: { share: number }) => ({ percent: share });
+    expect(await resultWith({ result })).toMatchObject({ version: 1, variables: { percent: 20 } });
+    expect(await resultWith({ result: () => 7 })).toMatchObject(refused);
   });
 });
 

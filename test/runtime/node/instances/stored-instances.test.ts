@@ -10,7 +10,7 @@ import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { unpack } from '../../../archive.ts';
 import { runIn, temporaryFolder } from '../../../cli/harness.ts';
-import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
 import { settle, testNode } from '../fixtures.ts';
 import type { Factory } from '../fixtures.ts';
 
@@ -84,6 +84,16 @@ it('the orders of 0.2.0 keep their status and items, and take calls', async () =
     stopped: 0,
     finished: 2,
   });
+});
+
+it('a node warns once if it resumes the orders of 0.2.0 with another spec', async () => {
+  const text = readFileSync(new URL('order.tla', import.meta.url), 'utf8');
+  const changed = await loadCompiled('order', edited(text, 'Len(items) < 3', 'Len(items) < 4'));
+  const { node } = await openAt(writtenAt, 'shop', join(unpacked().folder, 'orders'));
+  const params = () => ({ api: node.endpoint(Item), clock: node.clock });
+  const orders = await node.instances('order', (changed as { newAOrder: Factory }).newAOrder, { params });
+  for (const id of ['7', 'Küche/1']) await orders.call(id, 'api', 'salt');
+  expect(node.warnings).toMatchObject([{ message: expect.stringContaining('another spec') }]);
 });
 
 it('mpcal-ts state lists the parcels of 0.2.0', async () => {
@@ -183,6 +193,7 @@ it('the parcels of 0.2.0 resume without a migration from every status, and run t
   const depot = await openDepot(folder, writtenAt + day);
   await expectOnlyRunningOnesResume(depot, listed);
   await expectPausesEnd(depot);
+  expect(depot.node.warnings.filter(({ message }) => message.includes('another spec'))).toEqual([]);
   await depot.node.close();
   await expectAllFinish(await openDepot(folder, lastDeadline));
 });

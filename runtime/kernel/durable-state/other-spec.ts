@@ -1,0 +1,28 @@
+/**
+ * The host raises `version` by hand, and may forget to. A state then fits by its names, although two steps were swapped or
+ * a unit has changed. So each state has the digest of its spec, which comments, layout and the compiler do not change.
+ */
+import { isRecord } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { MPCalModule } from '../archetype.ts';
+import { StoredStateError } from '../errors.ts';
+import { specOf } from './stored-state.ts';
+
+/** True if a state has this version, and is known to come from another spec. */
+export function isOfOtherSpec(stored: Value, version: number, { digest }: MPCalModule): boolean {
+  const spec = specOf(stored);
+  if (spec === undefined || digest === undefined || spec === digest) return false;
+  return isRecord(stored) && stored.get('version') === version;
+}
+
+/**
+ * @param subject Such as `instances of order`.
+ * @param author Such as `another spec`.
+ */
+export function otherSpecWarning(subject: string, version: number, author: string): StoredStateError {
+  return new StoredStateError(
+    `The node resumes ${subject} from a state whose meaning may have changed:`,
+    [`it was stored by ${author}, under the same version ${version}`],
+    'If steps were added or moved, it may skip or repeat one. Check the change with mpcal-ts check --from. Then raise version, and give a migrate that converts the state or returns it as it is.',
+  );
+}
