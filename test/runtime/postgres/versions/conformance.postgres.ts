@@ -18,7 +18,7 @@ const eventOfStep = `LET The(set) == CHOOSE one \\in set : TRUE IN
   ELSE IF sessions' # sessions THEN <<"end", The(sessions \\ sessions')>>
   ELSE IF silent' # silent THEN <<"pause", The(silent' \\ silent)>>
   ELSE IF lock' # lock THEN (IF lock = Nobody THEN <<"take", lock'>> ELSE <<"unlock", lock>>)
-  ELSE IF row' # row THEN <<"commit", The({m \\in Members : request'[m] # request[m]}), row'.version, Len(row'.served)>>
+  ELSE IF row' # row THEN <<"commit", The({m \\in Members : request'[m] # request[m]}), row'.program.version, Len(row'.served)>>
   ELSE IF outcome' # outcome THEN <<outcome', current'.version>>
   ELSE <<>>`;
 
@@ -28,7 +28,7 @@ function unexplained(log: readonly Entry[]): Entry['event'] | undefined {
   const members = entries.flatMap(({ event }) => (event[0] === 'join' ? [event[1]] : [])).join();
   const model = modelOf({
     spec: specText('handover/handover.tla').replace('MODULE handover', 'MODULE Spec'),
-    config: `SPECIFICATION Spec CONSTANTS Members = {${members}} Late = {${members}} Reliable = {} Callers = {1, 2, 3}
+    config: `SPECIFICATION Spec CONSTANTS Members = {${members}} Late = {${members}} Changed = {} Strict = {} Reliable = {} Callers = {1, 2, 3}
       Calls = 1000 Rebalances = TRUE Lease = 1 Takeover = 1 MostCommits = 1000 MostDelays = 0`,
   });
   const eventOf = model.traceExpression(eventOfStep);
