@@ -8,6 +8,8 @@ import type { Change } from './committing/commit-queue.ts';
 import { Entries } from './tables/entries.ts';
 import { Evictor } from './sharing/evictor.ts';
 import { Locks } from './sharing/locks.ts';
+import { FlightMerger } from './connection/flight-merger.ts';
+import { LockHolder } from './connection/lock-holder.ts';
 import { ignore } from './connection/session.ts';
 import type { Changes, Session } from './connection/session.ts';
 import type { HostWork } from './committing/statements.ts';
@@ -28,8 +30,12 @@ export async function openNamedStorage(
   const { database } = session;
   const number = await numberOf(session, 'node', name);
   const lockClass = await lockClassOf(session, `${database.schema}.entries`);
-  const locks = new Locks(session, number, lockClass);
-  const evictor = new Evictor(session, `the name ${name}`, database.warn);
+  const holder = new LockHolder(session);
+  holder.lost.onFailure((error) => {
+    if (session.lost.failure === undefined) session.lose(error);
+  });
+  const locks = new Locks(holder, number, lockClass);
+  const evictor = new Evictor(new FlightMerger(session), `the name ${name}`, database.warn);
   for (;;) {
     signal?.throwIfAborted();
     const { taken, readyAt } = await locks.take([number]);
@@ -46,15 +52,21 @@ export async function openNamedStorage(
   let closing: Promise<void> | undefined;
   // Each batch builds on the last. So there is one at a time, and it needs no other session.
   let lastWrite: Promise<unknown> = Promise.resolve();
-  const lanes = { take: () => ({ session, number: 0 }), giveBack: ignore };
-  const queue = new CommitQueue<Batch>(session, lanes, ([batch]) => Promise.resolve(batch as Batch));
+  const queue = new CommitQueue<Batch>({
+    holder,
+    lanes: { take: () => Promise.resolve(session), giveBack: ignore },
+    endingOf: ([batch]) => Promise.resolve(batch as Batch),
+  });
 
   const commit = (changes: Changes, works: readonly HostWork[]): Promise<void> =>
     new Promise((resolve, reject) => {
       const batch = { key: String(number), bytes: 0, changes, works, resolve, reject };
       if (failed.failure !== undefined) reject(failed.failure);
       else if (works.length > 0) queue.add(batch);
-      else session.turn(() => queue.commitAtOnce([batch], changes)).catch(reject);
+      else
+        session
+          .turn(() => session.fly(queue.directFlight(changes)))
+          .then((result) => queue.settleDirect([batch], result), reject);
     });
   const write = (batch: readonly StorageOperation[], attached: readonly object[] = []): Promise<void> => {
     if (closing !== undefined)

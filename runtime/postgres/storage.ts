@@ -9,6 +9,7 @@ import { Database, requireOptions } from './connection/database.ts';
 import { PostgresTable, StayStorage } from './sharing/instance-table.ts';
 import { openNamedStorage } from './named-storage.ts';
 import { Session } from './connection/session.ts';
+import { SessionSource } from './connection/shared-sessions.ts';
 import { statementsFor } from './committing/statements.ts';
 import { createTables } from './tables/tables.ts';
 
@@ -48,6 +49,7 @@ export async function openPostgresStorage(
     throw database.error('STORAGE_UNUSABLE', 'cannot be used', error);
   }
   if (name === undefined) await session.close();
+  const source = new SessionSource(database);
   const tables: Promise<PostgresTable>[] = [];
   const storage: PostgresStorage & SharedStorage = {
     ...own,
@@ -55,7 +57,7 @@ export async function openPostgresStorage(
       (other) => other === storage || (other instanceof StayStorage && other.database === database),
     ),
     openInstances(instances, host) {
-      const table = PostgresTable.open(database, instances, host);
+      const table = PostgresTable.open(source, instances, host);
       tables.push(table);
       return table;
     },

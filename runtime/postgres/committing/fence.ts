@@ -1,5 +1,5 @@
 import type { Statement } from '../connection/flight.ts';
-import type { Session } from '../connection/session.ts';
+import type { LockHolder } from '../connection/lock-holder.ts';
 import type { Tenure } from '../shards.ts';
 import { assertion } from './trouble.ts';
 
@@ -9,25 +9,26 @@ import { assertion } from './trouble.ts';
  * So it ends before the next owner reads, or fails.
  */
 export class Fence {
-  private readonly owner: Session;
+  private readonly holder: LockHolder;
   private readonly number: number;
   /** The shard, and the transaction that has written its row. */
   private readonly marks = new WeakMap<Tenure, string>();
 
-  constructor(owner: Session, number: number) {
-    this.owner = owner;
+  constructor(holder: LockHolder, number: number) {
+    this.holder = holder;
     this.number = number;
   }
 
   async around(all: readonly Tenure[]): Promise<Statement> {
-    const { owner, number, marks } = this;
+    const { holder, number, marks } = this;
     const tenures = [...new Set(all)];
     const shards = tenures.map(({ shard }) => shard);
     const mark = "shard || ' ' || xmin";
-    const rows = `${owner.database.schema}.holders where number = $1 and shard = any($2)`;
+    const rows = `${holder.database.schema}.holders where number = $1 and shard = any($2)`;
     if (!tenures.every((tenure) => marks.has(tenure))) {
-      // The owner's session answers only while it has its locks, so these are the versions of tenures that still last.
-      const found = await owner.read(`select shard, ${mark} from ${rows}`, [number, shards]);
+      // The holder gets an answer only while it has its locks, so these are the versions of tenures that still last.
+      const text = `select shard, ${mark} from ${rows}`;
+      const found = await holder.turn(() => holder.session.rows(text, [number, shards]));
       const byShard = new Map(found as [string, string][]);
       for (const tenure of tenures) marks.set(tenure, byShard.get(String(tenure.shard)) ?? '');
     }
@@ -35,7 +36,7 @@ export class Fence {
     return {
       text: `select ${assertion('count(*) = cardinality($3::text[])', 'this process has been replaced')}
         from (select from ${rows} and ${mark} = any($3::text[]) for share) held`,
-      values: owner.database.parametersOf([number, shards, ours]),
+      values: holder.database.parametersOf([number, shards, ours]),
     };
   }
 }

@@ -129,6 +129,7 @@ export class HostCall {
       text,
       values: parameters.map((each) => (Buffer.isBuffer(each) ? Buffer.from(each) : each)),
       isHosts: true,
+      isPrompt: true,
     };
   }
 

@@ -1,19 +1,34 @@
-import type { Answer, Statement } from '../connection/flight.ts';
-import { fromFirstWord, HostCall, rolledBack } from './host-call.ts';
-import type { CallHome, Habits } from './host-call.ts';
+/**
+ * One transaction for the changes of many instances, which saves them a commit each. Every instance's statements should
+ * still behave as on a connection of their own: they start with the configured settings, wait for locks as long as those
+ * allow, and find nothing of the previous instance except its rows.
+ *
+ * It usually takes two round trips. The first has the host's statements, and the second our rows and the commit.
+ */
+import type { Answer, Row, Statement } from '../connection/flight.ts';
 import { ignore, sqlStateOf } from '../connection/session.ts';
 import type { Changes, Session } from '../connection/session.ts';
 import { currentLevel, setCommitLevel } from '../connection/settings.ts';
+import { cancelStatement } from './backend.ts';
+import { triggersQuery } from './deferred-triggers.ts';
+import type { DeferredTriggers } from './deferred-triggers.ts';
+import { longestGateWaitMilliseconds } from './gate.ts';
+import type { AdvisoryLock } from './gate.ts';
+import { fromFirstWord, HostCall, rolledBack } from './host-call.ts';
+import type { CallHome, Habits } from './host-call.ts';
 import type { HostWork } from './statements.ts';
-import { assertion, isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
+import { isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
 import type { TroubleKind } from './trouble.ts';
 
 export interface Terms {
-  /** It first takes the gate: a lock that lets our transactions in one database run one at a time. */
-  readonly isGated: boolean;
-  readonly lockMilliseconds: number;
-  /** For each statement, and for each function. */
-  readonly workMilliseconds: number;
+  /** The time that each function may take. We enforce it from outside, so no SQL handler can swallow it. */
+  readonly limitMilliseconds: number;
+  readonly habits: Habits;
+  /** Undefined leaves all deferred triggers to the commit. */
+  readonly triggers: DeferredTriggers | undefined;
+  readonly gate: AdvisoryLock | undefined;
+  /** Shows other processes whose transaction this is, so that they can end it once its process has fallen silent. */
+  readonly badge: AdvisoryLock | undefined;
 }
 
 /** Our part of a transaction. */
@@ -25,18 +40,27 @@ export interface Ending {
 
 interface Step {
   readonly statement: Statement;
-  readonly position?: number | undefined;
+  /** The call on whose behalf it runs. */
+  readonly call?: HostCall | undefined;
   readonly take?: (answer: Answer) => void;
   /** Overrides `kindOf`. */
   readonly judge?: (error: unknown) => TroubleKind | undefined;
 }
 
-export const gate = "select pg_advisory_xact_lock(hashtextextended('mpcal-ts: statements', 0))";
-const [gateMilliseconds, rollbackMilliseconds] = [500, 1000];
-const isYoung = assertion(
-  "clock_timestamp() < now() + interval '1 s'",
-  'this batch is slow, and will be split',
-);
+/** A lane is given up if a cancelled statement goes on for this long. */
+const rollbackMilliseconds = 1000;
+
+/** Only a mistake or maintenance locks our rows. A write to them gives way, and is tried again. The host's SQL never has it. */
+export const ourLockLimit = lockLimit(50);
+
+/** Limits the waits for locks in the rest of a transaction. */
+function lockLimit(milliseconds: number): Statement {
+  return { text: "select set_config('lock_timeout', $1, true)", values: [String(Math.ceil(milliseconds))] };
+}
+
+function calling(action: 'lock' | 'xact_lock' | 'unlock', { key, isShared }: AdvisoryLock): string {
+  return `pg_advisory_${action}${isShared ? '_shared' : ''}(${key})`;
+}
 
 /** A tick that a microtask asks for comes after all other microtasks. */
 async function afterMicrotasks(): Promise<void> {
@@ -44,51 +68,47 @@ async function afterMicrotasks(): Promise<void> {
   await new Promise((resolve) => process.nextTick(resolve));
 }
 
-/**
- * One attempt to commit the host's statements for some changes together with ours. It usually takes two round trips. It
- * needs a turn of its session. If `add` or `commit` rejects, call `rollBack`.
- */
+/** One attempt to commit. It needs a turn of its session. If `add` or `commit` rejects, call `rollBack`. */
 export class SharedTransaction implements CallHome {
   readonly session: Session;
   readonly habits: Habits;
-  /** The time of the first answer. */
-  answeredAt: number | undefined = undefined;
   /** The server's number for the transaction, once its commit has been sent. */
   committing: string | undefined = undefined;
+  /** The time at which the transaction last went on to another function. */
+  advancedAt = performance.now();
   private readonly terms: Terms;
   private readonly calls: HostCall[] = [];
+  /** The statements of the next flight. */
   private steps: Step[] = [];
+  /** The number of changes so far. */
   private size = 0;
   private lastWork: HostWork | undefined = undefined;
+  /** It has the statements of several instances or archetypes. */
   private isMixed = false;
+  /** `commit` has been called. */
+  private isEnding = false;
   /** Undefined if statements have run since the server gave it. */
   private id: string | undefined = undefined;
+  /** The values of `settings.overridden` that the last function has left. They are as current as `id`. */
+  private hostsValues: Row = [];
   /** The commit levels that statements have left, as SQL. */
   private readonly levels = new Set<string>();
   private beganReadOnly = true;
+  private hasMissedTriggers = false;
   private failed: HostCall | undefined = undefined;
-  private onWake = ignore;
   private isFlying = false;
+  /** The call whose time is running. Undefined during our own statements. */
+  private timed: HostCall | undefined = undefined;
+  private readonly timer: NodeJS.Timeout;
+  private onWake = ignore;
+  private onTimeout: (trouble: Trouble) => void = ignore;
 
-  constructor(session: Session, habits: Habits, terms: Terms) {
+  constructor(session: Session, terms: Terms) {
     this.session = session;
-    this.habits = habits;
+    this.habits = terms.habits;
     this.terms = terms;
-    const { forHost, limits, floors } = session.settings;
-    const start = `${forHost}, ${limits}, ${setCommitLevel('session', floors)}`;
-    // This drops what the last commit has left. It stands apart, as `set transaction` must precede any query.
-    this.plan('begin', 'close all', 'reset all');
-    this.steps.push({ statement: this.limited(start, terms.isGated ? gateMilliseconds : undefined) });
-    this.plan('commit', 'begin isolation level read committed');
-    this.steps.push({
-      statement: { text: 'show transaction_read_only' },
-      take: ({ rows }) => (this.beganReadOnly = rows[0]?.[0] === 'on'),
-    });
-    if (terms.isGated)
-      this.steps.push(
-        { statement: { text: gate }, judge: () => 'gate' },
-        { statement: this.limited('null') },
-      );
+    this.timer = setTimeout(() => this.timeOut(), terms.limitMilliseconds);
+    this.planStart();
   }
 
   /** Calls the functions of the next change. With `mayGuess`, their statements may still be unsent afterwards. */
@@ -97,7 +117,7 @@ export class SharedTransaction implements CallHome {
     for (const work of works) {
       const last = this.calls.at(-1);
       if (last !== undefined && (last.position !== position || work.author !== this.lastWork?.author))
-        this.reset(last.position, last.position !== position);
+        this.planChangeOfAuthor(last);
       this.lastWork = work;
       const call = new HostCall(this, position, mayGuess);
       this.calls.push(call);
@@ -108,64 +128,51 @@ export class SharedTransaction implements CallHome {
 
   /** @param ending Is called once the functions have ended. */
   async commit(ending: () => Promise<Ending>): Promise<void> {
-    const { session, calls } = this;
-    if (this.steps.length > 0) await this.flush();
+    this.isEnding = true;
+    if (this.steps.length > 0 || this.isMixed) await this.inTime(this.flush());
     await afterMicrotasks();
-    for (const call of calls) if (call.review() !== 'nothing') await this.follow(call, false);
+    for (const call of this.calls) if (call.review() !== 'nothing') await this.follow(call, false);
     this.requireNoFailure();
-    if (this.id === undefined) await this.flush();
-    const { changes, fence } = await ending();
-    const { forUs, floors } = session.settings;
-    const level = setCommitLevel('transaction', [...floors, ...[...this.levels].sort(), currentLevel]);
-    // No deferred trigger may see the settings of another instance.
-    if (this.isMixed) this.reset(undefined, false);
-    this.plan(`select ${forUs}`);
-    this.steps.push(
-      { statement: lockLimit(this.terms.lockMilliseconds) },
-      {
-        statement: session.writing(changes),
-        take: (answer) => session.written(answer),
-        // Classes 22 and 54 are bad data and exceeded limits. Nothing else in our statement is the fault of a change.
-        judge: (error) =>
-          /^(22|54)/u.test(sqlStateOf(error) ?? '') || kindOf(error) === 'conflict' ? undefined : 'server',
-      },
-    );
-    if (fence !== undefined)
-      this.steps.push({ statement: fence, judge: (error) => (isAssertion(error) ? 'fenced' : 'server') });
-    // Deferred triggers can change settings too, and the commit fills a held cursor after they have run.
-    this.plan(`declare mpcal_last cursor with hold for select ${level}, ${forUs}`);
-    this.steps.push({
-      statement: { text: 'commit' },
-      judge: () => (calls.length > 0 ? undefined : 'server'),
-    });
+    if (this.id === undefined) await this.inTime(this.flush());
+    if (this.hasMissedTriggers) throw new Trouble('guess', undefined, rolledBack());
+    clearTimeout(this.timer);
+    this.planEnd(await ending());
     this.committing = this.id;
     await this.send();
   }
 
-  /** Ends the session if a statement is still running after a moment. Never rejects. */
-  async rollBack(error: unknown, owner: Session): Promise<Trouble> {
+  /**
+   * Returns the reason for the failure. Never rejects.
+   * @param locking The session that holds our locks.
+   */
+  async rollBack(error: unknown, locking: Session): Promise<Trouble> {
     const { session, calls } = this;
+    const { gate } = this.terms;
     const trouble = error instanceof Trouble ? error : new Trouble('server', undefined, error);
+    const { kind, position } = trouble;
+    clearTimeout(this.timer);
     const again = rolledBack();
-    for (const call of calls) call.abandon(call.position === trouble.position ? trouble.cause : again);
+    for (const call of calls) call.abandon(call.position === position ? trouble.cause : again);
     const timer = this.isFlying ? setTimeout(() => session.lose(trouble), rollbackMilliseconds) : undefined;
+    const wasBlocked = this.isFlying && session !== locking && (await cancelStatement(locking, session));
+    const cleanUp = [session.settings.forUs];
     // A function that was cut short cannot release the session locks that it has taken.
-    const unlock = session === owner ? '' : `, pg_advisory_unlock_all(), ${owner.badge}`;
-    await session
-      .rows(`rollback; select ${session.settings.forUs}${unlock}`)
-      .catch((why: unknown) => session.lose(why));
+    if (session !== locking) cleanUp.push('pg_advisory_unlock_all()');
+    else if (gate !== undefined && kind !== 'gate') cleanUp.push(calling('unlock', gate));
+    await session.rows(`rollback; select ${cleanUp.join()}`).catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
-    if (trouble.kind !== 'fault') return trouble;
+    if (kind !== 'fault' && kind !== 'slow') return trouble;
+    if (wasBlocked) return new Trouble('blocked', position, new Error('another transaction holds a lock'));
     // A connection that has stopped answering says nothing about the function.
-    if (session.isLost) return new Trouble('cut', trouble.position, trouble.cause);
+    if (session.isLost) return new Trouble('cut', position, trouble.cause);
     // The function may have turned the error into one of its own.
-    const own = calls.find(({ position, failure }) => position === trouble.position && failure)?.failure;
-    return own === undefined ? trouble : new Trouble('fault', trouble.position, own.error);
+    const own = calls.find((call) => call.position === position && call.failure)?.failure;
+    return own === undefined ? trouble : new Trouble(kind, position, own.error);
   }
 
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean {
     if (call !== this.calls.at(-1)) return false;
-    this.steps.push({ statement, take, position: call.position });
+    this.steps.push({ statement, take, call });
     return true;
   }
 
@@ -174,31 +181,94 @@ export class SharedTransaction implements CallHome {
     this.onWake();
   }
 
+  /**
+   * Drops what the last transaction has left, and takes our locks. That happens in a transaction of its own, because the
+   * host's `set transaction` must precede any query.
+   */
+  private planStart(): void {
+    const { gate, badge } = this.terms;
+    const { database, settings } = this.session;
+    this.plan('begin', 'close all', 'reset all');
+    this.plan(
+      `select ${settings.forHost}, ${settings.limits}, ${setCommitLevel('session', settings.floors)}`,
+    );
+    this.plan('discard temp');
+    if (badge !== undefined) this.plan(`select ${calling('lock', badge)}`);
+    if (gate !== undefined) {
+      const waitMilliseconds = Math.min(longestGateWaitMilliseconds, database.timeoutMilliseconds / 5);
+      this.steps.push(
+        { statement: lockLimit(waitMilliseconds), judge: () => 'server' },
+        { statement: { text: `select ${calling('lock', gate)}`, isPrompt: true }, judge: () => 'gate' },
+      );
+    }
+    this.plan('commit', 'begin isolation level read committed');
+    this.steps.push({
+      statement: { text: 'show transaction_read_only' },
+      take: ({ rows }) => (this.beganReadOnly = rows[0]?.[0] === 'on'),
+    });
+  }
+
+  /** Finishes the statements of `call`, and undoes its settings. Only `reset all` reaches those that the host has made up. */
+  private planChangeOfAuthor(call: HostCall): void {
+    const { triggers } = this.terms;
+    this.isMixed = true;
+    const judge = (): undefined => void triggers?.forget();
+    for (const text of triggers?.firing ?? [])
+      this.steps.push({ statement: { text, isHosts: true, isPrompt: true }, call, judge });
+    this.steps.push(
+      { statement: { text: 'show synchronous_commit' }, call, take: (answer) => this.noteLevel(answer) },
+      { statement: { text: 'reset all' }, call },
+      { statement: { text: `select from (select ${this.session.settings.forHost}) settings` }, call },
+      { statement: { text: 'discard temp' }, call },
+    );
+  }
+
+  private planEnd({ changes, fence }: Ending): void {
+    const { session, calls } = this;
+    const { forUs, floors, restoring } = session.settings;
+    const locks = [this.terms.gate, this.terms.badge].filter((lock) => lock !== undefined);
+    const level = setCommitLevel('transaction', [...floors, ...[...this.levels].sort(), currentLevel]);
+    this.plan(`select ${forUs}`);
+    this.steps.push(
+      { statement: ourLockLimit },
+      {
+        statement: session.writing(changes),
+        take: (answer) => session.written(answer),
+        // Classes 22 and 54 are bad data and exceeded limits. Nothing else in our statement is the fault of a change.
+        judge: (error) =>
+          /^(22|54)/u.test(sqlStateOf(error) ?? '') || ['locked', 'overlap'].includes(kindOf(error))
+            ? undefined
+            : 'server',
+      },
+    );
+    if (fence !== undefined)
+      this.steps.push({ statement: fence, judge: (error) => (isAssertion(error) ? 'fenced' : 'server') });
+    // The locks pass from the session to the transaction, which releases them as it ends.
+    for (const lock of locks) this.plan(`select ${calling('xact_lock', lock)}, ${calling('unlock', lock)}`);
+    // Deferred triggers can change settings too, and the commit fills a held cursor after they have run.
+    this.plan(`declare mpcal_last cursor with hold for select ${level}, ${forUs}`);
+    this.steps.push(
+      { statement: { text: restoring, values: this.hostsValues }, judge: () => 'server' },
+      { statement: { text: 'commit' }, judge: () => (calls.length > 0 ? undefined : 'server') },
+    );
+  }
+
+  private plan(...texts: string[]): void {
+    for (const text of texts) this.steps.push({ statement: { text }, judge: () => 'server' });
+  }
+
   /** Serves a call until it has ended, or with `mayGuess` until it has made its last statement. */
   private async follow(call: HostCall, mayGuess: boolean): Promise<void> {
-    const { timeoutMilliseconds } = this.session.database;
-    const began = performance.now();
     for (;;) {
       await afterMicrotasks();
       const awaits = call.review();
       this.requireNoFailure();
       if (awaits === 'nothing' || (awaits === 'last' && mayGuess)) return;
-      const { workMilliseconds } = this.terms;
-      const late = (): Trouble =>
-        new Trouble('fault', call.position, new Error(`no result in ${workMilliseconds} ms`));
-      // The wait for the gate is not the function's.
-      const since = this.terms.isGated ? Math.max(began, this.answeredAt ?? 0) : began;
-      const left = since + workMilliseconds - performance.now();
-      if (left <= 0) throw late();
-      const hasAsked = this.steps.some(({ statement }) => statement.isHosts);
-      let timer: NodeJS.Timeout | undefined;
-      await new Promise<void>((resolve, reject) => {
-        // The server ends a flight that takes longer than a short limit, and tells whose statement it was.
-        if (!hasAsked || workMilliseconds === timeoutMilliseconds)
-          timer = setTimeout(() => reject(late()), left);
-        if (hasAsked) this.flush().then(resolve, reject);
-        else this.onWake = resolve;
-      }).finally(() => clearTimeout(timer));
+      if (this.steps.some(({ statement }) => statement.isHosts)) await this.inTime(this.flush());
+      else {
+        this.time(call);
+        await this.inTime(new Promise((resolve) => (this.onWake = resolve)));
+      }
     }
   }
 
@@ -208,51 +278,56 @@ export class SharedTransaction implements CallHome {
       throw new Trouble(failure.isWrongGuess ? 'guess' : kindOf(failure.error), position, failure.error);
   }
 
-  /** Undoes the settings of the last function. Only `reset all` reaches those that the host has made up, such as a tenant. */
-  private reset(position: number | undefined, maySplit: boolean): void {
-    const { forHost } = this.session.settings;
-    this.isMixed = true;
-    this.steps.push(
-      { statement: { text: 'show synchronous_commit' }, position, take: (answer) => this.noteLevel(answer) },
-      { statement: { text: 'reset all' }, position },
-      {
-        statement: this.limited(maySplit ? `${forHost}, ${isYoung}` : forHost),
-        position,
-        judge: (error) => (isAssertion(error) ? 'long' : undefined),
-      },
-    );
+  /** Starts the time of a call, unless that is running. One flight can carry many calls, and each has the whole limit. */
+  private time(call: HostCall | undefined): void {
+    if (call === undefined || call === this.timed) return;
+    this.timed = call;
+    this.advancedAt = performance.now();
+    this.timer.refresh();
   }
 
-  private limited(expressions: string, milliseconds?: number): Statement {
-    const { lockMilliseconds, workMilliseconds } = this.terms;
-    return {
-      text: `select from (select ${expressions},
-        set_config('lock_timeout', $1, false), set_config('statement_timeout', $2, false)) settings`,
-      values: [String(milliseconds ?? lockMilliseconds), String(milliseconds ?? workMilliseconds)],
-    };
+  private timeOut(): void {
+    if (this.timed === undefined) return;
+    const late = new Error(`no result in ${Math.round(this.terms.limitMilliseconds)} ms`);
+    this.onTimeout(new Trouble('slow', this.timed.position, late));
   }
 
-  private plan(...texts: string[]): void {
-    for (const text of texts) this.steps.push({ statement: { text }, judge: () => 'server' });
+  /** Rejects if the time of a call runs out first. Timers can fire only during these waits. */
+  private inTime(waiting: Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.onTimeout = reject;
+      waiting.then(resolve, reject);
+    });
   }
 
   private noteLevel({ rows }: Answer): void {
     this.levels.add(`'${rows[0]?.[0]}'`);
   }
 
-  /** Sends the steps so far. The session must have its limits back before it is idle. */
+  /** Sends the steps so far, and asks for all that `planEnd` needs. The session must have its limits back before it is idle. */
   private flush(): Promise<void> {
-    const { statement, position } = this.steps.at(-1) ?? {};
+    const { triggers } = this.terms;
+    const { limits, overridden } = this.session.settings;
+    const { statement, call } = this.steps.at(-1) ?? {};
     this.id = undefined;
     // A query of ours would take the snapshot, after which the host could not choose an isolation level.
     const isOpening = statement?.isHosts === true && /^(set|lock)\b/iu.test(fromFirstWord(statement.text));
     if (!isOpening || this.isMixed)
       this.steps.push({
-        statement: { text: `select ${currentLevel}, pg_current_xact_id(), ${this.session.settings.limits}` },
-        position,
+        statement: { text: `select ${currentLevel}, pg_current_xact_id(), ${overridden.join()}, ${limits}` },
+        call,
         take: (answer) => {
+          const [, id, ...values] = answer.rows[0] ?? [];
           this.noteLevel(answer);
-          this.id = String(answer.rows[0]?.[1]);
+          this.id = String(id);
+          this.hostsValues = values.slice(0, overridden.length);
+        },
+      });
+    if (this.isEnding && this.isMixed && triggers !== undefined)
+      this.steps.push({
+        statement: { text: triggersQuery },
+        take: ({ rows }) => {
+          if (!triggers.learn(rows)) this.hasMissedTriggers = true;
         },
       });
     return this.send();
@@ -260,30 +335,36 @@ export class SharedTransaction implements CallHome {
 
   private async send(): Promise<void> {
     const { session, steps } = this;
+    // The server holds back other answers, so the next prompt statement is the one that takes the time.
+    const timeFrom = (index: number): void => {
+      let next = index;
+      while (next < steps.length && steps[next]?.statement.isPrompt !== true) next += 1;
+      this.time(steps[next]?.call);
+    };
     this.steps = [];
     this.isFlying = true;
-    const { answers, error } = await session.fly(steps.map(({ statement }) => statement));
+    timeFrom(0);
+    const { answers, error } = await session.fly(
+      steps.map(({ statement }) => statement),
+      timeFrom,
+    );
     this.isFlying = false;
-    if (answers.length > 0) this.answeredAt ??= performance.now();
     for (const [index, answer] of answers.entries())
       try {
         if (error === undefined || steps[index]?.statement.isHosts !== true) steps[index]?.take?.(answer);
       } catch (thrown) {
         // A type parser of the host has thrown.
-        throw new Trouble('fault', steps[index]?.position, thrown);
+        throw new Trouble('fault', steps[index]?.call?.position, thrown);
       }
     if (error === undefined) return;
     // A server that logs the duration of a commit notices a cancellation there, when it is too late.
     if (this.committing !== undefined && answers.length === steps.length && !session.isLost) return;
-    const { position, judge } = steps[answers.length] ?? {};
-    if (session.lost.failure !== undefined)
-      throw new Trouble(kindOf(session.lost.failure.cause) === 'server' ? 'server' : 'cut', position, error);
+    const { call, judge } = steps[answers.length] ?? {};
+    if (session.lost.failure !== undefined) {
+      const kind = kindOf(session.lost.failure.cause) === 'server' ? 'server' : 'cut';
+      throw new Trouble(kind, call?.position, error);
+    }
     const isMadeReadOnly = sqlStateOf(error) === readOnlyState && !this.beganReadOnly;
-    throw new Trouble(isMadeReadOnly ? 'fault' : (judge?.(error) ?? kindOf(error)), position, error);
+    throw new Trouble(isMadeReadOnly ? 'fault' : (judge?.(error) ?? kindOf(error)), call?.position, error);
   }
-}
-
-/** Limits the waits for locks in the rest of a transaction. */
-export function lockLimit(milliseconds: number): Statement {
-  return { text: "select set_config('lock_timeout', $1, true)", values: [String(milliseconds)] };
 }

@@ -3,16 +3,19 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { sqlStateOf } from '../connection/session.ts';
 
 /**
- * - `conflict`: another transaction is in the way.
+ * - `overlap`: the server has rolled it back in favour of a concurrent transaction.
+ * - `locked`: a statement has refused to wait any longer for a lock.
  * - `server`: the server would refuse any such write now.
- * - `fault`: the change itself is wrong, or its function has run out of time.
- * - `cut`: a statement was cancelled, or the session has ended.
- * - `guess`: a function has departed from its habits.
- * - `long`: the changes take too long to share a transaction.
+ * - `fault`: the change itself is wrong.
+ * - `slow`: its function has run out of time.
+ * - `blocked`: its function has run out of time while it waited for a lock.
+ * - `cut`: someone else has cancelled a statement, or the session has ended.
+ * - `guess`: a function has departed from its habits, or has caused a deferred trigger that was not known yet.
  * - `gate`: another transaction has kept the gate for too long.
  * - `fenced`: a change no longer belongs to this process.
  */
-export type TroubleKind = 'conflict' | 'server' | 'fault' | 'cut' | 'guess' | 'long' | 'gate' | 'fenced';
+export type TroubleKind =
+  'overlap' | 'locked' | 'server' | 'fault' | 'slow' | 'blocked' | 'cut' | 'guess' | 'gate' | 'fenced';
 
 export class Trouble extends Error {
   readonly kind: TroubleKind;
@@ -31,8 +34,10 @@ export const readOnlyState = '25006';
 /** The kind of an error by its code, as in the appendix "PostgreSQL Error Codes". */
 export function kindOf(error: unknown): TroubleKind {
   const state = sqlStateOf(error) ?? '';
-  // A serialization failure, a deadlock, a lock that is not available, and an object in use.
-  if (['40001', '40P01', '55P03', '55006'].includes(state)) return 'conflict';
+  // A serialization failure and a deadlock.
+  if (state === '40001' || state === '40P01') return 'overlap';
+  // A lock that is not available, and an object in use.
+  if (state === '55P03' || state === '55006') return 'locked';
   // A lack of disk, memory or connections, an I/O error, and a foreign server that is away.
   if (state === readOnlyState || /^(53[0-3]|580|080)/u.test(state)) return 'server';
   return state === '57014' ? 'cut' : 'fault';

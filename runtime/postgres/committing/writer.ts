@@ -4,8 +4,10 @@ import { CommitQueue, mostBytes } from './commit-queue.ts';
 import type { Change } from './commit-queue.ts';
 import type { Warn } from '../connection/database.ts';
 import { Fence } from './fence.ts';
-import { LanePool } from './lanes.ts';
-import type { Changes, Session } from '../connection/session.ts';
+import type { AdvisoryLock } from './gate.ts';
+import type { LockHolder } from '../connection/lock-holder.ts';
+import type { Changes } from '../connection/session.ts';
+import type { SharedSessions } from '../connection/shared-sessions.ts';
 import { shardCount } from '../shards.ts';
 import type { Tenure } from '../shards.ts';
 import type { HostWork } from './statements.ts';
@@ -26,6 +28,16 @@ export interface Write extends RowChange {
   readonly reject: (error: unknown) => void;
 }
 
+export interface WriterHome {
+  readonly sessions: SharedSessions;
+  readonly holder: LockHolder;
+  readonly badge: AdvisoryLock;
+  readonly name: string;
+  /** The number of the name. */
+  readonly number: number;
+  readonly warn: Warn;
+}
+
 type Pending = Write & Change;
 
 /** This keeps a statement short, since the lease waits for it. */
@@ -33,10 +45,10 @@ const mostWrites = 1000;
 
 /**
  * Commits the writes of all stays. Those without statements of the host share one round trip on the session that holds
- * the locks. The others run on lanes, where they can neither hold up that session nor end it.
+ * the locks. The others run on a lane, where they can neither hold up that session nor end it.
  */
 export class Writer {
-  private readonly session: Session;
+  private readonly sessions: SharedSessions;
   private readonly name: string;
   /** Each part of a statement costs time to set up, even if it has no rows. */
   private readonly texts: Readonly<Record<'upsert' | 'counting' | 'deleting', string>>;
@@ -47,22 +59,23 @@ export class Writer {
   private readonly followers = new Map<string, Write[]>();
   private isDue = false;
 
-  constructor(session: Session, reader: Session, name: string, number: number, warn: Warn) {
-    const { schema } = session.database;
+  constructor({ sessions, holder, badge, name, number, warn }: WriterHome) {
+    const { schema } = holder.database;
     const table = instanceTableOf(schema, number);
-    this.session = session;
+    this.sessions = sessions;
     this.name = name;
     this.number = number;
-    const fence = new Fence(session, number);
-    this.commits = new CommitQueue(
-      session,
-      new LanePool(session, reader, warn),
-      async (writes, lane) => ({
-        changes: this.statementOf(writes, lane.number),
+    const fence = new Fence(holder, number);
+    this.commits = new CommitQueue<Pending>({
+      holder,
+      lanes: sessions.lanes,
+      badge,
+      warn,
+      endingOf: async (writes) => ({
+        changes: this.statementOf(writes, 'lane'),
         fence: await fence.around(writes.map(({ tenure }) => tenure)),
       }),
-      warn,
-    );
+    });
     const upsert = `stored as (
       insert into ${table} (name, id, status, label, place, time, error, program, shard, state)
       select $1, id, status, label, place, time, error, program, shard, substr($10::bytea, start, length)
@@ -72,7 +85,7 @@ export class Writer {
       ) as given (id, status, label, place, time, error, program, shard, start, length)
       on conflict (id) do update set (status, label, place, time, error, program, state) = (
         excluded.status, excluded.label, excluded.place, excluded.time, excluded.error, excluded.program, excluded.state))`;
-    // Counts are kept as sums over the shards and lanes, so that no two sessions update the same row.
+    // Counts are kept as sums. Each shard has one row for each session that writes it, so that none waits for another.
     const counted = `counted as (
       insert into ${schema}.counts select ${number}, $13, * from unnest($14::text[], $15::integer[])
       on conflict (number, shard, status) do update set count = counts.count + excluded.count)`;
@@ -110,18 +123,21 @@ export class Writer {
     const pending = { id, tenure, before, after, works, key, bytes, resolve, reject };
     if (works.length > 0) return this.commits.add(pending);
     this.queue.push(pending);
-    this.requestTurn();
+    void this.writeSoon();
   }
 
-  private requestTurn(): void {
+  /** The next flight takes all the writes that have come by then. */
+  private async writeSoon(): Promise<void> {
     if (this.isDue || this.queue.length === 0) return;
     this.isDue = true;
-    void this.session.turn(async () => {
-      const writes = this.nextGroup();
+    let writes: Pending[] = [];
+    const result = await this.sessions.writes.fly(() => {
+      writes = this.nextGroup();
       this.isDue = false;
-      this.requestTurn();
-      if (writes.length > 0) await this.commits.commitAtOnce(writes, this.statementOf(writes, 0));
+      void this.writeSoon();
+      return writes.length === 0 ? [] : this.commits.directFlight(this.statementOf(writes, 'locking'));
     });
+    if (writes.length > 0) await this.commits.settleDirect(writes, result);
   }
 
   private nextGroup(): Pending[] {
@@ -136,7 +152,7 @@ export class Writer {
     return group.filter(({ tenure }) => tenure.end === undefined);
   }
 
-  private statementOf(writes: readonly Write[], lane: number): Changes {
+  private statementOf(writes: readonly Write[], session: 'locking' | 'lane'): Changes {
     const kept = writes.filter(({ after }) => after !== undefined);
     const rows = kept.map(({ after }) => after as InstanceRow);
     const counts = new Map<string, number>();
@@ -153,7 +169,7 @@ export class Writer {
       ...packed(rows.map(({ state }) => state)),
     ];
     if (counts.size === 0) return [this.texts.upsert, values];
-    const counter = (writes[0] as Write).tenure.shard + lane * shardCount;
+    const counter = (writes[0] as Write).tenure.shard + (session === 'lane' ? shardCount : 0);
     const changes = [counter, [...counts.keys()], [...counts.values()]];
     if (kept.length === writes.length) return [this.texts.counting, [...values, ...changes]];
     const deleted = writes.flatMap(({ id, before, after }) =>

@@ -6,6 +6,7 @@ import { ResourceError } from '../../resources/errors.ts';
 import type { ResourceErrorCode } from '../../resources/errors.ts';
 import { checkResourceOptions } from '../../resources/options.ts';
 import type { PostgresConfig, PostgresOptions } from '../api.ts';
+import { CutCounts } from './cut-counts.ts';
 import type { Parameter } from './flight.ts';
 
 /** pg has further settings. It would replace a misspelt one by its default, and so reach another database. */
@@ -43,8 +44,7 @@ export class Database {
   readonly silenceMilliseconds: number | undefined;
   /** Each host's part of `timeoutMilliseconds`. */
   readonly connectMilliseconds: number;
-  /** The authors whose last transactions were cut off. A `CommitQueue` keeps them here, as they must outlive its session. */
-  readonly suspects = new Map<string, { readonly cuts: number; readonly reason: string }>();
+  readonly cuts = new CutCounts();
   readonly warn: Warn | undefined;
   private readonly driver: Driver;
   private lastHost = 0;

@@ -9,6 +9,8 @@ export interface Statement {
   readonly values?: readonly Parameter[];
   /** A statement of the host is not kept prepared, and its answer describes its columns. */
   readonly isHosts?: boolean;
+  /** The server sends its answer at once, instead of at the end of the flight. */
+  readonly isPrompt?: boolean;
 }
 
 export interface Answer {
@@ -16,6 +18,12 @@ export interface Answer {
   fields: FieldDef[];
   /** Such as `UPDATE 2`. */
   tag: string;
+}
+
+export interface FlightResult {
+  /** After a failure, its length is the position of the statement that has failed. */
+  readonly answers: readonly Answer[];
+  readonly error: Error | undefined;
 }
 
 /** Our statements that one session has prepared, by their text. */
@@ -26,15 +34,21 @@ export type Prepared = Map<string, { readonly name: string; isParsed: boolean }>
  * `begin`, they form one transaction. `pg` calls the methods, as it does those of pg-cursor.
  */
 export class Flight {
-  /** After a failure, its length is the position of the statement that has failed. */
   readonly answers: Answer[] = [];
   /** `pg` sets it. */
   callback: ((error: Error | null) => void) | undefined = undefined;
   private readonly statements: readonly Statement[];
   private readonly prepared: Prepared | undefined;
+  private readonly onProgress: (answered: number) => void;
   private answer: Answer = { rows: [], fields: [], tag: '' };
 
-  constructor(statements: readonly Statement[], prepared: Prepared | undefined) {
+  /** @param onProgress Gets the number of answers so far, after each prompt statement. */
+  constructor(
+    statements: readonly Statement[],
+    prepared: Prepared | undefined,
+    onProgress: (answered: number) => void,
+  ) {
+    this.onProgress = onProgress;
     this.statements = statements;
     this.prepared = prepared;
   }
@@ -42,7 +56,7 @@ export class Flight {
   submit(connection: Connection): void {
     const parsed = new Map<string, string>();
     connection.stream.cork();
-    for (const { text, values = [], isHosts = false } of this.statements) {
+    for (const { text, values = [], isHosts = false, isPrompt = false } of this.statements) {
       const { name = '', isParsed = false } = (isHosts ? undefined : this.preparedAs(text)) ?? {};
       if (!isParsed && parsed.get(name) !== text) {
         // A flight that failed may have parsed it.
@@ -58,6 +72,7 @@ export class Flight {
         (connection as Connection & { sendCopyFail(reason: string): void }).sendCopyFail(
           'statements have no data to copy. Use insert.',
         );
+      if (isPrompt) connection.flush();
     }
     connection.sync();
     connection.stream.uncork();
@@ -72,12 +87,13 @@ export class Flight {
   }
 
   handleCommandComplete({ text: tag }: { text: string }): void {
-    const { text, isHosts } = this.statements[this.answers.length] as Statement;
+    const { text, isHosts, isPrompt } = this.statements[this.answers.length] as Statement;
     const prepared = isHosts === true ? undefined : this.prepared?.get(text);
     if (prepared !== undefined) prepared.isParsed = true;
     this.answer.tag = tag;
     this.answers.push(this.answer);
     this.answer = { rows: [], fields: [], tag: '' };
+    if (isPrompt === true) this.onProgress(this.answers.length);
   }
 
   handleEmptyQuery(): void {

@@ -4,7 +4,7 @@ import { FailureSignal } from '../../kernel/failure-signal.ts';
 import { hasCode } from '../../resources/errors.ts';
 import type { Database } from './database.ts';
 import { Flight } from './flight.ts';
-import type { Answer, Prepared, Row, Statement } from './flight.ts';
+import type { Answer, FlightResult, Prepared, Row, Statement } from './flight.ts';
 import { setCommitLevel, settingsFor } from './settings.ts';
 import type { Settings } from './settings.ts';
 
@@ -37,10 +37,9 @@ export class Session {
   pid = 0;
   /** Only a session that may write has them. */
   settings!: Settings;
-  /** An expression that takes the lock which shows that a further session belongs to this one. */
-  badge = 'null';
   private readonly host: number;
   private readonly client: Client;
+  private readonly listeners = new Map<string, (payload: string) => void>();
   /** A session for reading prepares nothing, because a pooler may share it. */
   private prepared: Prepared | undefined = undefined;
   /** The server's error for the current request. If the session ends now, that is the reason. */
@@ -61,6 +60,7 @@ export class Session {
     this.silenceMilliseconds = database.silenceMilliseconds ?? silenceMilliseconds;
     this.client = database.newClient(host);
     this.client.on('error', (error) => this.lose(this.refusal ?? error));
+    this.client.on('notification', ({ channel, payload = '' }) => this.listeners.get(channel)?.(payload));
     // A commit whose wait for the standby is cancelled reports success. The routine's name is not translated.
     this.client.on('notice', ({ routine, message }) => {
       if (routine === 'SyncRepWaitForLSN') this.lose(new Error(message), 'has not replicated a commit');
@@ -80,18 +80,19 @@ export class Session {
     });
   }
 
-  /** As `openApart`, but the two sessions are lost and closed together. */
+  /** As `openDependent`, but this session also ends with the other. */
   async openBeside(): Promise<Session> {
-    const other = await this.openApart();
+    const other = await this.openDependent();
     this.endWith(other);
-    other.endWith(this);
     return other;
   }
 
-  /** A further session for writing, at the same host. */
-  openApart(): Promise<Session> {
-    const session = new Session(this.database, this.host, this.silenceMilliseconds);
-    return session.connect(() => session.configure(this.badge));
+  /** A further session for writing, at the same host. It is lost or closed when this one is. */
+  async openDependent(): Promise<Session> {
+    const other = new Session(this.database, this.host, this.silenceMilliseconds);
+    await other.connect(() => other.configure());
+    other.endWith(this);
+    return other;
   }
 
   /** True once the session has ended. After a long pause, that is known before the socket says so. */
@@ -119,26 +120,29 @@ export class Session {
    * Runs a statement of ours. One with values is prepared once. If this rejects and the session is not lost, the statement
    * had no effect. Otherwise a commit is in doubt. A change needs `write` or `transaction` to be durable.
    */
-  async rows(text: string, values?: readonly unknown[], limitMilliseconds?: number): Promise<Row[]> {
+  async rows(text: string, values?: readonly unknown[]): Promise<Row[]> {
     if (values !== undefined) {
       const statement = { text, values: this.database.parametersOf(values) };
-      return (await this.run(statement, limitMilliseconds)).rows;
+      return (await this.run(statement)).rows;
     }
-    const results = await this.query(
-      { text, rowMode: 'array', types: asText } as QueryConfig,
-      limitMilliseconds,
-    );
+    const results = await this.query({ text, rowMode: 'array', types: asText } as QueryConfig);
     // A text with several statements has a result for each.
     return [results].flat().at(-1)?.rows as Row[];
   }
 
-  /** Runs statements in one round trip, up to the first that fails. Never rejects. */
+  /**
+   * Runs statements in one round trip, up to the first that fails. Never rejects.
+   * @param onProgress See `Flight`. The time limit starts anew at each of these calls.
+   */
   async fly(
     statements: readonly Statement[],
-    limitMilliseconds?: number,
-  ): Promise<{ readonly answers: readonly Answer[]; readonly error: Error | undefined }> {
-    const flight = new Flight(statements, this.prepared);
-    const error = await this.query(flight, limitMilliseconds).then(() => undefined, errorOf);
+    onProgress: (answered: number) => void = ignore,
+  ): Promise<FlightResult> {
+    const flight = new Flight(statements, this.prepared, (answered) => {
+      this.dueAt = performance.now() + this.database.timeoutMilliseconds + this.silenceMilliseconds;
+      onProgress(answered);
+    });
+    const error = await this.query(flight).then(() => undefined, errorOf);
     return { answers: flight.answers, error };
   }
 
@@ -225,8 +229,15 @@ export class Session {
     return { ...found, ssl, password, stream: this.database.stream };
   }
 
-  onNotification(listener: (payload: string) => void): void {
-    this.client.on('notification', ({ payload = '' }) => listener(payload));
+  /** Each channel has one listener. Its name must need no quotes. */
+  async listen(channels: readonly string[], listener: (payload: string) => void): Promise<void> {
+    for (const channel of channels) this.listeners.set(channel, listener);
+    await this.turn(() => this.rows(channels.map((channel) => `listen ${channel}`).join(';')));
+  }
+
+  async unlisten(channels: readonly string[]): Promise<void> {
+    for (const channel of channels) this.listeners.delete(channel);
+    await this.turn(() => this.rows(channels.map((channel) => `unlisten ${channel}`).join(';')));
   }
 
   /** Ends the session at once. A commit that is under way is then in doubt. */
@@ -248,18 +259,22 @@ export class Session {
   }
 
   private endWith(other: Session): void {
-    other.lost.onFailure((error) => {
+    const stopListening = other.lost.onFailure((error) => {
       if (hasCode(error, 'RESOURCE_CLOSED')) void this.close();
       else this.lose(error);
     });
+    this.lost.onFailure(stopListening);
   }
 
   private async connect(prepare?: () => Promise<void>): Promise<this> {
     const { client, database } = this;
-    const late = new Error(`no answer in ${database.connectMilliseconds} ms`);
-    const timer = setTimeout(() => client.connection.stream.destroy(late), database.connectMilliseconds);
+    let problem = `no answer in ${database.connectMilliseconds} ms`;
+    const giveUp = (): void => void client.connection.stream.destroy(new Error(problem));
+    const timer = setTimeout(giveUp, database.connectMilliseconds);
     try {
       await client.connect();
+      problem = `it accepts the connection, but gives ${problem}. If it is a pooler, its pool may be full: raise its size`;
+      await client.query(emptyQuery.text);
     } catch (error) {
       client.connection.stream.destroy();
       throw database.error('STORAGE_UNUSABLE', 'cannot be reached', error);
@@ -277,8 +292,8 @@ export class Session {
     }
   }
 
-  private async run(statement: Statement, limitMilliseconds?: number): Promise<Answer> {
-    const { answers, error } = await this.fly([statement], limitMilliseconds);
+  private async run(statement: Statement): Promise<Answer> {
+    const { answers, error } = await this.fly([statement]);
     if (error !== undefined) throw error;
     return answers[0] as Answer;
   }
@@ -341,29 +356,28 @@ export class Session {
     database.noteFsync(fsync === 'on');
   }
 
-  private async configure(badge = 'null'): Promise<void> {
+  private async configure(): Promise<void> {
     // This frees the locks of a killed process during a long statement. A server on Windows refuses it.
     await this.rows(`set client_connection_check_interval = ${heartbeatMilliseconds}`).catch(
       (error: unknown) => {
         if (sqlStateOf(error) !== '22023') throw error;
       },
     );
-    const [[pid, user, role, inherited, transactionTimeout] = []] = await this.rows(
+    const [[pid, user, role, inherited] = []] = await this.rows(
       `select pg_backend_pid(), session_user, current_setting('role'),
         json_object_agg(name, setting) filter (where source = 'session' and context = 'user'
-          and name not in ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')),
-        max(setting) filter (where name = 'transaction_timeout') from pg_settings`,
+          and name not in ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable'))
+        from pg_settings`,
     );
     this.settings = settingsFor({
       timeoutMilliseconds: this.database.timeoutMilliseconds,
       silenceMilliseconds: this.silenceMilliseconds,
-      transactionMilliseconds: Number(transactionTimeout) || Infinity,
       identity: { session_authorization: String(user), role: String(role) },
       inherited: JSON.parse(inherited ?? '{}') as Record<string, string>,
     });
     this.pid = Number(pid);
     this.prepared = new Map();
-    await this.rows(`select ${this.settings.forUs}, ${badge}`);
+    await this.rows(`select ${this.settings.forUs}`);
   }
 
   /** A pooler announces a process id of its own. If it pools by transaction, it lends our idle session to the next client. */

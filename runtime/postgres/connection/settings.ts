@@ -20,14 +20,15 @@ export interface Settings {
   readonly limits: string;
   /** The commit level that a pooler or a login trigger has set for this session, if any, as SQL. */
   readonly floors: readonly string[];
-  /** The server's `transaction_timeout` at connection, or Infinity. */
-  readonly transactionMilliseconds: number;
+  /** Expressions that read the settings of the host which `forUs` replaces, and which a deferred trigger could notice. */
+  readonly overridden: readonly string[];
+  /** A query that takes the values of `overridden`, and puts them back until the transaction ends. */
+  readonly restoring: string;
 }
 
 export interface Circumstances {
   readonly timeoutMilliseconds: number;
   readonly silenceMilliseconds: number;
-  readonly transactionMilliseconds: number;
   /** The session's user and role, which `reset all` leaves alone. */
   readonly identity: Values;
   /** The values that were set within the session before we began to use it. */
@@ -35,8 +36,7 @@ export interface Circumstances {
 }
 
 export function settingsFor(circumstances: Circumstances): Settings {
-  const { timeoutMilliseconds, silenceMilliseconds, transactionMilliseconds, identity, inherited } =
-    circumstances;
+  const { timeoutMilliseconds, silenceMilliseconds, identity, inherited } = circumstances;
   const { synchronous_commit: floor, ...others } = inherited;
   const limits = {
     idle_session_timeout: silenceMilliseconds,
@@ -57,12 +57,17 @@ export function settingsFor(circumstances: Circumstances): Settings {
     statement_timeout: timeoutMilliseconds,
     lock_timeout: 0,
   };
+  // We end the host's statements ourselves. This limit is for a process that is paused, and so cannot.
+  const backstop = { statement_timeout: timeoutMilliseconds + silenceMilliseconds };
+  // The role comes last, since it may lack the right to set the others.
+  const overridden = Object.keys({ ...others, ...planner, lock_timeout: 0, ...identity }).map(literal);
   return {
     forUs: setting({ ...identity, ...others, ...planner, ...ours, ...limits }),
-    forHost: setting({ ...identity, ...others }),
+    forHost: setting({ ...identity, ...others, ...backstop }),
     limits: setting(limits),
     floors: floor === undefined ? [] : [literal(floor)],
-    transactionMilliseconds,
+    overridden: overridden.map((name) => `current_setting(${name})`),
+    restoring: `select ${overridden.map((name, index) => `set_config(${name}, $${index + 1}, true)`).join()}`,
   };
 }
 

@@ -1,13 +1,13 @@
 import type { Warn } from '../connection/database.ts';
 import type { Peer } from './roster.ts';
 import { sqlStateOf } from '../connection/session.ts';
-import type { Session } from '../connection/session.ts';
+import type { FlightMerger } from '../connection/flight-merger.ts';
 
 const insufficientPrivilege = '42501';
 
 /** Ends the sessions of processes that must not keep their locks. To the protocol, that is a lost connection. */
 export class Evictor {
-  private readonly session: Session;
+  private readonly queries: FlightMerger;
   private readonly held: string;
   private readonly warn: Warn | undefined;
   private isAllowed = true;
@@ -16,8 +16,8 @@ export class Evictor {
   private testedAt = performance.now();
 
   /** @param held Names what the locks stand for. */
-  constructor(session: Session, held: string, warn: Warn | undefined) {
-    this.session = session;
+  constructor(queries: FlightMerger, held: string, warn: Warn | undefined) {
+    this.queries = queries;
     this.held = held;
     this.warn = warn;
   }
@@ -28,12 +28,12 @@ export class Evictor {
     const text = `select pg_terminate_backend(pid) from pg_locks
       where pid = $1 and locktype = 'advisory' and objid = $2`;
     try {
-      return (await this.session.rows(text, [pid, number])).length > 0;
+      return (await this.queries.rows(text, [pid, number])).length > 0;
     } catch (error) {
       if (sqlStateOf(error) !== insufficientPrivilege) throw error;
       this.isAllowed = false;
       const problem = `has a paused or outdated process that holds ${this.held}. Stop it, since this role cannot end its session`;
-      this.warn?.(this.session.database.error('STORAGE_UNUSABLE', problem, error));
+      this.warn?.(this.queries.session.database.error('STORAGE_UNUSABLE', problem, error));
       return false;
     }
   }
@@ -43,10 +43,10 @@ export class Evictor {
    * behind a proxy. It keeps its shards, or the rows of its transaction.
    */
   async evictBlocked(lockClass: number, patienceWith: (pid: number, key: number) => number): Promise<void> {
-    const { session, blocked } = this;
+    const { queries, blocked } = this;
     const now = performance.now();
-    if (now < this.testedAt + session.silenceMilliseconds / 4) return;
-    const rows = await session.rows(
+    if (now < this.testedAt + queries.session.silenceMilliseconds / 4) return;
+    const rows = await queries.rows(
       `select pid, pid || ' ' || state_change, min(objid::bigint) from pg_stat_activity join pg_locks using (pid)
         where (wait_event = 'ClientWrite' or wait_event = 'ClientRead' and state = 'active')
           and datname = current_database() and locktype = 'advisory' and classid = $1::integer::oid

@@ -19,7 +19,9 @@ import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
 import { RowReader } from '../tables/rows.ts';
 import { ignore } from '../connection/session.ts';
-import type { Row, Session } from '../connection/session.ts';
+import type { Row } from '../connection/session.ts';
+import type { SessionSource } from '../connection/shared-sessions.ts';
+import type { FlightMerger } from '../connection/flight-merger.ts';
 import { shardOf } from '../shards.ts';
 import type { Tenure } from '../shards.ts';
 import type { HostWork } from '../committing/statements.ts';
@@ -46,7 +48,7 @@ export class StayStorage implements Storage {
 
   isLeased(): boolean {
     return (
-      this.tenure !== undefined && this.tenure.end === undefined && this.member?.session.isLeased === true
+      this.tenure !== undefined && this.tenure.end === undefined && this.member?.holder.isLeased === true
     );
   }
 
@@ -81,6 +83,7 @@ export class StayStorage implements Storage {
 
 /** The instances of one name. It outlives its sessions: after losing one, it joins again as a new member. */
 export class PostgresTable implements InstanceTable, MemberHome {
+  readonly source: SessionSource;
   readonly database: Database;
   readonly name: string;
   readonly host: InstanceHost;
@@ -95,14 +98,15 @@ export class PostgresTable implements InstanceTable, MemberHome {
   private readonly waiters = new Set<() => void>();
   private closing: Promise<void> | undefined = undefined;
 
-  private constructor(database: Database, name: string, host: InstanceHost) {
-    this.database = database;
+  private constructor(source: SessionSource, name: string, host: InstanceHost) {
+    this.source = source;
+    this.database = source.database;
     this.name = name;
     this.host = host;
   }
 
-  static async open(database: Database, name: string, host: InstanceHost): Promise<PostgresTable> {
-    const table = new PostgresTable(database, name, host);
+  static async open(source: SessionSource, name: string, host: InstanceHost): Promise<PostgresTable> {
+    const table = new PostgresTable(source, name, host);
     await table.join();
     return table;
   }
@@ -190,7 +194,7 @@ export class PostgresTable implements InstanceTable, MemberHome {
     this.outage = undefined;
     this.rows = new RowReader((text, values) => this.read(text, values), this.database.schema, member.number);
     await member.begin();
-    member.session.lost.onFailure((error) => {
+    member.holder.lost.onFailure((error) => {
       if (this.closing === undefined) this.rejoining = this.rejoining.then(() => this.rejoin(error));
     });
   }
@@ -227,9 +231,9 @@ export class PostgresTable implements InstanceTable, MemberHome {
   private async read(text: string, values: readonly unknown[]): Promise<Row[]> {
     for (let waited = 0; ; waited += await this.change(waited, undefined)) {
       if (this.closing !== undefined) throw closedError('storage');
-      const session = this.member?.reader;
+      const reads = this.member?.sessions.reads;
       const started = performance.now();
-      const rows = await (session && this.readOn(session, text, values, waited));
+      const rows = await (reads && this.readOn(reads, text, values, waited));
       if (rows !== undefined) return rows;
       waited += performance.now() - started;
     }
@@ -237,7 +241,7 @@ export class PostgresTable implements InstanceTable, MemberHome {
 
   /** Undefined if the session was lost. The time limit includes the wait behind other reads. */
   private readOn(
-    session: Session,
+    reads: FlightMerger,
     text: string,
     values: readonly unknown[],
     waitedMilliseconds: number,
@@ -248,9 +252,13 @@ export class PostgresTable implements InstanceTable, MemberHome {
       const late = (): void =>
         reject(database.error('STORAGE_UNUSABLE', `cannot be read: no answer in ${limit} ms`));
       const timer = setTimeout(late, Math.max(1, limit - waitedMilliseconds));
-      void session
-        .read(text, values)
-        .then(resolve, (error: unknown) => (session.isLost ? resolve(undefined) : reject(errorOf(error))))
+      const fail = (error: unknown): void =>
+        reads.session.isLost
+          ? resolve(undefined)
+          : reject(database.error('STORAGE_UNUSABLE', 'cannot be read', error));
+      void reads
+        .rows(text, values)
+        .then(resolve, fail)
         .finally(() => clearTimeout(timer));
     });
   }

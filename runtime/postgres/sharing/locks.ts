@@ -1,5 +1,5 @@
 import { leaseMilliseconds } from '../connection/session.ts';
-import type { Session } from '../connection/session.ts';
+import type { LockHolder } from '../connection/lock-holder.ts';
 
 /** The margin allows for clocks that run at different rates. */
 const takeoverMilliseconds = 1.1 * leaseMilliseconds;
@@ -10,20 +10,20 @@ const takeoverMilliseconds = 1.1 * leaseMilliseconds;
  * lock. That process may still trust its lease, so the next one waits.
  */
 export class Locks {
-  private readonly session: Session;
+  private readonly holder: LockHolder;
   private readonly number: number;
   private readonly lockClass: number;
 
-  constructor(session: Session, number: number, lockClass: number) {
-    this.session = session;
+  constructor(holder: LockHolder, number: number, lockClass: number) {
+    this.holder = holder;
     this.number = number;
     this.lockClass = lockClass;
   }
 
   /** Takes those of the locks that are free. They may be used from `readyAt`, on the monotonic clock. */
   take(shards: readonly number[]): Promise<{ readonly taken: number[]; readonly readyAt: number }> {
-    const { session } = this;
-    return session.turn(async () => {
+    const { session } = this.holder;
+    return this.holder.turn(async () => {
       const text = 'select shard from unnest($2::integer[]) shard where pg_try_advisory_lock($1, shard)';
       const taken = (await session.rows(text, [this.lockClass, shards])).map(([shard]) => Number(shard));
       if (taken.length === 0) return { taken, readyAt: 0 };
@@ -41,8 +41,8 @@ export class Locks {
 
   /** The caller must have reached `readyAt`, and must acknowledge nothing further for these shards. */
   giveUp(shards: readonly number[]): Promise<void> {
-    const { session } = this;
-    return session.turn(async () => {
+    const { session } = this.holder;
+    return this.holder.turn(async () => {
       const text = `gone as (delete from ${session.database.schema}.holders where number = $1 and shard = any($2))`;
       await session.write(text, [this.number, shards]);
       const unlock = 'select pg_advisory_unlock($1, shard) from unnest($2::integer[]) shard';

@@ -3,23 +3,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inDoubt } from '../../node/instances/requests.ts';
 import type { InstanceHost } from '../../node/instances/table.ts';
 import { ResourceError } from '../../resources/errors.ts';
-import type { Database } from '../connection/database.ts';
+import type { Database, Warn } from '../connection/database.ts';
+import { LockHolder } from '../connection/lock-holder.ts';
+import type { SessionSource, SessionUse, SharedSessions } from '../connection/shared-sessions.ts';
 import { abstention, Elders } from './elders.ts';
 import { Evictor } from './evictor.ts';
 import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
-import { announce, badgeOf, companionKeyOf, isElder, readRoster } from './roster.ts';
+import { announce, badgeOf, companionKeyOf, isElder, readRoster, withdraw } from './roster.ts';
 import type { Peer } from './roster.ts';
 import { Rounds } from '../rounds.ts';
-import { heartbeatMilliseconds, ignore, Session } from '../connection/session.ts';
+import { heartbeatMilliseconds, ignore } from '../connection/session.ts';
+import type { Session } from '../connection/session.ts';
 import { quotaOf, shardCount, shardOf } from '../shards.ts';
 import type { Tenure } from '../shards.ts';
 import { instanceTableOf, lockClassOf, numberOf } from '../tables/tables.ts';
 import { Writer } from '../committing/writer.ts';
 
 export interface MemberHome {
+  readonly source: SessionSource;
   readonly database: Database;
   readonly name: string;
   readonly host: InstanceHost;
@@ -34,23 +38,19 @@ interface Membership {
   readonly lockClass: number;
   readonly self: number;
   readonly secret: string;
-  readonly listener: Session;
-  readonly reader: Session;
 }
 
-const silenceMilliseconds = 3000;
-
 /**
- * One of the processes that share the instances of a name. The locks of its session are its whole standing: one with a
+ * One of the processes that share the instances of a name. Its locks are its whole standing: one with a
  * random number makes it a member, and one for each shard makes it that shard's owner. At each heartbeat it reads
  * everyone's locks, and takes free shards or gives up its own until it has its quota.
  *
- * It reads and listens on two further sessions, which end with the first. So neither waits for a write, and nothing
- * fills the socket of the session that must time out if this process is paused.
+ * The members of other names use the same sessions. So a member that fails ends no session, but loses its holder, which
+ * releases its locks. To the other processes, the two look alike.
  */
 export class Member {
-  readonly session: Session;
-  readonly reader: Session;
+  readonly sessions: SharedSessions;
+  readonly holder: LockHolder;
   readonly number: number;
   readonly writer: Writer;
   readonly tenures = new Map<number, Tenure>();
@@ -60,7 +60,7 @@ export class Member {
   private readonly locks: Locks;
   private readonly post: Post;
   private readonly requests: Requests;
-  private readonly listener: Session;
+  private readonly use: SessionUse;
   private readonly lineage: Lineage;
   private readonly elders: Elders;
   private readonly evictor: Evictor;
@@ -76,79 +76,67 @@ export class Member {
   private readonly looks = new Rounds(() => this.guarded(() => this.readLocks()));
   /** These may wait behind a write, and looks must not. */
   private readonly balances = new Rounds(() => this.guarded(() => this.balance()));
-  private readonly renewals = new Rounds(() => this.session.ping().catch(ignore));
+  /** False until it has the lock with its number. */
+  private hasJoined = false;
   private isClosing = false;
+  /** Resolves once a lost holder's locks are released. */
+  private withdrawal: Promise<void> = Promise.resolve();
 
-  private constructor(home: MemberHome, session: Session, membership: Membership) {
-    const { number, lockClass, self, secret, listener, reader } = membership;
+  private constructor(home: MemberHome, use: SessionUse, membership: Membership) {
+    const { number, lockClass, self, secret } = membership;
     const { host, name } = home;
-    const warn = (problem: Error): void => host.scheduler.environment.warn?.(problem);
-    this.listener = listener;
-    this.reader = reader;
+    const { sessions } = use;
+    const holder = new LockHolder(sessions.locking);
+    const warn = warningsOf(host);
     this.home = home;
-    this.session = session;
+    this.use = use;
+    this.sessions = sessions;
+    this.holder = holder;
     this.number = number;
     this.self = self;
     this.lockClass = lockClass;
-    this.locks = new Locks(session, number, lockClass);
-    this.writer = new Writer(session, reader, name, number, warn);
-    this.post = new Post(listener, self, lockClass, secret, {
+    this.locks = new Locks(holder, number, lockClass);
+    this.writer = new Writer({ sessions, holder, badge: badgeOf(lockClass, self), name, number, warn });
+    this.post = new Post(sessions.messages, self, lockClass, secret, {
       receive: (from, words) => this.receive(from, words),
       undelivered: (_, lines) => {
         this.requests.undelivered(lines);
         void this.look();
       },
+      refused: (error) => holder.lose(error, 'has refused a notification'),
     });
-    this.lineage = new Lineage(reader, number, host.version);
+    this.lineage = new Lineage(sessions.reader, number, host.version);
     this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
       host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
     );
     this.elders = new Elders(this.post, this.requests, this.doubt('this process has given up its share'));
-    this.evictor = new Evictor(listener, `instances of ${name}`, warn);
-    session.lost.onFailure((error) => this.onLost(error));
+    this.evictor = new Evictor(sessions.messages, `instances of ${name}`, warn);
+    holder.lost.onFailure((error) => this.onLost(error));
   }
 
-  /** Connects and becomes a member. It takes its first shards with `begin`. */
+  /** Becomes a member. It takes its first shards with `begin`. */
   static async join(home: MemberHome): Promise<Member> {
     const { database, name, host } = home;
-    const session = await Session.openToWrite(database, silenceMilliseconds);
+    const use = await home.source.use(name, warningsOf(host));
+    const { reader } = use.sessions;
+    let member: Member | undefined;
     try {
-      const number = await numberOf(session, 'instances', name);
-      const lockClass = await lockClassOf(session, instanceTableOf(database.schema, number));
-      const self = randomInt(shardCount, 2 ** 31);
-      const [[secret] = []] = await session.rows(
-        `select replace(secret::text, '-', '') from ${database.schema}.names where number = $1`,
-        [number],
-      );
-      session.badge = badgeOf(lockClass, self);
-      const [listener, reader] = [await session.openBeside(), await session.openBeside()];
-      const member = new Member(home, session, {
-        number,
-        lockClass,
-        self,
-        secret: String(secret),
-        listener,
-        reader,
-      });
-      // Nobody sends to a member before it listens. It may hear a call to look at once, which must wait for its lock.
-      await listener.turn(async () => {
-        await member.post.listen();
-        await announce(host, [session, listener], lockClass, self);
-        const text = 'select pg_advisory_lock($1, $2), case when not $3 then pg_notify($4, $5) end';
-        await session.rows(text, [lockClass, self, host.takesShare, ...member.post.broadcastOf(abstention)]);
-      });
+      // Creating a table may wait for another process, which the session with the locks must not.
+      member = new Member(home, use, await reader.turn(() => newMembership(reader, name)));
+      await member.enter();
       return member;
     } catch (error) {
-      await session.close();
-      throw database.error('STORAGE_UNUSABLE', 'cannot be used', error);
+      const failure = database.error('STORAGE_UNUSABLE', 'cannot be used', error);
+      await (member === undefined ? use.end(() => Promise.resolve()) : member.leave(failure));
+      throw failure;
     }
   }
 
   /** Never rejects. */
   async begin(): Promise<void> {
-    if (this.session.lost.failure !== undefined) return;
+    if (this.holder.lost.failure !== undefined) return;
     this.heartbeat = setInterval(() => {
-      if (this.tenures.size > 0) void this.renewals.next();
+      if (this.tenures.size > 0) void this.sessions.renewals.next();
       void this.look();
     }, heartbeatMilliseconds);
     await this.look();
@@ -160,7 +148,7 @@ export class Member {
   }
 
   owns(id: string): boolean {
-    return this.tenures.get(shardOf(id))?.phase === 'owned' && !this.session.isLost;
+    return this.tenures.get(shardOf(id))?.phase === 'owned' && !this.holder.isLost;
   }
 
   /** Resolves with undefined if the request has had no effect, as when no other member holds the shard. */
@@ -192,10 +180,11 @@ export class Member {
 
   /** All stays have ended. The others take over at once, and send again what this member has not served. */
   async close(): Promise<void> {
-    const { session, post } = this;
+    const { post } = this;
+    const { database } = this.home;
     this.isClosing = true;
     clearInterval(this.heartbeat);
-    const hasAnswered = await this.requests.finish(session.database.timeoutMilliseconds);
+    const hasAnswered = await this.requests.finish(database.timeoutMilliseconds);
     await this.look();
     await Promise.all([...this.moves, post.sent()]);
     const held = [...this.tenures.values()].filter(({ phase }) => phase !== 'waiting');
@@ -203,7 +192,24 @@ export class Member {
     if (held.length > 0 && this.outdatedElders.length === 0) await this.giveUp(held).catch(ignore);
     if (hasAnswered) post.send(everyone, 'goodbye');
     await post.sent();
-    await session.close();
+    await this.leave(database.error('RESOURCE_CLOSED', 'was closed by this process'));
+  }
+
+  /** Nobody sends to a member before it listens, since the lock with its number comes last. */
+  private async enter(): Promise<void> {
+    const { holder, post, lockClass, self } = this;
+    const { host } = this.home;
+    await post.listen();
+    await announce(host, this.sessions, lockClass, self);
+    const text = 'select pg_advisory_lock($1, $2), case when not $3 then pg_notify($4, $5) end';
+    const values = [lockClass, self, host.takesShare, ...post.broadcastOf(abstention)];
+    await holder.turn(() => holder.session.rows(text, values));
+    this.hasJoined = true;
+  }
+
+  private leave(reason: Error): Promise<void> {
+    this.holder.lost.fail(reason);
+    return this.withdrawal;
   }
 
   private get peers(): Peer[] {
@@ -222,7 +228,7 @@ export class Member {
 
   private canReach(peer: Peer): boolean {
     const { number, isListening } = peer;
-    if (number === this.self || this.session.isLost) return false;
+    if (number === this.self || this.holder.isLost) return false;
     // An outdated elder would report a newer instance as failed, and our goodbye would drop the request.
     if (isElder(peer) && !(this.owners.some(isElder) && (this.isOwner || this.elders.wasTold(peer))))
       return false;
@@ -236,20 +242,19 @@ export class Member {
   }
 
   private async guarded(work: () => Promise<void>): Promise<void> {
-    if (this.isClosing) return;
-    await work().catch((error: unknown) => this.session.lose(error, 'has refused a lock'));
+    if (!this.hasJoined || this.isClosing || this.holder.lost.failure !== undefined) return;
+    await work().catch((error: unknown) => this.holder.lose(error, 'has refused a lock'));
     this.home.changed();
   }
 
   /** The listener asks, so that a member's last lines arrive before the news that it has gone. */
   private async readLocks(): Promise<void> {
-    const { listener, requests, departed } = this;
+    const { requests, departed } = this;
     const { timeoutMilliseconds } = this.home.database;
     // A later partner may have joined after the query.
     const { partners } = requests;
-    const roster = (this.roster = await listener.turn(() =>
-      readRoster(listener, this.lockClass, this.roster),
-    ));
+    const roster = await readRoster(this.sessions.messages, this.lockClass, this.roster);
+    this.roster = roster;
     const members = new Set(roster.flatMap(({ number, isListening }) => (isListening ? [number] : [])));
     const held = roster.filter(({ number }) => !departed.has(number));
     this.holders = new Map(held.flatMap((peer) => peer.shards.map((shard) => [shard, peer])));
@@ -267,7 +272,7 @@ export class Member {
     const member = this.roster.find((peer) => peer.pid === pid || companionKeyOf(peer.number) === key);
     if (member === undefined) return 0;
     const isAlive = member.pid !== pid || member.number === this.self;
-    return this.session.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
+    return this.sessions.locking.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
   }
 
   /** Returns this member's quota of shards, and asks or forces members of release 0.2.0 to free them. */
@@ -304,7 +309,7 @@ export class Member {
     const isFree = (shard: number): boolean => !this.holders.has(shard) && !this.tenures.has(shard);
     const free = Array.from({ length: shardCount }, (_, shard) => shard).filter(isFree);
     if (free.length === 0) return;
-    await this.lineage.record(this.session);
+    await this.lineage.record(this.sessions.locking);
     const { taken, readyAt } = await this.locks.take(free.slice(0, -excess));
     // Another member was after the same ones.
     if (taken.length < Math.min(free.length, -excess)) this.lookSoon();
@@ -315,7 +320,7 @@ export class Member {
 
   private async takeOver(tenures: readonly Tenure[], readyAt: number): Promise<void> {
     while (performance.now() < readyAt) await sleep(Math.ceil(readyAt - performance.now()));
-    if (this.session.isLost) return;
+    if (this.holder.isLost) return;
     for (const tenure of tenures) tenure.phase = this.isClosing ? 'leaving' : 'owned';
     if (this.isClosing) return;
     this.home.host.gained();
@@ -339,7 +344,7 @@ export class Member {
 
   private move(work: Promise<void>): void {
     const moving = work
-      .catch((error: unknown) => this.session.lose(error, 'has refused a hand-over'))
+      .catch((error: unknown) => this.holder.lose(error, 'has refused a hand-over'))
       .finally(() => this.moves.delete(moving));
     this.moves.add(moving);
   }
@@ -359,9 +364,25 @@ export class Member {
     for (const tenure of this.tenures.values()) tenure.end ??= error;
     this.tenures.clear();
     for (const member of this.requests.partners) this.requests.forget(member, this.doubt(error.message));
+    this.withdrawal = this.use.end(() =>
+      Promise.all([this.post.close(), withdraw(this.sessions, this.lockClass)]),
+    );
   }
 
   private doubt(reason: string): (id: string) => Error {
     return (id) => inDoubt(this.home.name, id, reason);
   }
+}
+
+function warningsOf(host: InstanceHost): Warn {
+  return (problem) => host.scheduler.environment.warn?.(problem);
+}
+
+async function newMembership(session: Session, name: string): Promise<Membership> {
+  const { schema } = session.database;
+  const number = await numberOf(session, 'instances', name);
+  const lockClass = await lockClassOf(session, instanceTableOf(schema, number));
+  const text = `select replace(secret::text, '-', '') from ${schema}.names where number = $1`;
+  const [[secret] = []] = await session.rows(text, [number]);
+  return { number, lockClass, self: randomInt(shardCount, 2 ** 31), secret: String(secret) };
 }

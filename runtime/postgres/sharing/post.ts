@@ -1,4 +1,5 @@
-import type { Session } from '../connection/session.ts';
+import type { FlightMerger } from '../connection/flight-merger.ts';
+import type { Statement } from '../connection/flight.ts';
 
 /** The address of all members. */
 export const everyone = 0;
@@ -10,6 +11,8 @@ export interface Recipient {
   receive(from: number, words: readonly string[]): void;
   /** These lines were not sent, because the member's session had ended. */
   undelivered(member: number, lines: readonly string[]): void;
+  /** The server has refused some lines, so later ones would not arrive in order. */
+  refused(error: Error): void;
 }
 
 /**
@@ -17,7 +20,7 @@ export interface Recipient {
  * while both sessions last. Each member listens on a channel of its own.
  */
 export class Post {
-  private readonly session: Session;
+  private readonly messages: FlightMerger;
   private readonly self: number;
   private readonly lockClass: number;
   private readonly channel: string;
@@ -26,26 +29,29 @@ export class Post {
   /** The start of a line whose other pieces are still to come, by sender. */
   private readonly begun = new Map<number, string>();
   private sending: Promise<unknown> = Promise.resolve();
+  private isClosed = false;
 
-  constructor(session: Session, self: number, lockClass: number, secret: string, recipient: Recipient) {
-    this.session = session;
+  constructor(messages: FlightMerger, self: number, lockClass: number, secret: string, recipient: Recipient) {
+    this.messages = messages;
     this.self = self;
     this.lockClass = lockClass;
     // Any role may use any channel, but only those that can read our tables learn the secret.
     this.channel = `mpcal_${secret}_${lockClass >>> 0}_`;
     this.recipient = recipient;
-    session.onNotification((payload) => this.take(payload));
   }
 
-  async listen(): Promise<void> {
-    await this.session.rows(`listen ${this.channel}${everyone}; listen ${this.channel}${this.self}`);
+  listen(): Promise<void> {
+    return this.messages.session.listen(this.channels, (payload) => this.take(payload));
+  }
+
+  /** Receives nothing further, and drops the lines that are not under way yet. */
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.messages.session.unlisten(this.channels);
   }
 
   send(member: number, line: string): void {
-    if (this.outgoing.size === 0)
-      this.sending = new Promise(setImmediate)
-        .then(() => this.session.turn(() => this.flush()))
-        .catch((error: unknown) => this.session.lose(error, 'has refused a notification'));
+    if (this.outgoing.size === 0) this.sending = new Promise(setImmediate).then(() => this.flush());
     const lines = this.outgoing.get(member);
     if (lines === undefined) this.outgoing.set(member, [line]);
     else lines.push(line);
@@ -61,9 +67,24 @@ export class Post {
     await this.sending;
   }
 
+  private get channels(): string[] {
+    return [`${this.channel}${everyone}`, `${this.channel}${this.self}`];
+  }
+
   private async flush(): Promise<void> {
-    const { outgoing } = this;
-    this.outgoing = new Map();
+    let sent = this.outgoing;
+    const { answers, error } = await this.messages.fly(() => {
+      sent = this.outgoing;
+      this.outgoing = new Map();
+      return this.isClosed ? [] : [this.statementOf(sent)];
+    });
+    if (error !== undefined) return this.recipient.refused(error);
+    for (const gone of new Set(answers[0]?.rows.map(([member]) => member)))
+      if (gone) this.recipient.undelivered(Number(gone), sent.get(Number(gone)) ?? []);
+  }
+
+  /** Its rows name the members that have gone. */
+  private statementOf(outgoing: ReadonlyMap<number, readonly string[]>): Statement {
     const members: number[] = [];
     const payloads: string[] = [];
     for (const [member, lines] of outgoing) {
@@ -75,14 +96,12 @@ export class Post {
       }
     }
     // A member holds the lock with its number, so getting that lock shows that it has gone.
-    const rows = await this.session.rows(
-      `select case when member <> ${everyone} and pg_try_advisory_xact_lock_shared($1, member) then member::text
+    return {
+      text: `select case when member <> ${everyone} and pg_try_advisory_xact_lock_shared($1, member) then member::text
         else pg_notify($2 || member, payload)::text end
         from unnest($3::integer[], $4::text[]) as pieces (member, payload)`,
-      [this.lockClass, this.channel, members, payloads],
-    );
-    for (const gone of new Set(rows.map(([member]) => member)))
-      if (gone) this.recipient.undelivered(Number(gone), outgoing.get(Number(gone)) ?? []);
+      values: this.messages.session.database.parametersOf([this.lockClass, this.channel, members, payloads]),
+    };
   }
 
   private take(payload: string): void {

@@ -3,7 +3,10 @@
  * number and its shards. Shared locks say the rest, so that too needs no table and ends with its session.
  */
 import type { InstanceHost } from '../../node/instances/table.ts';
+import type { AdvisoryLock } from '../committing/gate.ts';
+import type { FlightMerger } from '../connection/flight-merger.ts';
 import type { Session } from '../connection/session.ts';
+import type { SharedSessions } from '../connection/shared-sessions.ts';
 import { shardCount } from '../shards.ts';
 
 export interface Peer {
@@ -24,7 +27,7 @@ const tags = { low: 0, high: span, guest: 2 * span, companion: 3 * span, listene
 
 async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
   const text = 'select pg_advisory_lock_shared($1::bigint << 32 | key) from unnest($2::bigint[]) key';
-  await session.rows(text, [lockClass, keys]);
+  await session.turn(() => session.rows(text, [lockClass, keys]));
 }
 
 /** The key that a member's further sessions show, so that they can be found once it has gone. */
@@ -32,39 +35,57 @@ export function companionKeyOf(member: number): number {
   return tags.companion + (member % span);
 }
 
-/** See `Session.badge`. */
-export function badgeOf(lockClass: number, member: number): string {
-  return `pg_advisory_lock_shared((${lockClass})::bigint << 32 | ${companionKeyOf(member)})`;
+/** A lane shows this during each transaction of the member. */
+export function badgeOf(lockClass: number, member: number): AdvisoryLock {
+  return { key: `(${lockClass})::bigint << 32 | ${companionKeyOf(member)}`, isShared: true };
 }
 
-/** Precedes the lock that makes `session` a member. */
+/** Precedes the lock that makes a process a member. */
 export async function announce(
   { version, takesShare }: InstanceHost,
-  [session, listener]: readonly [Session, Session],
+  { locking, listener, reader }: SharedSessions,
   lockClass: number,
   self: number,
 ): Promise<void> {
   const keys = [tags.low + (version % span), tags.high + Math.floor(version / span)];
   await Promise.all([
-    show(session, lockClass, takesShare ? keys : [...keys, tags.guest]),
-    show(listener, lockClass, [tags.listener + self]),
+    show(locking, lockClass, takesShare ? keys : [...keys, tags.guest]),
+    show(listener, lockClass, [tags.listener + self, companionKeyOf(self)]),
+    show(reader, lockClass, [companionKeyOf(self)]),
   ]);
+}
+
+/**
+ * Releases all locks of a name, as the end of its sessions would. The shards go first, and then the member's number, so
+ * nobody sees a member without its version.
+ */
+export async function withdraw(
+  { locking, listener, reader }: SharedSessions,
+  lockClass: number,
+): Promise<void> {
+  const text = `select case objsubid when 2 then pg_advisory_unlock($1, objid::integer)
+      else pg_advisory_unlock_shared($1::integer::bigint << 32 | objid::bigint) end
+    from (select objsubid, objid from pg_locks
+      where pid = pg_backend_pid() and locktype = 'advisory' and classid = $1::integer::oid
+      order by objsubid desc, objid) held`;
+  await Promise.all(
+    [locking, listener, reader].map((session) => session.turn(() => session.rows(text, [lockClass]))),
+  );
 }
 
 /** @param known The last result. A session that ends drops its locks one by one, which must not change its version. */
 export async function readRoster(
-  session: Session,
+  queries: FlightMerger,
   lockClass: number,
   known: readonly Peer[],
 ): Promise<Peer[]> {
-  const rows = await session.rows(
+  const rows = await queries.rows(
     `select pid, string_agg(objid::text, ' ' order by objid desc) filter (where objsubid = 2 and mode = 'ExclusiveLock'),
         string_agg(objid::text, ' ') filter (where objsubid = 1 and mode = 'ShareLock')
       from pg_locks where locktype = 'advisory' and classid = $1::integer::oid and granted
         and database = (select oid from pg_database where datname = current_database())
       group by pid`,
     [lockClass],
-    0,
   );
   const keysIn = (text: string | null | undefined): number[] => text?.split(' ').map(Number) ?? [];
   const shown = new Set(rows.flatMap(([, , shared]) => keysIn(shared)));

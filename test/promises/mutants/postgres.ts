@@ -30,7 +30,7 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'postgres-doubt-repeated',
     promise: 'A commit in doubt is not repeated.',
-    file: `${folder}/committing/lanes.ts`,
+    file: `${folder}/committing/backend.ts`,
     edit: ["return status === 'aborted';", 'return true;'],
     caughtBy: [[statements, 'a commit whose answer is lost with its connection is not repeated']],
   },
@@ -45,8 +45,47 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-lock-parks',
     promise: 'Passing trouble is retried.',
     file: `${folder}/committing/trouble.ts`,
-    edit: ["'55P03', ", ''],
+    edit: ["state === '55P03' || ", ''],
+    caughtBy: [[statements, 'passing trouble is retried, for instances and under a name']],
+  },
+  {
+    name: 'postgres-long-lock-parks',
+    promise: 'A wait for a lock parks no instance.',
+    file: `${folder}/committing/backend.ts`,
+    edit: ["return isBlocked === 't';", 'return false;'],
     caughtBy: [[statements, 'a lock that outlasts the time limit ends the call, and parks nobody']],
+  },
+  {
+    name: 'postgres-stalls-add-up',
+    promise: 'A call behind statements that hang ends in time.',
+    file: `${folder}/committing/stall-clock.ts`,
+    edit: ['> 1.5 * this.timeoutMilliseconds', '> Infinity'],
+    caughtBy: [[statements, 'calls do not wait beyond the time limit behind statements that hang']],
+  },
+  {
+    name: 'postgres-stall-fails-others',
+    promise: 'An instance whose statement hangs fails alone.',
+    file: `${folder}/committing/stall-clock.ts`,
+    edit: ['> 1.5 * this.timeoutMilliseconds', '> 0.9 * this.timeoutMilliseconds'],
+    caughtBy: [
+      [statements, 'a statement that hangs after "%s" parks its instance, and the calls behind it succeed'],
+    ],
+  },
+  {
+    name: 'postgres-group-shares-limit',
+    promise: 'Each function has `timeoutMilliseconds`.',
+    file: `${folder}/committing/shared-transaction.ts`,
+    edit: ['this.timer.refresh();', ''],
+    caughtBy: [[statements, 'each function of a shared transaction has the whole time limit']],
+  },
+  {
+    name: 'postgres-deadlocks-recur',
+    promise: 'After a deadlock, the transactions of the processes take turns.',
+    file: `${folder}/committing/gate.ts`,
+    edit: ['isShared: now >= this.exclusiveUntil', 'isShared: true'],
+    caughtBy: [
+      [statements, 'two processes stop deadlocking over rows that each section takes in its own order'],
+    ],
   },
   {
     name: 'postgres-commit-unsynced',
@@ -85,7 +124,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'blocked-lane-stays',
     promise: 'A process that falls silent in the middle of a request loses its locks.',
     file: 'runtime/postgres/sharing/member.ts',
-    edit: ['badgeOf(lockClass, self)', "'null'"],
+    edit: ['badgeOf(lockClass, self)', 'badgeOf(0, self)'],
     caughtBy: [
       [
         'runtime/postgres/statements.postgres.ts',

@@ -5,6 +5,7 @@ import { Database } from '../../../runtime/postgres/connection/database.ts';
 import { Habits } from '../../../runtime/postgres/committing/host-call.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { Session } from '../../../runtime/postgres/connection/session.ts';
+import type { Row } from '../../../runtime/postgres/connection/session.ts';
 import { SharedTransaction } from '../../../runtime/postgres/committing/shared-transaction.ts';
 import { createTables } from '../../../runtime/postgres/tables/tables.ts';
 import { startPostgres } from '../../postgres-server.ts';
@@ -69,8 +70,13 @@ const writeOn = (session: Session): Promise<unknown> =>
   session.write(`same as (update ${database.at}.format set version = $1)`, [1]);
 
 async function commit(session: Session, statement: string, ours = 'nothing as (select)'): Promise<void> {
-  const terms = { isGated: false, lockMilliseconds: 0, workMilliseconds: 10_000 };
-  const transaction = new SharedTransaction(session, new Habits(), terms);
+  const transaction = new SharedTransaction(session, {
+    limitMilliseconds: 10_000,
+    habits: new Habits(),
+    triggers: undefined,
+    gate: undefined,
+    badge: undefined,
+  });
   await transaction.add(running(statement), false);
   await transaction.commit(() => Promise.resolve({ changes: [ours, []] }));
 }
@@ -155,12 +161,12 @@ it.each([
 it('our settings outlast the statements and their deferred triggers', async () => {
   const session = await openSession();
   const deferred = await deferring();
-  const settings = (): Promise<unknown> =>
-    session.rows('select name, setting from pg_settings order by name');
+  const settings = (): Promise<Row[]> => session.rows('select name, setting from pg_settings order by name');
   const seen = `${database.at}.seen`;
   await database.sql(`create table ${seen} (name text, setting text)`);
   await commit(session, deferred('select'));
   const before = await settings();
+  const whileWriting = before.map(([name, value]) => [name, name === 'lock_timeout' ? '50' : value]);
   for (const text of [
     'reset all',
     'set idle_session_timeout = 0',
@@ -178,7 +184,7 @@ it('our settings outlast the statements and their deferred triggers', async () =
       const during = await session.rows(
         `with gone as (delete from ${seen} returning *) table gone order by name`,
       );
-      expect([during, await settings()], statement).toEqual([before, before]);
+      expect([during, await settings()], statement).toEqual([whileWriting, before]);
     }
 });
 

@@ -1,0 +1,25 @@
+/** A lane cannot answer while its statement runs, or once it is lost. So another session deals with its backend. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Session } from '../connection/session.ts';
+
+const mostPolls = 50;
+const pollMilliseconds = 20;
+
+/** Cancels the lane's statement. Resolves with true if that was waiting for a lock. Never rejects. */
+export async function cancelStatement(other: Session, lane: Session): Promise<boolean> {
+  const text = 'select cardinality(pg_blocking_pids($1)) > 0, pg_cancel_backend($1)';
+  const [[isBlocked] = []] = await other.read(text, [lane.pid]).catch(() => []);
+  return isBlocked === 't';
+}
+
+/** Ends the transaction of a lost lane, if that is still running. True only if it is known to have stored nothing. */
+export async function isAborted(other: Session, transaction: string): Promise<boolean> {
+  const text = `select pg_xact_status($1::xid8),
+    (select count(pg_terminate_backend(pid)) from pg_stat_activity where backend_xid = $1::xid8::xid)`;
+  for (let polls = 0; polls < mostPolls && other.lost.failure === undefined; polls += 1) {
+    const [[status] = []] = await other.read(text, [transaction]).catch(() => []);
+    if (status !== 'in progress') return status === 'aborted';
+    await sleep(pollMilliseconds);
+  }
+  return false;
+}

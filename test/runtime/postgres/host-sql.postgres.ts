@@ -1,0 +1,150 @@
+/** The host's SQL behaves as it would on one connection of its own, although many instances share a transaction. */
+import pg from 'pg';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { startPostgres } from '../../postgres-server.ts';
+import { eventually } from './accounts.ts';
+import type { TestDatabase } from './database.ts';
+import { holding, ids, lockWaitsIn, sell, selling, shopsAt } from './shop.ts';
+
+// The runner of mutants provides no server.
+const server = await startPostgres();
+afterAll(() => server.close());
+const openShop = shopsAt(server.url);
+
+/** Adds a deferred trigger to the table `stock`. It stores an expression in `audit`, beside the id of the row. */
+async function audit({ at, sql }: TestDatabase, expression: string, trigger = 'late'): Promise<void> {
+  await sql(`create table if not exists ${at}.audit (id text, seen text);
+    create function ${at}.${trigger}() returns trigger language plpgsql as
+      $body$ begin insert into ${at}.audit values (new.id, ${expression}); return null; end $body$;
+    create constraint trigger ${trigger} after update on ${at}.stock initially deferred
+      for each row execute function ${at}.${trigger}()`);
+}
+
+async function auditOf({ at, sql }: TestDatabase): Promise<Record<string, unknown>> {
+  const rows = await sql(`delete from ${at}.audit returning id, seen`);
+  return Object.fromEntries(rows.map(({ id, seen }) => [id, seen]));
+}
+
+const byId = (valueOf: (id: string) => string): Record<string, string> =>
+  Object.fromEntries(ids.map((id) => [id, valueOf(id)]));
+
+it('no later call reads a row while a function waits between its read and its write', async () => {
+  const { database, ask, sold } = await openShop((stock) => async (sql, { id }) => {
+    const { rows } = await sql.query<{ sold: number }>(`select sold from ${stock} where id = 'a0'`);
+    if (id === 'a0') await sql.query('select pg_advisory_xact_lock(7)');
+    await sql.query(`update ${stock} set sold = $1 + 1 where id = 'a0'`, [rows[0]?.sold]);
+  });
+  const release = await holding(database, 'select pg_advisory_xact_lock(7)');
+  const first = ask('a0', 'book');
+  await eventually(() => lockWaitsIn(database)).toBe(1);
+  const others = ids.slice(1).map((id) => ask(id, 'book'));
+  await eventually(() => lockWaitsIn(database, 1000)).toBe(1);
+  await release();
+  await Promise.all([first, ...others]);
+  expect(await sold()).toBe(ids.length);
+});
+
+it('a handler for all errors sees none while its statement waits for a lock', async () => {
+  const { database, stock, bookAll, sold } = await openShop(
+    (table) =>
+      (sql, { id }) =>
+        sql.query(`do $body$ begin update ${table} set sold = sold + 1 where id = '${id}';
+        exception when others or query_canceled then null; end $body$`),
+  );
+  const release = await holding(database, `select from ${stock} for update`);
+  const booked = bookAll();
+  await Promise.race([booked, eventually(() => lockWaitsIn(database, 1500)).toBe(1)]);
+  await release();
+  await booked;
+  expect(await sold()).toBe(ids.length);
+});
+
+it("statements and deferred triggers have the role's lock_timeout, and the server's planner", async () => {
+  const seen = new Set<unknown>();
+  const settings = "current_setting('lock_timeout') || ' ' || current_setting('enable_seqscan')";
+  const admin = new pg.Client(server.url);
+  await admin.connect();
+  await admin.query("alter role postgres set lock_timeout = '7min'");
+  onTestFinished(() => admin.query('alter role postgres reset lock_timeout').then(() => admin.end()));
+  const { database, bookAll } = await openShop((stock) => async (sql, { id }) => {
+    await sell(sql, stock, id);
+    seen.add((await sql.query(`select ${settings} as found`)).rows[0]?.['found']);
+  });
+  await audit(database, settings);
+  await bookAll();
+  expect([seen, await auditOf(database)]).toEqual([new Set(['7min on']), byId(() => '7min on')]);
+});
+
+it('a deferred trigger sees the setting and the role of its own instance, in a shared transaction', async () => {
+  const roleOf = (id: string): string => (id.length === 2 ? 'pg_write_all_data' : 'postgres');
+  const transactions = new Set<unknown>();
+  const { database, bookAll } = await openShop((stock) => async (sql, { id }) => {
+    await sell(sql, stock, id);
+    const text =
+      "select set_config('shop.tenant', $1, true), set_config('role', $2, true), pg_current_xact_id() id";
+    transactions.add((await sql.query(text, [id, roleOf(id)])).rows[0]?.['id']);
+  });
+  await audit(database, "current_setting('shop.tenant', true) || ' ' || current_setting('role')");
+  await bookAll(ids.toReversed());
+  expect(await auditOf(database)).toEqual(byId((id) => `${id} ${roleOf(id)}`));
+  expect(transactions.size).toBeLessThan(ids.length / 2);
+});
+
+it("a deferred trigger runs after all of its instance's statements", async () => {
+  const { database, stock, bookAll } = await openShop((table) => async (sql, { id }) => {
+    await sell(sql, table, id);
+    await sql.query(`insert into ${table} values ($1, 10)`, [id]);
+  });
+  await audit(database, `(select sum(sold) from ${stock} where id = new.id)`);
+  await bookAll();
+  expect(await auditOf(database)).toEqual(byId(() => '11'));
+});
+
+it('deferred triggers may come and go while instances run', async () => {
+  const { database, stock, bookAll, warnings } = await openShop((table) => async (sql, { id }) => {
+    await sql.query("select set_config('shop.tenant', $1, true)", [id]);
+    await sell(sql, table, id);
+  });
+  await bookAll();
+  for (const trigger of ['first', 'second']) {
+    await audit(database, "current_setting('shop.tenant', true)", trigger);
+    await bookAll();
+    expect(await auditOf(database)).toEqual(byId((id) => id));
+    await database.sql(`drop trigger ${trigger} on ${stock}`);
+  }
+  expect(warnings).toEqual([]);
+});
+
+it('a deferred trigger that cannot be fired by its name still sees its own settings', async () => {
+  const { database, bookAll } = await openShop((stock) => async (sql, { id }) => {
+    await sql.query("select set_config('shop.tenant', $1, true)", [id]);
+    await sell(sql, stock, id);
+  });
+  await audit(database, "current_setting('shop.tenant', true)");
+  await database.sql(`create table ${database.at}.other (n integer constraint late check (n > 0))`);
+  await bookAll();
+  expect(await auditOf(database)).toEqual(byId((id) => id));
+});
+
+it('a deferred trigger that fails parks its own instance', async () => {
+  const { database, ask, sold } = await openShop(selling);
+  await audit(database, "1 / (new.id <> 'a7')::integer");
+  const outcomes = await Promise.allSettled(ids.map((id) => ask(id, 'book')));
+  expect(ids.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual(['a7']);
+  expect(await sold()).toBe(ids.length - 1);
+});
+
+it.each(['on commit drop', ''])(
+  'no instance sees the rows of another in a temporary table (%s)',
+  async (end) => {
+    const counts = new Set<unknown>();
+    const { bookAll } = await openShop(() => async (sql, { id }) => {
+      await sql.query(`create temp table if not exists scratch (id text) ${end}`);
+      await sql.query('insert into scratch values ($1)', [id]);
+      counts.add((await sql.query('table scratch')).rowCount);
+    });
+    await bookAll();
+    await bookAll();
+    expect(counts).toEqual(new Set([1]));
+  },
+);
