@@ -3,13 +3,13 @@ import { basename, dirname, join } from 'node:path';
 import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions } from './check.ts';
-import { findConfig } from './find-config.ts';
+import { counterpartOf, findConfig } from './find-config.ts';
 import { checkFileOptions } from './options.ts';
 import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
 import type { Assumptions } from './config/index.ts';
 import { parseAssumptions } from './config/index.ts';
-import type { DeploymentOptions } from './deployment/index.ts';
+import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
@@ -31,8 +31,18 @@ export interface CheckFilesOptions
   readonly config?: string | false;
   /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
   readonly assumptions?: string | Assumptions;
-  /** Resumes from every state that the spec in the file `from` can store. `config` is the path of its configuration. */
-  readonly deployment?: DeploymentOptions & { readonly from: string; readonly config?: string };
+  /** Resumes from every state that an earlier spec can store. */
+  readonly deployment?: DeploymentOptions &
+    EarlierFiles & {
+      /** The releases before that of `from`, the oldest first. Every release then needs its version. */
+      readonly before?: readonly EarlierFiles[];
+    };
+}
+
+interface EarlierFiles extends EarlierOptions {
+  /** The paths of an earlier spec and of its configuration. */
+  readonly from: string;
+  readonly config?: string;
 }
 
 /**
@@ -47,7 +57,11 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     ...options,
     ...filesAt(options.spec, options.config),
     deployment: deployment
-      ? { ...deployment, ...filesAt(deployment.from, deployment.config ?? options.config) }
+      ? {
+          ...deployment,
+          ...earlierFilesAt(deployment, options),
+          before: deployment.before?.map((each) => ({ ...each, ...earlierFilesAt(each, options) })),
+        }
       : undefined,
     assumptions:
       typeof assumptions === 'string'
@@ -81,6 +95,15 @@ function filesAt(
     findModule: (name) => readIfThere(join(dirname(spec), `${name}.tla`)),
     config: config === undefined ? undefined : sourceIn(config),
   };
+}
+
+function earlierFilesAt(
+  { from, config }: EarlierFiles,
+  later: CheckFilesOptions,
+): ReturnType<typeof filesAt> {
+  const inherited =
+    typeof later.config === 'string' ? counterpartOf(later.config, later.spec, from) : later.config;
+  return filesAt(from, config ?? inherited);
 }
 
 function sourceIn(path: string): Source {

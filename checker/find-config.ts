@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import type { Source } from '../compiler/internals.ts';
 import { hasOwnConfig } from './config/index.ts';
 
@@ -23,4 +23,15 @@ export function findConfig(
   if (exists(beside)) return beside;
   if (hasOwnConfig(spec)) return specPath;
   return [basename(beside), 'MC.cfg'].map((name) => join(dirname(specPath), 'models', name)).find(exists);
+}
+
+/**
+ * The configuration of an earlier spec, if the caller has named only that of the new one. A copy of the spec's folder
+ * has the constants of its time, so its file of that name comes first.
+ */
+export function counterpartOf(given: string, specPath: string, earlierPath: string): string {
+  const inFolder = relative(dirname(specPath), given);
+  if (inFolder.startsWith(`..${sep}`) || isAbsolute(inFolder)) return given;
+  const own = join(dirname(earlierPath), inFolder);
+  return [own, `${own}.cfg`].find((path) => existsSync(path)) ?? given;
 }

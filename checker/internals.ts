@@ -1,5 +1,5 @@
 /** The parts of the checker that the command line and the simulation need, or that were once public. No entry exports this file. */
-export { replayDeployment } from './check-deployment.ts';
+export { replayDeployment } from './replay-deployment.ts';
 export { startWorkers } from './check-files.ts';
 export { traceExpressions } from './check.ts';
 export { hasOwnConfig, withConstants } from './config/index.ts';
@@ -33,4 +33,4 @@ export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './
 export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';
 export type { ReadLogsOptions } from './log-files.ts';
-export { configBeside, findConfig } from './find-config.ts';
+export { configBeside, counterpartOf, findConfig } from './find-config.ts';

@@ -5,7 +5,7 @@ import type { CheckFilesOptions } from './check-files.ts';
 import type { CheckOptions } from './check.ts';
 import { assumptionRules } from './config/assumptions.ts';
 import type { ValidationOptions } from './conformance/index.ts';
-import type { DeploymentOptions } from './deployment/index.ts';
+import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import type { PreparedModel, SpecTexts } from './prepare.ts';
 import type { SimulateOptions } from './simulate-model.ts';
@@ -28,9 +28,25 @@ export const traceSpecRules: Rules<TraceSpec> = {
 };
 
 const version: Rule = { expected: 'a whole number', accepts: Number.isSafeInteger };
-const deploymentRules: Rules<DeploymentOptions> = {
-  version,
+const earlierRules: Rules<EarlierOptions> = {
   fromVersion: version,
+  fromModule: {
+    expected: 'an object with the version and migrate of the earlier program, such as its imported module',
+    accepts: (value) =>
+      isFields(value) &&
+      Number.isSafeInteger(value['version'] ?? 1) &&
+      ['undefined', 'function'].includes(typeof value['migrate']),
+  },
+};
+const earlierReleases = (fields: Rule['fields'] & object): Rule => ({
+  expected: 'an array of the releases before the earlier one, the oldest first',
+  accepts: (value) => Array.isArray(value) && value.every(isFields),
+  aliases: ['chain', 'history', 'previous', 'releases'],
+  fields: { ...earlierRules, ...fields },
+});
+const deploymentRules: Rules<DeploymentOptions> = {
+  ...earlierRules,
+  version,
   migrate: { ...callback, aliases: ['migration'] },
   single: texts('ABroker'),
 };
@@ -48,7 +64,12 @@ const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
   assumptions: { ...rule.object('an object, as from parseAssumptions'), fields: assumptionRules },
   deployment: {
     ...rule.object('an object with the source of the earlier spec'),
-    fields: { ...deploymentRules, ...traceSpecRules, from: true },
+    fields: {
+      ...deploymentRules,
+      ...traceSpecRules,
+      from: true,
+      before: earlierReleases({ ...traceSpecRules, from: true }),
+    },
   },
   bigIntegers: flag,
   optimize: { ...flag, aliases: ['noOptimize'] },
@@ -98,6 +119,8 @@ const ofSimulate = { seeds: internal };
 
 export const specTextRules: Rules<SpecTexts> = { ...traceSpecRules, ...modelRules, ...ofSimulate };
 
+const earlierFileRules = { from: specFileRules.spec, config: specFileRules.config };
+
 const checkRules: Rules<CheckFilesOptions> = {
   ...specFileRules,
   ...modelRules,
@@ -111,7 +134,7 @@ const checkRules: Rules<CheckFilesOptions> = {
   deployment: {
     ...rule.object("an object such as { from: 'old/orders.tla', version, migrate }", 'from', 'deploy'),
     resembles: (value) => /\.tla$/u.test(String(isFields(value) ? value['from'] : value)),
-    fields: { ...deploymentRules, from: specFileRules.spec, config: specFileRules.config },
+    fields: { ...deploymentRules, ...earlierFileRules, before: earlierReleases(earlierFileRules) },
   },
   assumptions: {
     expected: 'the path of a JSON file, or an object',

@@ -1,19 +1,21 @@
-import { Source, errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
-import type { Diagnostic, FindModule, PhaseResult } from '../compiler/internals.ts';
+import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
+import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/internals.ts';
 import { guarded } from '../runtime/option-faults.ts';
 import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
 import type { Assumptions, Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
-import { earlierModel } from './deployment/index.ts';
-import type { Deployment, DeploymentOptions } from './deployment/index.ts';
+import type { Deployment } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import { hostSurroundings, identityOf } from './host.ts';
+import type { BuildModelOptions } from './model/build.ts';
 import { buildModel, durableNames, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import { specTextRules } from './options.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
+import { prepareDeployment } from './prepare-deployment.ts';
+import type { DeploymentTexts, SpecFiles } from './prepare-deployment.ts';
 import { Inputs, UNOPTIMIZED } from './search/index.ts';
 import { withTranslationHints, withoutAlgorithm } from './translation.ts';
 
@@ -39,9 +41,7 @@ export interface SpecTexts {
    * Resumes from every state that an earlier spec can store. Without a `config`, that takes the one above. `durable` and
    * `assumptions` then need no `restarts`.
    */
-  readonly deployment?:
-    | (DeploymentOptions & Pick<SpecTexts, 'source'> & Partial<Pick<SpecTexts, 'findModule' | 'config'>>)
-    | undefined;
+  readonly deployment?: DeploymentTexts | undefined;
   /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
   readonly bigIntegers?: boolean | undefined;
   /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
@@ -70,8 +70,7 @@ export interface PreparedModel {
   readonly surroundings?: Surroundings | undefined;
   /** The files and environment variables that the spec has read. */
   readonly inputs: Inputs;
-  /** `sources` are the files of the earlier spec. */
-  readonly deployment?: (Deployment & { readonly sources: readonly Source[] }) | undefined;
+  readonly deployment?: Deployment | undefined;
   /** The time that the preparation took. */
   readonly seconds?: number;
 }
@@ -89,13 +88,13 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     texts.config === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(texts.config);
   if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
   const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
-  const earlier = prepareEarlier(texts, config);
-  if (earlier.diagnostics.length > 0) return { ...earlier, value: undefined };
-  const deployment = earlier.value;
-  const overrides = overridesOf(
-    texts,
-    deployment && { deployment: 'begins', foreignNames: durableNames(deployment.earlier.spec.layout) },
-  );
+  const earlier =
+    texts.deployment &&
+    prepareDeployment(texts.deployment, texts, config, (side) => deploymentOptions(texts, side));
+  if (earlier && earlier.value === undefined) return { ...earlier, value: undefined };
+  const deployment = earlier?.value;
+  const foreignNames = deployment?.earlier.flatMap(({ model }) => durableNames(model.spec.layout));
+  const overrides = overridesOf(texts, foreignNames && { deployment: 'begins', foreignNames });
   const read = (file: Source): Source => (texts.translation === true ? withoutAlgorithm(file) : file);
   const source = read(texts.source);
   const recorder = new ModuleRecorder((name) => {
@@ -142,48 +141,18 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   return { value, diagnostics: all };
 }
 
-/** The earlier spec of a deployment. Only its errors are reported, since it can no longer be improved. */
-function prepareEarlier(texts: SpecTexts, config: Config): PhaseResult<PreparedModel['deployment']> {
-  const { deployment, durable = [], assumptions = {} } = texts;
-  if (deployment === undefined) return { value: undefined, diagnostics: [] };
-  const parsed = deployment.config ? parseConfig(deployment.config) : { value: config, diagnostics: [] };
-  if (hasErrors(parsed.diagnostics)) return { ...parsed, value: undefined };
-  // A trace finds the file of a step by its name.
-  const apart = (file: Source, other: Source | undefined): Source =>
-    file.name === other?.name && file.text !== other.text
-      ? new Source(`earlier/${file.name}`, file.text)
-      : file;
-  const source = apart(deployment.source, texts.source);
-  const { findModule, found } = new ModuleRecorder((name) => {
-    const file = deployment.findModule?.(name);
-    return file && apart(file, texts.findModule(name));
-  });
+/** The options of the other models of a deployment. Their specs may lack the names that the caller has meant for the new one. */
+function deploymentOptions(
+  texts: SpecTexts,
+  side: 'ends' | 'begins',
+): Omit<BuildModelOptions, keyof SpecFiles> {
+  const { durable = [], assumptions = {} } = texts;
   const foreignNames = [...durable, ...(assumptions.restarts?.durable ?? []), ...(assumptions.inputs ?? [])];
   const surroundings = texts.surroundings ?? hostSurroundings();
-  const { value: earlier, diagnostics } = earlierModel({
-    ...{ source, findModule, config: parsed.value },
-    overrides: overridesOf(texts, { deployment: 'ends', foreignNames }),
+  return {
+    overrides: overridesOf(texts, { deployment: side, foreignNames }),
     context: new EvaluationContext({ surroundings, output: () => undefined }),
     tuning: texts.optimize === false ? unoptimized : {},
-  });
-  const isShared =
-    config.values.length > 0 && (deployment.config ?? texts.config)?.text === texts.config?.text;
-  const sharedConfig = isShared ? texts.config?.name : undefined;
-  const sharedModules = [
-    [source, texts.source] as const,
-    ...[...found].map(([name, file]) => [file, texts.findModule(name)] as const),
-  ].flatMap(([file, other]) => (file.name === other?.name ? file.name : []));
-  return {
-    value: earlier && {
-      ...deployment,
-      earlier,
-      sharedConfig,
-      sharedModules,
-      sources: [source, ...found.values()],
-    },
-    diagnostics: diagnostics
-      .filter(({ severity }) => severity === 'error')
-      .map((each) => ({ ...each, message: `In the earlier spec: ${each.message}` })),
   };
 }
 

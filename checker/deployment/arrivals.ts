@@ -1,128 +1,126 @@
 /**
- * Takes the deployment from every state of the earlier model. The results are the initial states of the second search.
+ * Takes the deployment from every earlier state. The results are the initial states of the last search.
  *
  * A temporal property speaks of the whole behaviour: a request from before the deployment must be served after it. So
  * each is progressed over the earlier states, in the terms of the new model. An initial state owes what remains.
  */
-import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
 import type { Work } from '../liveness/index.ts';
-import { StepFailure } from '../model/index.ts';
-import type { BuiltModel, Formula, ModelStep, State, TemporalProperty } from '../model/index.ts';
+import type { BuiltModel, Formula, State, TemporalProperty } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { Progression } from '../model/progression.ts';
-import { asRow } from '../model/rows/index.ts';
-import { OUTSIDE, conjunctsOf, isStatePredicate } from '../search/index.ts';
-import type { StateGraph } from '../search/index.ts';
+import { conjunctsOf, isStatePredicate } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
 import { holdsOn } from '../trace/lasso.ts';
-import { Refusal } from './step.ts';
-import type { Departure, DeploymentStep } from './step.ts';
+import { abandonedRead } from './dropped-tasks.ts';
+import { Refusal, failureOf } from './failures.ts';
+import { departureAt, studyInputs } from './history.ts';
+import type { Position, Stage } from './history.ts';
+import { DeploymentProblem } from './processes.ts';
+import type { Release } from './release.ts';
+import { DeploymentStep } from './step.ts';
+import type { Departure, StepOptions } from './step.ts';
 
-/** Numbered states of the earlier model. */
-interface Behaviours extends Pick<StateGraph, 'initialStates' | 'stateAt'> {
-  movesFrom(id: number): readonly (readonly [step: number, target: number])[];
-}
-
-export function behavioursIn(graph: StateGraph): Behaviours {
-  return {
-    initialStates: graph.initialStates,
-    stateAt: (id) => graph.stateAt(id),
-    movesFrom: (id) =>
-      Array.from({ length: graph.edgeCount[id] ?? 0 }, (_, at) => (graph.firstEdge[id] as number) + at)
-        .map((edge) => [graph.edgeSteps[edge] as number, graph.edgeTargets[edge] as number] as const)
-        .filter(([, target]) => target !== OUTSIDE),
-  };
-}
-
-export function behavioursOn({ states, steps }: Path): Behaviours {
-  return {
-    initialStates: [0],
-    stateAt: (id) => states[id] as State,
-    movesFrom: (id) => steps.slice(id, id + 1).map((step) => [step, id + 1]),
-  };
-}
-
-/** A way to a state of the earlier model. */
-interface Visit extends Omit<Departure, 'values'> {
-  readonly id: number;
-  /** The id of `first`. */
-  readonly root: number;
+/** A way to a position. `by` is the last move, if there is a `parent`. */
+interface Visit {
+  readonly position: Position;
   readonly parent: Visit | undefined;
-  readonly step: number;
+  readonly by: number | DeploymentStep;
 }
 
 /** For each temporal conjunct, the formula that remains to hold. */
 type Debts = readonly Formula[];
 
-/** The earlier part of a counterexample. */
-export interface Prefix {
+/** The part of a counterexample in one earlier release, and the deployment that ends it. */
+export interface Leg {
   readonly path: Path;
   readonly departure: Departure;
+  readonly step: DeploymentStep;
+}
+
+/** The last deployment of `legs` fails. */
+export interface Failure {
+  readonly legs: readonly Leg[];
+  readonly error: Error;
 }
 
 export class Arrivals {
-  readonly step: DeploymentStep;
-  /** Set if the deployment fails in a state. */
-  failure: (Prefix & { readonly error: Error }) | undefined;
+  readonly later: Release;
+  /** The deployment from each stage, the oldest first. */
+  readonly steps: ReadonlyMap<Stage, DeploymentStep>;
+  /** The first failure. It ends the collection, except in a rollback. */
+  failure: Failure | undefined;
+  /** The first process that waits for the result of a task which `migrate` has dropped. */
+  abandoned: Failure | undefined;
+  /** In a rollback, the reason for which the environment of some state could not be carried over. */
+  problem: DeploymentProblem | undefined;
   /** The properties that have no value in some earlier state. They count from the next one. */
   readonly unjudged = new Set<string>();
   /** True if the new program cannot start from some state, because the initial value of a local blocks. */
   isBlocked = false;
   /** The constraints that keep the search from resuming some stored state. */
   readonly excluding = new Set<string>();
-  private readonly behaviours: Behaviours;
+  private readonly stages: readonly Stage[];
   private readonly conjuncts: readonly { readonly property: TemporalProperty; readonly formula: Formula }[];
   private readonly progression = new Progression();
   /** By fingerprint. Each has a shortest way for each combination of debts. */
   private readonly found = new Map<string, { values: SlotValues; ways: { visit: Visit; debts: Debts }[] }>();
 
-  constructor(step: DeploymentStep, behaviours: Behaviours) {
-    this.step = step;
-    this.behaviours = behaviours;
-    this.conjuncts = step.later.model.properties.flatMap((property) =>
+  /** A rollback starts only from the last of the stages, and any other deployment from each. Throws DeploymentProblem. */
+  constructor(stages: readonly Stage[], later: Release, options: StepOptions = {}) {
+    this.stages = stages;
+    this.later = later;
+    this.steps = new Map(stages.map((each) => [each, new DeploymentStep(each.release, later, options)]));
+    this.conjuncts = later.model.properties.flatMap((property) =>
       conjunctsOf(property.formula).flatMap((formula) =>
         isOfEachStep(formula) ? [] : { property, formula },
       ),
     );
   }
 
-  /** Visits the earlier states breadth-first, and deploys in each, or `only` in one. Throws DeploymentProblem. */
-  *collect(only?: number): Work<void> {
-    const { behaviours, step } = this;
-    const seen = new Set<string>();
-    const images = new Map<string, State | undefined>();
+  /** The deployment from the release that the new one replaces. */
+  get lastStep(): DeploymentStep {
+    return [...this.steps.values()].at(-1) as DeploymentStep;
+  }
+
+  get isEmpty(): boolean {
+    return this.found.size === 0;
+  }
+
+  /** Visits the earlier states breadth-first, and deploys in each. Throws DeploymentProblem. */
+  *collect(): Work<void> {
+    for (const [stage, step] of this.steps) if (!step.isRollback) yield* studyInputs(step, stage);
+    const known = new Map<Position, { readonly image: State | undefined; readonly debts: Set<string> }>();
     const pending: (readonly [Visit, Debts, State | undefined])[] = [];
     const reach = (visit: Visit, owed: Debts, before: State | undefined): void => {
-      const place = `${visit.id} ${visit.root} ${JSON.stringify(visit.sites)}`;
-      if (this.conjuncts.length > 0 && !images.has(place)) images.set(place, this.imageOf(visit));
-      const image = images.get(place);
-      const debts = this.debtsAfter(owed, before, image);
-      const key = `${place} ${debts.map((each) => this.progression.numberOf(each)).join()}`;
-      if (!seen.has(key)) pending.push([visit, debts, image]);
-      seen.add(key);
+      const { position } = visit;
+      const seen = known.get(position) ?? {
+        image: this.conjuncts.length > 0 ? this.imageOf(position) : undefined,
+        debts: new Set<string>(),
+      };
+      known.set(position, seen);
+      const debts = this.debtsAfter(owed, before, seen.image);
+      const key = debts.map((each) => this.progression.numberOf(each)).join();
+      if (!seen.debts.has(key)) pending.push([visit, debts, seen.image]);
+      seen.debts.add(key);
     };
     const whole = this.conjuncts.map(({ formula }) => formula);
-    for (const id of behaviours.initialStates)
-      reach(
-        { id, root: id, parent: undefined, step: -1, first: this.valuesAt(id), sites: step.firstSites },
-        whole,
-        undefined,
-      );
+    for (const position of this.stages.toReversed().flatMap(({ starts }) => starts))
+      reach({ position, parent: undefined, by: -1 }, whole, undefined);
     for (const [visit, debts, image] of pending) {
-      if (visit.id === (only ?? visit.id)) this.deploy(visit, debts, image);
-      if (this.failure !== undefined) return;
-      for (const [number, id] of behaviours.movesFrom(visit.id)) {
-        const taken = step.earlier.model.steps[number] as ModelStep;
-        const sites = step.sitesAfter(visit.sites, taken, () => this.valuesAt(id));
-        reach({ ...visit, id, parent: visit, step: number, sites }, debts, image);
-      }
+      const { stage, id, moves } = visit.position;
+      const step = this.steps.get(stage) as DeploymentStep;
+      const departs = stage.behaviours.mayEndAt(id) && (!step.isRollback || stage === this.stages.at(-1));
+      if (departs) this.deploy(step, visit, debts, image);
+      if (this.failure !== undefined && !step.isRollback) return;
+      for (const { by, target } of moves)
+        if (this.stages.includes(target.stage)) reach({ position: target, parent: visit, by }, debts, image);
       yield;
     }
   }
 
   /** The new model, with the states after the deployment as its initial ones. Workers need only its steps. */
   model(): BuiltModel {
-    const { model } = this.step.later;
+    const { model } = this.later;
     const changes: Partial<BuiltModel> = {
       initialStates: (visit) => this.found.forEach(({ values }) => visit(model.stateOf(values))),
       properties: model.properties.map((property) => {
@@ -139,44 +137,56 @@ export class Arrivals {
   }
 
   /** The earlier steps of a counterexample of `model()`. */
-  prefixOf({ states, end }: Path, violated: string | undefined): Prefix {
-    const { ways = [] } = this.found.get(this.keyOf(states[0] as State)) ?? {};
+  legsBefore({ states, end }: Path, violated: string | undefined): readonly Leg[] {
+    const { ways = [] } = this.found.get(this.later.keyOf(states[0] as State)) ?? {};
     const lasso = { states, backTo: end?.kind === 'lasso' ? end.backTo : states.length - 1 };
     const isViolated = (debt: Formula, at: number): boolean =>
       end?.kind !== 'failure' && this.conjuncts[at]?.property.name === violated && !holdsOn(debt, lasso);
-    return this.prefixTo((ways.find(({ debts }) => debts.some(isViolated)) ?? ways[0])?.visit as Visit);
+    return this.legsTo((ways.find(({ debts }) => debts.some(isViolated)) ?? ways[0])?.visit as Visit);
   }
 
-  private deploy(visit: Visit, owed: Debts, image: State | undefined): void {
-    const { step, found } = this;
-    const departure = { ...visit, values: this.valuesAt(visit.id) };
+  private deploy(step: DeploymentStep, visit: Visit, owed: Debts, image: State | undefined): void {
+    const { found } = this;
+    const { model } = this.later;
+    const departure = departureAt(visit.position);
     try {
-      const successors = step.successorsOf(departure, step.resumed(departure));
+      const resumed = step.resumed(departure);
+      step.inputs.requireConverted(departure, resumed);
+      const successors = step.successorsOf(departure, resumed);
       this.isBlocked ||= successors.length === 0;
-      const { constraints } = step.later.model;
-      const resumed = constraints.length > 0 ? (image ?? this.imageOf(visit)) : undefined;
-      for (const each of constraints) if (resumed && !each.holds(resumed)) this.excluding.add(each.name);
-      for (const values of successors) {
-        const state = step.later.model.stateOf(values);
-        const [key, debts] = [this.keyOf(state), this.debtsAfter(owed, image, state)];
+      const stored = model.constraints.length > 0 ? (image ?? this.imageOf(visit.position)) : undefined;
+      for (const each of model.constraints) if (stored && !each.holds(stored)) this.excluding.add(each.name);
+      for (const { values } of successors) {
+        const state = model.stateOf(values);
+        const key = this.later.keyOf(state);
+        const debts = this.debtsAfter(owed, image, state);
         const arrival = found.get(key) ?? { values, ways: [] };
         found.set(key, arrival);
         if (!arrival.ways.some((way) => way.debts.every((debt, at) => debt === debts[at])))
           arrival.ways.push({ visit, debts });
+        const error = this.abandoned ? undefined : abandonedRead(step, departure, resumed, values);
+        if (error !== undefined) this.abandoned = { legs: this.legsTo(visit), error };
       }
     } catch (thrown) {
-      this.failure = { ...this.prefixTo(visit), error: failureOf(thrown) };
+      if (step.isRollback && thrown instanceof DeploymentProblem) {
+        this.problem ??= thrown;
+        return;
+      }
+      const error = failureOf(thrown);
+      // Only one program at a time runs such an archetype, and a higher version would not help the older one.
+      if (step.isRollback && error instanceof Refusal && !this.later.isInstance(error.process)) return;
+      this.failure ??= { legs: this.legsTo(visit), error };
     }
   }
 
-  /** Undefined if the state is refused. `deploy` reports that. */
-  private imageOf(visit: Visit): State | undefined {
-    const { step } = this;
-    const departure = { ...visit, values: this.valuesAt(visit.id) };
+  /** Undefined if the deployment fails. `deploy` reports that. */
+  private imageOf(position: Position): State | undefined {
+    const step = this.steps.get(position.stage) as DeploymentStep;
+    const departure = departureAt(position);
     try {
-      return step.later.model.stateOf(step.converted(departure, step.resumed(departure)));
+      return this.later.model.stateOf(step.converted(departure, step.resumed(departure)));
     } catch (thrown) {
-      return void failureOf(thrown);
+      return thrown instanceof DeploymentProblem ? undefined : void failureOf(thrown);
     }
   }
 
@@ -201,31 +211,31 @@ export class Arrivals {
         if (debt.kind !== 'constant' || !debt.value)
           debtors.set(debt, (debtors.get(debt) ?? new Set<string>()).add(key));
     return [...debtors].map(([right, keys]): Formula => {
-      const holds = (state: State): boolean => keys.has(this.keyOf(state));
+      const holds = (state: State): boolean => keys.has(this.later.keyOf(state));
       return { kind: 'implies', left: { kind: 'state', text: 'the deployment', holds }, right };
     });
   }
 
-  /** The model's own fingerprint respects VIEW and SYMMETRY, but a trace needs the very state. */
-  private keyOf(state: State): string {
-    const print = { low: 0, high: 0 };
-    this.step.later.model.engine.rows.fingerprint(asRow(state), print);
-    return `${print.low} ${print.high}`;
+  private legsTo(last: Visit): readonly Leg[] {
+    const legs: Leg[] = [];
+    let step = this.steps.get(last.position.stage) as DeploymentStep;
+    let visits: Visit[] = [];
+    for (let visit: Visit | undefined = last; visit !== undefined; visit = visit.parent) {
+      visits.push(visit);
+      if (visit.parent !== undefined && typeof visit.by === 'number') continue;
+      legs.unshift(legOf(visits.reverse(), step));
+      visits = [];
+      if (typeof visit.by !== 'number') step = visit.by;
+    }
+    return legs;
   }
+}
 
-  private valuesAt(id: number): SlotValues {
-    return this.step.earlier.model.valuesOf(this.behaviours.stateAt(id));
-  }
-
-  private prefixTo(last: Visit): Prefix {
-    const visits: Visit[] = [];
-    for (let visit: Visit | undefined = last; visit !== undefined; visit = visit.parent) visits.push(visit);
-    const states = visits.reverse().map(({ id }) => this.behaviours.stateAt(id).slice());
-    return {
-      path: { states, steps: visits.slice(1).map(({ step }) => step), end: undefined },
-      departure: { ...last, values: this.valuesAt(last.id) },
-    };
-  }
+function legOf(visits: readonly Visit[], step: DeploymentStep): Leg {
+  const states = visits.map(({ position: { stage, id } }) => stage.behaviours.stateAt(id).slice());
+  const steps = visits.slice(1).map(({ by }) => by as number);
+  const departure = departureAt((visits.at(-1) as Visit).position);
+  return { path: { states, steps, end: undefined }, departure, step };
 }
 
 /** `[]P` and `[][A]_v` have no memory. */
@@ -233,12 +243,4 @@ function isOfEachStep(formula: Formula): boolean {
   return (
     formula.kind === 'always' && (formula.operand.kind === 'action' || isStatePredicate(formula.operand))
   );
-}
-
-/** Returns a failure of the spec or of `migrate`, and throws any other error. */
-function failureOf(thrown: unknown): Error {
-  const error = asEvaluationError(thrown);
-  if (error instanceof Refusal || error instanceof StepFailure || error instanceof TlaEvaluationError)
-    return error;
-  throw error;
 }

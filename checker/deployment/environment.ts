@@ -11,19 +11,12 @@ import {
   sameValue,
 } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import type { ExecutableModel } from '../model/executable-model.ts';
 import { partIn, setPart } from '../model/internals.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { isOfResources } from '../model/machine/references.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Binding, Process } from './processes.ts';
-
-/** One of the two models. */
-export interface Side {
-  readonly model: ExecutableModel;
-  readonly processes: readonly Process[];
-  readonly initial: readonly SlotValues[];
-}
+import type { Release } from './release.ts';
 
 /** The fields in which built-in macros keep the arguments of `NewTask` and the like. These come from the new spec. */
 const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
@@ -42,12 +35,12 @@ const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
 export class Environment {
   /** Pairs of an earlier variable and a new one. */
   private readonly links: (readonly [from: Binding, to: Binding])[] = [];
-  private readonly earlier: Side;
-  private readonly later: Side;
+  private readonly earlier: Release;
+  private readonly later: Release;
   private readonly starts = new Map<SlotValues, readonly SlotValues[]>();
 
   /** `pairs` are the processes that both models have. Throws DeploymentProblem. */
-  constructor(earlier: Side, later: Side, pairs: readonly (readonly [Process, Process])[]) {
+  constructor(earlier: Release, later: Release, pairs: readonly (readonly [Process, Process])[]) {
     this.earlier = earlier;
     this.later = later;
     const named = (among: readonly Binding[], { name }: Binding): Binding | undefined =>
@@ -87,6 +80,11 @@ export class Environment {
     );
   }
 
+  /** The slot of the new model that carries on an earlier one. */
+  slotAfter(slot: number): number | undefined {
+    return this.links.find(([from]) => from.slot === slot)?.[1].slot;
+  }
+
   private link(from: Binding | undefined, to: Binding): void {
     if (from === undefined || this.links.some(([a, b]) => a.slot === from.slot || b.slot === to.slot)) return;
     const isAlike =
@@ -95,7 +93,7 @@ export class Environment {
     if (isAlike) this.links.push([from, to]);
   }
 
-  private settingsOf({ macro }: Binding, { model }: Side): readonly string[] | undefined {
+  private settingsOf({ macro }: Binding, { model }: Release): readonly string[] | undefined {
     const { span } = model.parts.layout.mappingMacros.find(({ name }) => name === macro) ?? {};
     return isOfResources(span) ? settings.get(macro) : undefined;
   }
@@ -103,7 +101,7 @@ export class Environment {
   /** The names of the variables, by their fate. */
   get names(): Readonly<Record<'kept' | 'reset' | 'added' | 'removed' | 'redefined', readonly string[]>> {
     const { earlier, later, links } = this;
-    const isVolatile = (side: Side, { slot }: Binding): boolean =>
+    const isVolatile = (side: Release, { slot }: Binding): boolean =>
       side.processes.some(({ node }) => node?.volatile.some((part) => part.slot === slot));
     const kept = links.filter(([from, to]) => !isVolatile(earlier, from) && !isVolatile(later, to));
     const namesOf = (some: typeof links): readonly string[] =>
@@ -114,7 +112,7 @@ export class Environment {
       this.settingsOf(to, later) === undefined &&
       to.macro !== 'Immutable' &&
       !later.initial.every((fresh) => occurs(fresh[to.slot], earlier, from));
-    const unlinked = (side: Side, end: 0 | 1): readonly string[] =>
+    const unlinked = (side: Release, end: 0 | 1): readonly string[] =>
       [...globalsOf(side), ...side.processes.flatMap(({ bindings }) => bindings)]
         .filter(({ slot }) => links.every((link) => link[end].slot !== slot))
         .map(({ variable }) => variable.name);
@@ -213,11 +211,11 @@ function hasEffects(task: Value, arity: number): boolean {
 }
 
 /** True if the variable has the value in an initial state. */
-function occurs(value: Value | undefined, { initial }: Side, { slot }: Binding): boolean {
+function occurs(value: Value | undefined, { initial }: Release, { slot }: Binding): boolean {
   return initial.some((state) => sameValue(state[slot] as Value, value as Value));
 }
 
-function globalsOf({ model, processes }: Side): readonly Binding[] {
+function globalsOf({ model, processes }: Release): readonly Binding[] {
   const { globals, bySymbol, variables } = model.parts.layout;
   const bindings = processes.flatMap((process) => process.bindings);
   return [

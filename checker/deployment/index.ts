@@ -1,12 +1,20 @@
 /**
- * Checks a spec from the states that its earlier version can store. ../check-deployment.ts runs the two searches.
+ * Checks a spec from the states that its earlier releases can store. ../check-deployment.ts runs the searches.
  *
- * step.ts takes the deployment from one state: processes.ts stores and resumes each process, and environment.ts carries
- * the other variables over. arrivals.ts does that for all states, and gives the model of the second search.
+ * step.ts takes one deployment from one state: processes.ts stores and resumes each process, environment.ts carries the
+ * other variables over, and task-inputs.ts follows the inputs of tasks. history.ts links the states of the earlier
+ * releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
-export { Arrivals, behavioursIn, behavioursOn } from './arrivals.ts';
-export { earlierModel } from './earlier-model.ts';
-export { refusalTrace, splitTrace, wholeTrace } from './traces.ts';
+export { Arrivals } from './arrivals.ts';
+export type { Failure, Leg } from './arrivals.ts';
+export { earlierModel, earlierModelWithClaims } from './earlier-model.ts';
+export { Refusal, WrongMigration } from './failures.ts';
+export { History, behavioursIn, behavioursOn, modelWithEntries } from './history.ts';
+export type { Stage } from './history.ts';
+export type { Deployment, DeploymentOptions, EarlierOptions, EarlierSpec } from './options.ts';
 export { DeploymentProblem } from './processes.ts';
+export { chainOf, mayShareVersion } from './release.ts';
+export type { Chain, Release } from './release.ts';
 export { DeploymentStep } from './step.ts';
-export type { Deployment, DeploymentOptions } from './step.ts';
+export type { StepOptions } from './step.ts';
+export { failureTrace, partFor, splitTrace, wholeTrace } from './traces.ts';

@@ -21,6 +21,7 @@ import {
 } from '../../runtime/tla/index.ts';
 import type { TlaRecord, Value } from '../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../model/executable-model.ts';
+import { unlessStepFails } from '../model/index.ts';
 import type { ModelStep } from '../model/index.ts';
 import type { ProcessPlace, SlotValues } from '../model/internals.ts';
 import { framesIn, setFrames, variablesOf, writtenLabel } from '../model/machine/frames.ts';
@@ -50,7 +51,7 @@ export interface Binding {
 /** The sites of each call on a stack. A model's state lacks them, so they follow from the steps that lead to it. */
 export type Sites = readonly (readonly string[])[];
 
-interface Task {
+export interface Task {
   readonly slot: number;
   readonly indices: readonly Value[];
   readonly value: Value;
@@ -94,6 +95,10 @@ export class Process {
     );
   }
 
+  get hasTasks(): boolean {
+    return this.bindings.some(({ macro }) => macro === 'Task');
+  }
+
   labelIn(state: SlotValues): string {
     return state[this.model.engine.stepping.pcSlots[this.number] as number] as string;
   }
@@ -129,6 +134,19 @@ export class Process {
     return this.labelIn(state) === entry
       ? sites.with(-1, this.returnPoints.sitesOf(section, top.procedure, undefined, sites.at(-1)))
       : sites;
+  }
+
+  /** The states after its next step. A step that fails has none. */
+  successorsIn(values: SlotValues): readonly SlotValues[] {
+    const { model } = this;
+    const state = model.stateOf(values);
+    const found: SlotValues[] = [];
+    for (const [number, step] of model.steps.entries())
+      if (step.process === this.number && step.fault === undefined)
+        unlessStepFails(undefined, () =>
+          model.successorsOf(state, number, (next) => found.push(model.valuesOf(next))),
+        );
+    return found;
   }
 
   tasksUnderWay(state: SlotValues): readonly string[] {
@@ -171,7 +189,7 @@ export class Process {
   }
 
   /** The tasks that it may use, by the names under which a program stores them. */
-  private tasksIn(state: SlotValues): ReadonlyMap<string, Task> {
+  tasksIn(state: SlotValues): ReadonlyMap<string, Task> {
     const tasks = new Map<string, Task>();
     for (const { name, slot, arity } of this.bindings.filter(({ macro }) => macro === 'Task')) {
       const crash = this.node?.modelled.find((each) => each.slot === slot);
@@ -192,6 +210,11 @@ export class Process {
 
 function isIdle(task: Value): boolean {
   return fieldOf(task, 'status') === 'idle';
+}
+
+/** Undefined if the task is not under way. */
+export function inputOf(task: Value | undefined): Value | undefined {
+  return (task as TlaRecord | undefined)?.get('input');
 }
 
 export function fieldsOf(record: TlaRecord): Record<string, Value> {

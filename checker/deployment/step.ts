@@ -1,93 +1,79 @@
 /** The deployment as one step: all nodes of the earlier spec crash, and those of the new spec start from their disks. */
 import { fittingState } from '../../runtime/kernel/durable-state/migration.ts';
 import type { FittingState, Resumer } from '../../runtime/kernel/durable-state/migration.ts';
+import { reasonOf } from '../../runtime/kernel/errors.ts';
 import { StoredStateError } from '../../runtime/kernel/index.ts';
-import type { DurableStateOptions, StoredState } from '../../runtime/kernel/index.ts';
+import type { StoredState } from '../../runtime/kernel/index.ts';
 import { makeRecordFromObject, makeTupleFrom, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { suggestion } from '../config/index.ts';
-import type { ExecutableModel } from '../model/executable-model.ts';
 import { optionSpan } from '../model/index.ts';
-import type { BuiltModel, ModelStep } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import type { CrashSteps } from '../model/machine/crash-steps.ts';
 import { Environment } from './environment.ts';
-import type { Side } from './environment.ts';
-import { DeploymentProblem, Process } from './processes.ts';
-import type { Sites } from './processes.ts';
+import { Refusal } from './failures.ts';
+import { DeploymentProblem } from './processes.ts';
+import type { Process } from './processes.ts';
+import type { Release, StoredSites } from './release.ts';
+import { TaskInputs } from './task-inputs.ts';
 
-/** `version` and `migrate` are those that the host passes to the new program. */
-export interface DeploymentOptions extends DurableStateOptions {
-  /** The `version` of the earlier program. Default: one less than `version`, but at least 1. */
-  readonly fromVersion?: number | undefined;
-  /** The durable archetypes that do not run as instances. Their value parameters come from the new program. */
-  readonly single?: readonly string[] | undefined;
-}
-
-export interface Deployment extends DeploymentOptions {
-  readonly earlier: BuiltModel;
-  /** The configuration file that gives both specs their constants, if one does. */
-  readonly sharedConfig?: string | undefined;
-  /** The modules that have one name and text in both specs. The earlier one may have found a new file. */
-  readonly sharedModules?: readonly string[];
-}
-
-/** A state of the earlier model, with the parts of its past that decide what is stored. */
+/** A state of a model, with the parts of its past that decide what is stored. */
 export interface Departure {
   readonly values: SlotValues;
-  /** The initial state of its behaviour. */
+  /** The initial state of its spec from which it derives. */
   readonly first: SlotValues;
-  /** By process. Undefined if it has stored nothing. */
-  readonly sites: readonly (Sites | undefined)[];
+  readonly sites: StoredSites;
 }
 
-/** The new program would not resume a process. */
-export class Refusal extends Error {
-  readonly process: Process;
+/** The state from which each process of the new model resumes. */
+export type Resumed = ReadonlyMap<Process, FittingState>;
 
-  constructor(process: Process, cause: StoredStateError) {
-    super(cause.message.replace(/Nothing was changed\.\s*/, '').trimEnd(), { cause });
-    this.process = process;
-  }
+export interface StepOptions {
+  /** Replaces the version of the earlier release. */
+  readonly fromVersion?: number | undefined;
+  /** The step leads back to an older program. That has no `migrate` for newer states, and its model may lack some ids. */
+  readonly isRollback?: boolean;
 }
 
 export class DeploymentStep {
-  readonly earlier: Side;
-  readonly later: Side;
+  readonly earlier: Release;
+  readonly later: Release;
+  readonly fromVersion: number;
+  readonly isRollback: boolean;
   /** The processes that have the same id in both models. */
   readonly pairs: readonly (readonly [from: Process, to: Process])[];
   readonly environment: Environment;
-  readonly versions: readonly [from: number, to: number];
+  readonly inputs: TaskInputs;
   /** By the text of each stored state so far, the state from which its process resumes. */
   readonly fitted = new Map<string, FittingState>();
-  readonly options: Deployment;
   private readonly resumers = new Map<Process, Resumer>();
 
-  /** Both models must have an initial state. Throws DeploymentProblem. */
-  constructor(model: BuiltModel, options: Deployment) {
-    const { version = 1, fromVersion = Math.max(1, version - 1) } = options;
-    this.options = options;
-    this.versions = [fromVersion, version];
-    this.earlier = sideOf(options.earlier as ExecutableModel);
-    this.later = sideOf(model as ExecutableModel);
-    this.pairs = this.earlier.processes.flatMap((from) => {
-      const to = this.later.processes.find(({ self }) => sameValue(self, from.self));
-      requireSuccessor(from, to);
+  /** Throws DeploymentProblem. */
+  constructor(earlier: Release, later: Release, { fromVersion, isRollback = false }: StepOptions = {}) {
+    this.earlier = earlier;
+    this.later = later;
+    this.fromVersion = fromVersion ?? earlier.version;
+    this.isRollback = isRollback;
+    this.pairs = earlier.processes.flatMap((from) => {
+      const to = later.processes.find(({ self }) => sameValue(self, from.self));
+      if (!isRollback) requireSuccessor(from, to);
       return to === undefined ? [] : [[from, to] as const];
     });
-    this.requireStorage();
-    this.environment = new Environment(this.earlier, this.later, this.pairs);
+    this.environment = new Environment(earlier, later, this.pairs);
+    this.inputs = new TaskInputs(this);
+    const version = isRollback ? this.fromVersion : later.version;
     for (const [, to] of this.pairs.filter(([from]) => from.isDurable))
       this.resumers.set(
         to,
-        to.resumer(this.later.initial[0] as SlotValues, { version, isInstance: this.isInstance(to) }),
+        to.resumer(later.initial[0] as SlotValues, { version, isInstance: later.isInstance(to) }),
       );
   }
 
-  private requireStorage(): void {
+  /** Throws DeploymentProblem unless something is stored, and `single` names durable archetypes. */
+  requireStorage(single: readonly string[] = []): void {
     const { processes } = this.earlier;
     const durable = this.pairs.flat().flatMap((each) => (each.isDurable ? each.declaration.body.name : []));
-    const stray = this.options.single?.find((name) => !durable.includes(name));
+    const stray = single.find((name) => !durable.includes(name));
     if (stray !== undefined)
       throw new DeploymentProblem(
         optionSpan('--single', stray),
@@ -95,7 +81,7 @@ export class DeploymentStep {
         suggestion(stray, new Set(durable)),
       );
     const hasDisk = processes.some(({ node }) => node && node.stored.length + node.partlyDurable.length > 0);
-    if (durable.length > 0 || (hasDisk && this.options.migrate === undefined)) return;
+    if (durable.length > 0 || (hasDisk && this.later.migrate === undefined)) return;
     const { span, body } = (processes.find(({ node }) => node) as Process).declaration;
     throw new DeploymentProblem(
       span,
@@ -104,24 +90,8 @@ export class DeploymentStep {
     );
   }
 
-  isInstance(process: Process): boolean {
-    const pair = this.pairs.find((each) => each.includes(process)) ?? [];
-    return pair.every(({ declaration }) => this.options.single?.includes(declaration.body.name) !== true);
-  }
-
-  /** An instance is stored at its start, and any other archetype at its first commit. */
-  get firstSites(): Departure['sites'] {
-    return this.earlier.processes.map((each) => (each.isDurable && this.isInstance(each) ? [] : undefined));
-  }
-
-  sitesAfter(sites: Departure['sites'], step: ModelStep, values: () => SlotValues): Departure['sites'] {
-    const process = this.earlier.processes[step.process];
-    if (process?.isDurable !== true || step.fault !== undefined) return sites;
-    return sites.with(step.process, process.sitesAfter(sites[step.process] ?? [], step, values()));
-  }
-
-  /** The state from which each process of the new model resumes. Throws Refusal. */
-  resumed(departure: Departure): ReadonlyMap<Process, FittingState> {
+  /** Throws Refusal. */
+  resumed(departure: Departure): Resumed {
     return new Map(
       this.pairs.flatMap(([from, to]) =>
         departure.sites[from.number] === undefined
@@ -132,15 +102,20 @@ export class DeploymentStep {
   }
 
   /** The states of the new model after the deployment. Throws TlaEvaluationError, StepFailure and DeploymentProblem. */
-  successorsOf(departure: Departure, resumed: ReadonlyMap<Process, FittingState>): readonly SlotValues[] {
-    const { environment } = this;
-    const { states, left } = (this.earlier.model.crashes as CrashSteps).stopped(departure.values);
+  successorsOf(departure: Departure, resumed: Resumed): readonly Departure[] {
+    const { environment, earlier, later } = this;
+    const { states, left } = (earlier.model.crashes as CrashSteps).stopped(departure.values);
     const resuming = [...resumed.keys()].map(({ number }) => number);
-    return environment.startsAfter(departure.first).flatMap((fresh) =>
-      states.flatMap((values) => {
-        const next = this.converted({ ...departure, values }, resumed, fresh);
-        environment.forget(next, fresh);
-        return (this.later.model.crashes as CrashSteps).deployed(next, left, resuming);
+    const sites = later.firstSites.map((fresh, number) => {
+      const calls = resumed.get(later.processes[number] as Process)?.state.calls;
+      return calls?.map((call) => call.sites ?? []) ?? fresh;
+    });
+    return environment.startsAfter(departure.first).flatMap((first) =>
+      states.flatMap((stopped) => {
+        const next = this.converted({ ...departure, values: stopped }, resumed, first);
+        environment.forget(next, first);
+        const started = (later.model.crashes as CrashSteps).deployed(next, left, resuming);
+        return started.map((values) => ({ values, first, sites }));
       }),
     );
   }
@@ -148,7 +123,7 @@ export class DeploymentStep {
   /** The state in the terms of the new model, without a crash. */
   converted(
     { values, first }: Departure,
-    resumed: ReadonlyMap<Process, FittingState>,
+    resumed: Resumed,
     fresh = this.environment.startsAfter(first)[0] as SlotValues,
   ): Value[] {
     const next = this.environment.carried(values, first, fresh);
@@ -166,6 +141,7 @@ export class DeploymentStep {
           'Give the processes of the environment the same labels and procedures in both specs.',
         );
     }
+    this.inputs.convert(next);
     return next;
   }
 
@@ -174,10 +150,13 @@ export class DeploymentStep {
     const { name: archetype, params } = process.declaration.body;
     const isFromHost = (name: string, value: Value): boolean =>
       params.some((each) => each.name === name) &&
-      !this.isInstance(process) &&
+      !this.earlier.isInstance(process) &&
       sameValue(value, process.framesIn(first).variables[name] as Value);
     return {
-      ...{ version: this.versions[0], archetype, self: process.self, label },
+      version: this.fromVersion,
+      archetype,
+      self: process.self,
+      label,
       variables: Object.fromEntries(Object.entries(variables).filter((entry) => !isFromHost(...entry))),
       calls: calls.map((call, level) => ({ ...call, sites: sites[process.number]?.[level] ?? [] })),
       tasks: process.tasksUnderWay(values),
@@ -186,16 +165,21 @@ export class DeploymentStep {
 
   private fitting(state: StoredState<Value>, process: Process): FittingState {
     const value = valueOf(state);
-    const [key, resumer] = [toTlaString(value), this.resumers.get(process) as Resumer];
-    let fitting = this.fitted.get(key);
+    const key = toTlaString(value);
+    const known = this.fitted.get(key);
+    if (known !== undefined) return known;
+    const resumer = this.resumers.get(process) as Resumer;
     // A node never resumes a finished instance. Only the properties read its variables.
     const isFinished = resumer.isInstance && state.label === 'Done' && state.calls.length === 0;
+    const migrate = this.isRollback ? undefined : this.later.migrate;
+    let fitting: FittingState;
     try {
-      fitting ??= fittingState(value, resumer, this.options.migrate);
+      fitting = fittingState(value, resumer, migrate);
       if (isFinished) fitting = { ...fitting, state: { ...fitting.state, label: 'Done', calls: [] } };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;
-      if (!isFinished) throw new Refusal(process, error);
+      const isTooNew = resumer.isInstance && state.version > resumer.version;
+      if (!isFinished) throw refusalOf(process, error, isTooNew, this);
       fitting = { state, isMigrated: false, doubts: [] };
     }
     this.fitted.set(key, fitting);
@@ -203,10 +187,26 @@ export class DeploymentStep {
   }
 }
 
-function sideOf(model: ExecutableModel): Side {
-  const initial: SlotValues[] = [];
-  model.initialStates((state) => initial.push(model.valuesOf(state)));
-  return { model, initial, processes: model.processes.map((_, number) => new Process(model, number)) };
+/** The runtime's error speaks of a disk that it has left alone, and a check has none. */
+function refusalOf(
+  process: Process,
+  error: StoredStateError,
+  isTooNew: boolean,
+  { isRollback, later: { migrate } }: DeploymentStep,
+): Refusal {
+  const refusal = (source: string, ...remedy: readonly string[]): Refusal => {
+    const heading = `${process.declaration.body.name} cannot resume from ${source}:`;
+    return new Refusal(process, heading, error.differences, remedy);
+  };
+  if (isRollback) return refusal('its stored state');
+  if (isTooNew)
+    return refusal(
+      'its stored state',
+      'Run the newer program, or give this one a higher version and migrate.',
+    );
+  if (migrate === undefined) return refusal('its stored state', 'Convert it with the option migrate.');
+  if ('cause' in error) return refusal('its stored state', `migrate failed: ${reasonOf(error.cause)}`);
+  return refusal('the state that migrate returned');
 }
 
 function requireSuccessor({ name, isDurable, declaration }: Process, to: Process | undefined): void {

@@ -1,34 +1,49 @@
 /** Says what a check assumed about a deployment, so that its verdict can be judged. */
-import type { Arrivals, DeploymentStep } from '../deployment/index.ts';
+import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
+import { Refusal, WrongMigration, failureTrace, mayShareVersion, wholeTrace } from '../deployment/index.ts';
+import type { Arrivals, Chain, Deployment, DeploymentStep, Failure, Leg } from '../deployment/index.ts';
+import type { Model } from '../model/index.ts';
 import { safetyChecksOf } from '../search/index.ts';
-import type { DeploymentReport } from './report.ts';
+import { checkedFormulas } from './checked.ts';
+import { findingOf, hasPassed } from './report.ts';
+import type { CheckReport, DeploymentReport, Finding } from './report.ts';
 import { sentence } from './restart-report.ts';
 
-export function deploymentReport(step: DeploymentStep, states: number): DeploymentReport {
-  const { earlier, later, pairs, versions, options } = step;
+export type TracedFinding = Finding & Pick<CheckReport, 'trace'>;
+
+/** `steps` lead to the new spec from each earlier one, the oldest first. */
+export function deploymentReport(
+  chain: Chain,
+  deployment: Deployment,
+  steps: readonly DeploymentStep[],
+  states: number,
+): DeploymentReport {
+  const step = steps.at(-1) as DeploymentStep;
+  const { earlier, later, pairs } = step;
+  const { sharedConfig, sharedModules } = deployment;
   const { kept, reset, added, removed, redefined } = step.environment.names;
   const archetypes = (test: (process: (typeof later.processes)[number]) => boolean): readonly string[] =>
     pairs.flatMap(([, to]) => (to.node !== undefined && test(to) ? to.declaration.body.name : []));
   const unpaired = ({ processes }: typeof later): readonly string[] =>
     processes.filter((each) => !pairs.flat().includes(each)).map(({ name }) => name);
   const assumptions = [
-    'All nodes stop at once, as in a crash. The two versions never run together.',
-    `States of version ${versions[0]} resume in version ${versions[1]}, ${options.migrate ? 'with' : 'without'} migrate.`,
+    'All nodes stop at once, as in a crash. Two programs never run together.',
+    `States of ${versionsText(chain)} resume in version ${later.version}, ${deployment.migrate ? 'with' : 'without'} migrate.`,
+    ...(steps.length > 1 ? ['In one behaviour, all processes go through the same releases.'] : []),
+    ...(mayShareVersion(chain) && pairs.some(([from]) => from.isDurable)
+      ? ['Under one version, the earlier program must also run the states of the new one.']
+      : []),
     ...sentence(
-      options.sharedConfig === undefined ? [] : [options.sharedConfig],
-      (name) => `Both specs have the constants of ${name}. If one has changed, give --from-config.`,
+      sharedConfig === undefined ? [] : [sharedConfig],
+      (name) => `Both specs have the constants of ${name}.`,
     ),
+    ...sentence(sharedModules, (names) => `Both specs have the same text of ${names}.`),
     ...sentence(
-      options.sharedModules ?? [],
-      (names) =>
-        `Both specs have the same text of ${names}. If that has changed, keep the earlier files in their own folder.`,
-    ),
-    ...sentence(
-      archetypes((each) => each.isDurable && step.isInstance(each)),
+      archetypes((each) => each.isDurable && later.isInstance(each)),
       (names) => `Resumed as instances, with their stored value parameters: ${names}.`,
     ),
     ...sentence(
-      archetypes((each) => each.isDurable && !step.isInstance(each)),
+      archetypes((each) => each.isDurable && !later.isInstance(each)),
       (names) => `Resumed with the new spec's value parameters: ${names}.`,
     ),
     ...sentence(
@@ -56,13 +71,61 @@ export function deploymentReport(step: DeploymentStep, states: number): Deployme
       : ['A process that hangs after the deployment goes unnoticed. Add a liveness property to find it.']),
     'Check the new spec by itself too, for the processes that start later.',
   ];
-  const migrated = [...step.fitted.values()].filter(({ isMigrated }) => isMigrated).length;
-  return { from: earlier.model.lowered.source.name, states, stored: step.fitted.size, migrated, assumptions };
+  const fitted = fittedBy(steps);
+  const migrated = fitted.filter(({ isMigrated }) => isMigrated).length;
+  return { from: earlier.name, states, stored: fitted.length, migrated, assumptions };
 }
 
-export function deploymentNotes({ step, unjudged, isBlocked }: Arrivals): readonly string[] {
-  const fitted = [...step.fitted.values()];
-  const isUnused = step.options.migrate !== undefined && !fitted.some(({ isMigrated }) => isMigrated);
+function versionsText({ earlier, later, isVersionKnown }: Chain): string {
+  const versions = earlier.map(({ version }) => version);
+  return `version ${[...new Set(isVersionKnown ? versions : [...versions, later.version])].join(' or ')}`;
+}
+
+function fittedBy(steps: Iterable<DeploymentStep>): readonly FittingState[] {
+  return [...steps].flatMap(({ fitted }) => [...fitted.values()]);
+}
+
+/** The lines that follow a verdict without a violation: what it has left out, or could not know. */
+export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arrivals): readonly string[] {
+  const { sharedConfig, sharedModules } = deployment;
+  const isVersioned = arrivals.lastStep.pairs.some(([from]) => from.isDurable);
+  return [
+    ...(isVersioned ? versionCaveats(chain) : []),
+    ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => [...inputs.kept.values()])),
+    ...sentence(
+      sharedConfig === undefined ? [] : [sharedConfig],
+      (name) => `It assumes that the constants of ${name} have not changed. If one has, give --from-config`,
+    ),
+    ...sentence(
+      sharedModules,
+      (names) =>
+        `It assumes that the text of ${names} has not changed. If it has, keep the earlier files in their own folder`,
+    ),
+  ];
+}
+
+function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): readonly string[] {
+  const leftOut = (versions: string): string =>
+    `States that ${versions} stored, and those that were migrated from them, are left out`;
+  if (!isVersionKnown)
+    return replaced.version === later.version
+      ? []
+      : [
+          `The earlier version was not given, so ${replaced.version} and ${later.version} were tried. Give --from-module or --from-version`,
+          leftOut('a still older release'),
+        ];
+  const known = [0, ...new Set(earlier.map(({ version }) => version))].sort((one, other) => one - other);
+  const missing = known.slice(1).flatMap((next, at) => {
+    const first = Math.max(1, (known[at] as number) + 1);
+    if (first >= next) return [];
+    return first === next - 1 ? `version ${first}` : `versions ${first} to ${next - 1}`;
+  });
+  return sentence(missing, (versions) => `${leftOut(versions)}. Add each earlier release with --from`);
+}
+
+export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals): readonly string[] {
+  const fitted = fittedBy(steps.values());
+  const isUnused = later.migrate !== undefined && !fitted.some(({ isMigrated }) => isMigrated);
   return [
     ...(isUnused ? ['migrate never ran, because every stored state fits. Raise version to make it run'] : []),
     ...new Set(
@@ -70,10 +133,88 @@ export function deploymentNotes({ step, unjudged, isBlocked }: Arrivals): readon
         doubts.map((doubt) => `A node would resume a process, and warn: ${doubt}`),
       ),
     ),
+    ...new Set([...steps.values()].flatMap(({ inputs }) => [...inputs.unconfirmed.values()])),
     ...sentence(
       [...unjudged],
       (names) => `Some states before the deployment were left out of ${names}, which has no value there`,
     ),
     ...(isBlocked ? ['No deployment was taken where the initial value of a local variable blocks'] : []),
   ];
+}
+
+export function failureFinding(failure: Failure): TracedFinding {
+  const { step } = failure.legs.at(-1) as Leg;
+  const message = failureText(failure.error, step);
+  return {
+    ...findingOf(step.later.model, { kind: 'ok' }),
+    result: 'error',
+    message,
+    trace: failureTrace(failure),
+  };
+}
+
+function failureText(error: Error, { isRollback }: DeploymentStep): string {
+  const program = isRollback ? 'The earlier program' : 'The new program';
+  if (error instanceof Refusal)
+    return `${program} would refuse a stored state of ${error.process.name}\n${error.message}`;
+  if (error instanceof WrongMigration)
+    return `${program} would resume ${error.process.name} from a wrong state\n${error.message}`;
+  return `The evaluation failed in the deployment: ${error.message}`;
+}
+
+/** For a failure under an earlier version that the caller has not given. */
+export function versionNotes({ replaced, later, isVersionKnown }: Chain): readonly string[] {
+  if (isVersionKnown || replaced.version === later.version) return [];
+  return [
+    `The earlier version was not given, and this deployment is from version ${replaced.version}. Give --from-module or --from-version`,
+  ];
+}
+
+/** Explains a failure that a higher version would have prevented. */
+export function underOneVersion(
+  { replaced, later }: Chain,
+  part: 'deployment' | 'rollback',
+  finding: TracedFinding,
+): TracedFinding {
+  const { version } = later;
+  const consequence =
+    part === 'rollback'
+      ? "the earlier program may take over the new one's states"
+      : 'migrate is not called for a state that fits';
+  const lines =
+    replaced.version === version
+      ? [
+          `Both programs have version ${version}, so ${consequence}.`,
+          `Raise version to ${version + 1}, and name the module that exports it and migrate with --module.`,
+        ]
+      : [
+          `This happens if the earlier program has version ${version} too, since ${consequence}.`,
+          'If so, raise version. If not, give the earlier version with --from-module or --from-version.',
+        ];
+  return { ...finding, message: [finding.message, ...lines].join('\n') };
+}
+
+export function withWholeTrace(arrivals: Arrivals, report: CheckReport): CheckReport {
+  const { trace, path } = report;
+  return trace && path ? { ...report, trace: wholeTrace(arrivals, trace, path) } : report;
+}
+
+/** The report of a finding that does not come from the last search. */
+export function reportWithoutSearch(model: Model, finding: TracedFinding): CheckReport {
+  return {
+    ...finding,
+    spec: model.name,
+    statistics: undefined,
+    walks: undefined,
+    seed: undefined,
+    distinct: 0,
+    generated: 0,
+    depth: 0,
+    initial: 0,
+    seconds: 0,
+    workers: 1,
+    coverage: [],
+    notes: [],
+    checked: hasPassed(finding) ? checkedFormulas(model, 'nothing') : undefined,
+  };
 }

@@ -56,7 +56,7 @@ export interface LabelCoverage {
 }
 
 export interface DeploymentReport {
-  /** The file of the earlier spec, and the number of its states. */
+  /** The file of the spec that is replaced, and the number of states of all earlier specs. */
   readonly from: string;
   readonly states: number;
   /** The distinct stored states of processes that were resumed, and those of them that `migrate` has converted. */
@@ -343,8 +343,9 @@ const warnings: Readonly<Record<LivenessWarning, string>> = {
 
 /** Caveats on the verdicts for temporal properties. */
 export function livenessNotes({ verdicts, warnings: given }: LivenessResult): readonly string[] {
+  // Only the remainder of a property is checked in the middle of a behaviour. Its premise may have held before.
   const vacuous = verdicts.flatMap((verdict) =>
-    verdict.kind === 'holds'
+    verdict.kind === 'holds' && verdict.property.whole === undefined
       ? verdict.notes.map(
           ({ operator, never }) =>
             `Property ${verdict.property.name} holds vacuously: the left side of ${operator} is never true: ${never}`,

@@ -90,7 +90,7 @@ export function safetyChecksOf(model: Model): SafetyChecks {
   const initially: StateCheck[] = [];
   const actions: ActionPredicate[] = [];
   const temporal: TemporalProperty[] = [];
-  for (const { name, span, formula } of model.properties) {
+  for (const { name, span, formula, whole } of model.properties) {
     const remaining: Formula[] = [];
     for (const conjunct of conjunctsOf(formula)) {
       const body = conjunct.kind === 'always' ? conjunct.operand : conjunct;
@@ -119,6 +119,7 @@ export function safetyChecksOf(model: Model): SafetyChecks {
         name,
         span,
         formula: others.length === 0 ? only : { kind: 'and', operands: remaining },
+        ...(whole && { whole }),
       });
   }
   const skipped = new Set<string>();

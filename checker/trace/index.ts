@@ -17,7 +17,15 @@ export type {
   ViolationKind,
   WritableTrace,
 } from './trace.ts';
-export { deploymentLabel, placeOf, placeText, stepOf, traceOf, variablesIn } from './trace.ts';
+export {
+  deploymentProcesses,
+  deploymentLabel,
+  placeOf,
+  placeText,
+  stepOf,
+  traceOf,
+  variablesIn,
+} from './trace.ts';
 export { callText, variableText } from './call-stack.ts';
 export type { Change } from './difference.ts';
 export { argument, isListable, differences, elementChange } from './difference.ts';

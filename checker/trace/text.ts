@@ -6,6 +6,7 @@ import { elementChange } from './difference.ts';
 import { columns, folded, wrapped } from './fold.ts';
 import type { Painter } from './painter.ts';
 import { plainPainter } from './painter.ts';
+import { deploymentProcesses } from './trace.ts';
 import type { Trace, TraceChoice, TraceEnd, TraceFault, TraceState, TraceStep } from './trace.ts';
 
 /** Formats a trace for people. The first state is shown in full, and later ones as a step and its changes. */
@@ -72,9 +73,14 @@ function stepLine(step: TraceStep, painter: Painter, before: number): string {
 const faultVerbs = { crash: 'crashes', backup: 'takes a backup', restore: 'crashes and restores a backup' };
 
 function faultLine(step: TraceStep, { kind, processes }: TraceFault, painter: Painter): string {
-  if (kind === 'deploy') return painter.bad('the deployment of the new spec');
+  if (kind === 'deploy') return painter.bad(deploymentText(step));
   const node = processes.length > 1 ? `the node of ${stepName(step)}` : stepName(step);
   return `${node} ${painter.bad(faultVerbs[kind])}`;
+}
+
+function deploymentText({ process, place }: TraceStep): string {
+  if (process === deploymentProcesses.rollback) return 'the earlier program takes over again';
+  return `the deployment of ${process === deploymentProcesses.earlierSpec ? place.file : 'the new spec'}`;
 }
 
 /** Lists each crashed process with its label, and then the lost state. */

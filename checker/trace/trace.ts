@@ -50,6 +50,13 @@ export interface TraceStep {
 
 export const deploymentLabel = '(deploy)';
 
+/** The `process` of a step with that label, by the program that it starts. */
+export const deploymentProcesses = {
+  newSpec: 'Deployment',
+  earlierSpec: 'EarlierDeployment',
+  rollback: 'Rollback',
+} as const;
+
 /** A node crashes and restarts, takes a backup, or restores one. With `deploy`, all restart with the new spec. */
 export interface TraceFault {
   readonly kind: Fault['kind'] | 'deploy';

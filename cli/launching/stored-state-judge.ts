@@ -1,15 +1,22 @@
 /** Offers stored states to a compiled spec, as a node would on resuming. It runs no section and stores nothing. */
+import type { ArchetypeInterface, CompiledMapping } from '../../runtime/kernel/archetype.ts';
 import { boundValue, shortName } from '../../runtime/kernel/binding.ts';
 import { StateKeeper } from '../../runtime/kernel/durable-state/keeper.ts';
 import type { StateHome } from '../../runtime/kernel/durable-state/keeper.ts';
 import { digestOfTypes } from '../../runtime/kernel/durable-state/migration.ts';
+import { storedStateOf } from '../../runtime/kernel/durable-state/stored-state.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import { Interruptible, Resource, StoredStateError } from '../../runtime/kernel/index.ts';
-import type { DurableStateOptions, MPCalArchetype } from '../../runtime/kernel/index.ts';
+import type {
+  DurableStateOptions,
+  MPCalArchetype,
+  StoredCall,
+  StoredState,
+} from '../../runtime/kernel/index.ts';
 import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bindings.ts';
 import { requireAmong } from '../../runtime/launch/refusal.ts';
-import { asString, decodeValue, fieldOf } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
+import { asString, decodeValue, fieldOf, toValue } from '../../runtime/tla/index.ts';
+import type { Plain, Value } from '../../runtime/tla/index.ts';
 
 export interface Verdict {
   readonly outcome: 'fit' | 'migrate' | 'fail';
@@ -69,16 +76,38 @@ class AnyTaskStandIn extends TaskStandIn {
   }
 }
 
+function mappingOf({ name, module }: MPCalArchetype, parameter: string): CompiledMapping | undefined {
+  return module.system?.().processes.find(({ archetype }) => archetype === name)?.mappings[parameter];
+}
+
 /** The host may bind a task to any parameter that the spec does not map to another of our resources. */
-function standInFor({ name, module }: MPCalArchetype, parameter: string): Resource {
-  const mapping = module.system?.().processes.find(({ archetype }) => archetype === name)?.mappings[
-    parameter
-  ];
+function standInFor(archetype: MPCalArchetype, parameter: string): Resource {
+  const mapping = mappingOf(archetype, parameter);
   if (mapping === undefined) return new AnyTaskStandIn();
   if (mapping.isOwnMacro !== true && (mapping.macro ?? 'Task') !== 'Task') return new StandIn();
   return Array.from({ length: mapping.arity ?? 0 }).reduce<Resource>(
     (inner) => new StandIn(inner),
     new TaskStandIn(),
+  );
+}
+
+/**
+ * `Retry` takes any input, so its stored call always fits. But it writes that input to its task again, and the instance
+ * fails then if the task's type has changed. Returns the reason.
+ */
+function refusedInput(
+  archetype: MPCalArchetype,
+  iface: ArchetypeInterface,
+  { procedure, label, variables, references }: StoredCall<Plain | Value>,
+): string | undefined {
+  const { input, attempts } = variables;
+  const { work: task = '' } = references;
+  const isLastAttempt = label === 'retryResult' && attempts === 1;
+  if (procedure !== 'Retry' || input === undefined || isLastAttempt) return undefined;
+  const type = mappingOf(archetype, task)?.writes?.(iface);
+  const error = type?.problemWith(toValue(input as Plain, 'input'), 'input');
+  return (
+    error && `the input${error.path} of its call of Retry for ${task} ${error.problem.replace(/\.$/, '')}`
   );
 }
 
@@ -131,11 +160,14 @@ function resumerOf(
   const refParams = new Map(requiredRefParams.map(shortName).map((one) => [one, standInFor(archetype, one)]));
   return (value, isInstance) => {
     let found = undefined as readonly string[] | undefined;
+    let migrated = undefined as StoredState | undefined;
     const home: StateHome = {
       version,
       variable: Object.assign(new StandIn(), { value }),
       ...(isInstance && { instance }),
-      ...(migrate && { migrate: (stored, differences) => migrate(stored, (found = differences)) }),
+      ...(migrate && {
+        migrate: (stored, differences) => (migrated = migrate(stored, (found = differences))),
+      }),
     };
     const iface = { ...scope, self: boundValue(archetype, 'self', fieldOf(value, 'self'), selfType) };
     try {
@@ -143,6 +175,11 @@ function resumerOf(
         refParams,
         frame: archetype.newFrame(),
       });
+      const call =
+        migrated === undefined ? storedStateOf(value, (data) => data).calls.at(-1) : migrated.calls.at(-1);
+      const refusal = call && refusedInput(archetype, iface, call);
+      if (refusal !== undefined)
+        return { outcome: 'fail', reasons: [(isMigrated ? 'after migrate, ' : '') + refusal] };
       return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [], doubts };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;

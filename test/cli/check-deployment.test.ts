@@ -1,57 +1,18 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { check, renderTrace } from '../../checker/index.ts';
-import type { CheckFilesOptions, CheckReport, JsonReport, Trace } from '../../checker/index.ts';
+import type { CheckReport, JsonReport, Trace } from '../../checker/index.ts';
 import type { StoredState } from '../../runtime/index.ts';
 import { itInBulk } from '../bulk.ts';
-import { runIn, temporaryFolder } from './harness.ts';
+import { checkIn, doubled, folderWith, from, labelsOf, one, steps, task } from './deployment-fixture.ts';
+import { runIn } from './harness.ts';
 import { violations } from './json-schema.ts';
 import type { Schema } from './json-schema.ts';
 
 const schema = JSON.parse(
   readFileSync(new URL('../../docs/check-report.schema.json', import.meta.url), 'utf8'),
 ) as Schema;
-
-/** A folder with old/s.tla, and with s.tla, which has the edits. */
-function folderWith(algorithm: string, ...edits: (readonly [string, string])[]): string {
-  const folder = temporaryFolder();
-  const text = `---- MODULE s ----\nEXTENDS Resources\n(* --mpcal s {\n${algorithm}\n} *)\n====\n`;
-  mkdirSync(join(folder, 'old'));
-  writeFileSync(join(folder, 'old/s.tla'), text);
-  writeFileSync(
-    join(folder, 's.tla'),
-    edits.reduce((each, edit) => each.replaceAll(...edit), text),
-  );
-  return folder;
-}
-
-function checkIn(
-  folder: string,
-  options: Partial<CheckFilesOptions> = {},
-  deployment: Partial<CheckFilesOptions['deployment']> = {},
-): Promise<CheckReport> {
-  const from = join(folder, 'old/s.tla');
-  return check({
-    spec: join(folder, 's.tla'),
-    durable: ['A'],
-    ...options,
-    deployment: { from, ...deployment },
-  });
-}
-
-const labelsOf = ({ trace }: CheckReport): string =>
-  (trace?.states ?? []).flatMap(({ step }) => step?.label ?? []).join(' ');
-const one = 'fair process (P = 1) == instance A();';
-const steps = `archetype A() variables n = 0; { a: n := 1; b: n := n + 1; c: await n = 2; } ${one}`;
-const doubled = [
-  ['n := 1', 'n := 2'],
-  ['n + 1', 'n + 2'],
-  ['n = 2', 'n = 4'],
-] as const;
-const task = `archetype A(ref work) variables r = Ok(1); { a: work := 1; b: r := work; }
-  fair process (P \\in {1}) == instance A(NewTaskWithEffects({Ok(1)})) mapping @1 via Task;`;
-const from = ['check', 's.tla', '--from', 'old/s.tla', '--durable', 'A'];
 
 describe('the check of a deployment', () => {
   it('finds a deadlock that neither spec has, unless migrate converts the state', async () => {
@@ -65,7 +26,7 @@ describe('the check of a deployment', () => {
       ...stored,
       variables: { n: 2 * Number(stored.variables['n']) },
     });
-    expect(await checkIn(folder, {}, { version: 2, migrate })).toMatchObject({
+    expect(await checkIn(folder, {}, { fromVersion: 1, version: 2, migrate })).toMatchObject({
       result: 'ok',
       deployment: { states: 4, migrated: 4 },
     });
@@ -127,7 +88,9 @@ describe('the check of a deployment', () => {
     });
     const options = { invariants: ['pc[1] = "Done" => n = 3'] };
     expect(labelsOf(await checkIn(folder, options, { version: 2, migrate }))).toBe('a b c (deploy)');
-    expect((await checkIn(folder, options, { version: 2, migrate, single: ['A'] })).result).toBe('ok');
+    expect(
+      (await checkIn(folder, options, { fromVersion: 1, version: 2, migrate, single: ['A'] })).result,
+    ).toBe('ok');
   });
 
   it('says which stored states and earlier constants it has not seen', async () => {
@@ -147,12 +110,63 @@ describe('the check of a deployment', () => {
     expect(deployment?.assumptions.join()).toContain('Both specs have the constants of s.cfg');
   });
 
+  it('says in its verdict that the earlier spec has taken the new constants, and prefers their earlier copy', async () => {
+    const folder = folderWith(steps, ['Resources', 'Resources CONSTANT First'], ['n := 1', 'n := First']);
+    writeFileSync(join(folder, 'old/s.tla'), readFileSync(join(folder, 's.tla')));
+    const config = join(folder, 'small.cfg');
+    writeFileSync(config, 'CONSTANT First = 1');
+    expect((await checkIn(folder, { config })).message).toContain(
+      'It assumes that the constants of small.cfg have not changed',
+    );
+    writeFileSync(join(folder, 'old/small.cfg'), 'CONSTANT First = 0');
+    expect((await checkIn(folder, { config })).result).toBe('deadlock');
+    expect((await runIn(folder, ...from, '-c', 'small')).code).toBe(11);
+  });
+
+  it('fails a migrate that drops an awaited task, although nothing checks for hangs', async () => {
+    const dropping = (label: string): Promise<CheckReport> =>
+      checkIn(
+        folderWith(task),
+        { deadlock: false },
+        {
+          fromVersion: 1,
+          version: 2,
+          migrate: (stored) => (stored.label === 'b' ? { ...stored, label, tasks: [] } : stored),
+        },
+      );
+    expect(await dropping('b')).toMatchObject({
+      result: 'error',
+      message: expect.stringContaining('dropped the running task work, but the label b waits'),
+    });
+    expect((await dropping('a')).result).toBe('ok');
+  });
+
+  it('does not call a property vacuous whose premise held before the deployment', async () => {
+    const migrate = (stored: StoredState): StoredState =>
+      stored.label === 'a' ? { ...stored, label: 'b', variables: { n: 1 } } : stored;
+    const options = { properties: ['pc[1] = "a" ~> pc[1] = "Done"', '[](n = 7 => <>(n = 8))'] };
+    const { result, notes } = await checkIn(folderWith(steps), options, {
+      fromVersion: 1,
+      version: 2,
+      migrate,
+    });
+    expect([result, notes.join()]).toEqual(['ok', expect.not.stringContaining('vacuously')]);
+  });
+
   it('takes value parameters from the store, except for a single archetype', async () => {
     const folder = folderWith('archetype A(k) { a: skip; b: skip; } process (P = 1) == instance A(5);', [
       'A(5)',
       'A(6)',
     ]);
-    expect((await checkIn(folder, { invariants: ['k = 5'] })).result).toBe('ok');
+    expect(
+      (
+        await checkIn(
+          folder,
+          { invariants: ['k = 5'] },
+          { fromVersion: 1, version: 2, migrate: (stored) => stored },
+        )
+      ).result,
+    ).toBe('ok');
     expect((await checkIn(folder, { invariants: ['k = 6'] }, { single: ['A'] })).result).toBe('ok');
   });
 
@@ -171,7 +185,7 @@ describe('the check of a deployment', () => {
           ['@1', `@1 via ${macro} mapping @2`],
         ),
         { invariants: ['pc[1] # "a" => Len(Effects(job[1])) = 1'] },
-        { migrate },
+        { fromVersion: 1, version: 2, migrate },
       );
     expect(await behind('NewClock(1)', 'Clock').catch(String)).toMatchObject({ result: 'ok' });
     await expect(behind('NewTaskWithEffects({Ok(1)})', 'Task')).rejects.toThrow(
@@ -188,7 +202,17 @@ describe('the check of a deployment', () => {
       [[], 'deadlock'],
     ] as const)
       expect(
-        (await checkIn(folder, { invariants }, { migrate: (stored) => ({ ...stored, tasks }) })).result,
+        (
+          await checkIn(
+            folder,
+            { invariants },
+            {
+              fromVersion: 1,
+              version: 2,
+              migrate: (stored) => ({ ...stored, tasks: stored.tasks.flatMap(() => tasks) }),
+            },
+          )
+        ).result,
       ).toBe(result);
   });
 
@@ -232,7 +256,7 @@ describe('the check of a deployment', () => {
     const report = await checkIn(
       folder,
       { constants: ['N = 1'] },
-      { config, version: 2, migrate: (stored) => stored },
+      { config, fromVersion: 1, version: 2, migrate: (stored) => stored },
     );
     expect(report.message).toBe('Nothing wrong was found across the deployment');
     expect(report.deployment?.assumptions).toContain('New, and in their initial state: P(z).');
@@ -260,13 +284,13 @@ describe('check --from', () => {
     for (const m of [0, 1])
       writeFileSync(
         join(folder, `m${m}.mjs`),
-        `export const migrate = (s) => ({ ...s, variables: { ...s.variables, m: ${m} } });`,
+        `export const version = 2, migrate = (s) => ({ ...s, variables: { ...s.variables, m: ${m} } });`,
       );
     for (const [module, code] of [
       [[], 75],
       [['--module', 'm1.mjs'], 13],
     ] as const) {
-      const args = [...from, '--prop', 'Termination'];
+      const args = [...from, '--from-version', '1', '--prop', 'Termination'];
       const found = await runIn(
         folder,
         ...args,
@@ -301,6 +325,11 @@ describe('check --from', () => {
     [['check', 's.tla', '--module', 'm.ts'], '--module needs --from'],
     [from.slice(0, -2), 'as in --durable A'],
     [[...from, '--durable', 'B'], 'or archetype B'],
+    [[...from, '--from', 'old/s.tla'], 'each --from needs one --from-version or --from-module'],
+    [[...from, '--from-version', '1', '--from-module', 'm.ts'], 'each --from needs one'],
+    [[...from, '--from-version', 'two'], 'expected a whole number'],
+    [[...from, '--from-config', 'a', '--from-config', 'b'], 'once for each --from'],
+    [[...from, '--from-module', 'm.ts'], 'cannot read m.ts'],
     [[...from, '--single', 'B'], 'B is not a durable archetype'],
   ])('refuses %j', async (args, message) => {
     expect((await runIn(folderWith(steps), ...args)).error).toContain(message);

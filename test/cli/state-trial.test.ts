@@ -5,6 +5,7 @@ import { openLevelStorage } from '../../runtime/resources/durable/level-storage.
 import { spec, specText, testNode } from '../runtime/node/fixtures.ts';
 import type { Factory } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
+import { eventually } from '../waiting.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 import { shop, text } from './state-fixture.ts';
 
@@ -82,6 +83,46 @@ describe('mpcal-ts state --spec', () => {
     writeFileSync(join(folder, 'shop.cfg'), 'CONSTANT Plans = {"wait", "work", "fail"}');
     expect(await trial(typed)).toMatchObject({ code: 1, error: expect.stringContaining('constant Plans') });
     expect((await trial(typed, '--const', 'Plans = {"wait"}')).out).toMatch(/fail +2 +b +the variable plan/u);
+  });
+
+  it("fails a call of Retry whose input the task's new type refuses, unless migrate converts it", async () => {
+    const source = `---- MODULE pay ----
+EXTENDS Naturals, Resources
+(* --mpcal pay {
+  \\* @writes APay.charge: [euros: Nat]
+  archetype APay(ref charge, ref clock) variables result; {
+    pay: call Retry(ref charge, ref clock, [euros |-> 5], 2, 1, ref result);
+    paid: skip;
+  }
+  process (Pay = "a") == instance APay(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;
+} *)
+====`;
+    const { newAPay } = (await loadCompiled('pay', source)) as { newAPay: Factory };
+    const { folder, trial } = await site(async (directory) => {
+      const node = await testNode({ directory });
+      let isCharging = false;
+      const work = (): Promise<never> => new Promise(() => (isCharging = true));
+      const payments = await node.instances('pay', newAPay, { params: () => ({ charge: { work } }) });
+      await payments.start('a');
+      await eventually(() => isCharging);
+      return node;
+    });
+    const inCents = source.replaceAll('euros', 'cents');
+    const migrating = (name: string, input: string): ReturnType<typeof trial> => {
+      const call = `({ ...call, variables: { ...call.variables, input: ${input} } })`;
+      const module = `export const version = 2, migrate = (s) => ({ ...s, calls: s.calls.map((call) => ${call}) });`;
+      writeFileSync(join(folder, name), module);
+      return trial(inCents, '--module', name);
+    };
+    expect((await trial(source)).code).toBe(0);
+    expect(await trial(inCents)).toMatchObject({
+      code: 12,
+      out: expect.stringMatching(/fail +1 +a +the input.* of its call of Retry for charge/u),
+    });
+    expect((await migrating('forgetful.mjs', 'call.variables.input')).out).toContain(
+      'after migrate, the input',
+    );
+    expect((await migrating('whole.mjs', '{ cents: 500 }')).code).toBe(0);
   });
 
   it('accepts a value outside its type if the same types stored it, as a node does', async () => {

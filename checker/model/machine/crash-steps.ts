@@ -160,7 +160,8 @@ export class CrashSteps {
     const history = historyIn(state[this.historySlot] as Value) as CrashHistory;
     const volatile = this.allNodes.flatMap((node) => node.volatile);
     const processes = this.allNodes.flatMap((node) => node.processes);
-    const reset = withSnapshot(this.withHistory(state, { ...history, left }), volatile, history.initial);
+    const continued = this.withHistory(state, { ...history, left: left + this.reserved });
+    const reset = withSnapshot(continued, volatile, history.initial);
     return this.restarted({ processes, resuming }, this.recovered(reset, volatile));
   }
 

@@ -1,31 +1,45 @@
-/** The options with which `check` starts from the states of an earlier spec. */
+/** The options with which `check` starts from the states of earlier specs. */
 import type { Argv } from 'yargs';
 import type { SpecTexts } from '../../../checker/index.ts';
+import { counterpartOf } from '../../../checker/internals.ts';
+import type { DurableStateOptions } from '../../../runtime/kernel/index.ts';
 import { readSpec } from '../../checking/spec-files.ts';
 import type { SpecArguments } from '../../checking/spec-files.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
 import { pathOf } from '../../inputs.ts';
 import { loadHost } from '../../launching/load-host.ts';
-import { numberOption, severalValues, textOption } from '../../options.ts';
+import { severalValues, textOption } from '../../options.ts';
 import type { Terminal } from '../../terminal.ts';
 
 export interface DeploymentArguments {
-  readonly from: string | undefined;
-  readonly 'from-config': string | undefined;
-  readonly 'from-version': number | undefined;
+  readonly from: string[];
+  readonly 'from-config': string[];
+  readonly 'from-version': string[];
+  readonly 'from-module': string[];
   readonly module: string | undefined;
   readonly single: string[];
 }
 
-const details = ['from-config', 'from-version', 'module', 'single'];
+const details = ['from-module', 'from-version', 'from-config', 'module', 'single'];
 const excluded = ['reduce', 'profile', 'require-coverage', 'checkpoint', 'resume', 'init-cfg', 'translation'];
 
 export function withDeploymentOptions<T>(yargs: Argv<T>): Argv<T & DeploymentArguments> {
   return yargs
-    .option('from', textOption('Resume from every state that this earlier spec can store'))
-    .option('from-config', textOption('The configuration of the earlier spec'))
+    .option('from', {
+      ...severalValues,
+      describe:
+        'Resume from every state that this earlier spec can store; repeat it for a chain, oldest first',
+    })
+    .option('from-module', {
+      ...severalValues,
+      describe: 'The module that exports the version and migrate of an earlier program',
+    })
+    .option('from-version', {
+      ...severalValues,
+      describe: 'The version of an earlier program without a module',
+    })
+    .option('from-config', { ...severalValues, describe: 'The configuration of an earlier spec' })
     .option('module', textOption('The module that exports the version and migrate of the new program'))
-    .option('from-version', numberOption('The version of the earlier program; by default one less'))
     .option('single', {
       ...severalValues,
       describe: 'This durable archetype does not run as instances; can be repeated',
@@ -38,17 +52,26 @@ export function checkDeploymentArguments(
   args: DeploymentArguments & Readonly<Record<string, unknown>>,
 ): void {
   const isGiven = (name: string): boolean => [args[name]].flat().some((each) => (each ?? false) !== false);
-  if (args.from === undefined) {
+  const releases = args.from.length;
+  if (releases === 0) {
     const stray = details.find(isGiven);
     if (stray !== undefined) throw new UsageError(`--${stray} needs --from EARLIER.tla`);
     return;
   }
   const other = args['engine'] === 'tlc' ? 'engine tlc' : excluded.find(isGiven);
   if (other !== undefined) throw new UsageError(`--from cannot be combined with --${other}`);
-  if (isGiven('watch') && isGiven('module'))
-    throw new UsageError('--watch cannot be combined with --module, which is loaded only once');
-  if (!Number.isSafeInteger(args['from-version'] ?? 1))
+  const module = ['module', 'from-module'].find(isGiven);
+  if (isGiven('watch') && module !== undefined)
+    throw new UsageError(`--watch cannot be combined with --${module}, which is loaded only once`);
+  if (!args['from-version'].every((text) => text.trim() !== '' && Number.isSafeInteger(Number(text))))
     throw new UsageError('--from-version: expected a whole number, such as 1');
+  const versions = args['from-version'].length + args['from-module'].length;
+  if (versions !== releases && (versions > 0 || releases > 1))
+    throw new UsageError(
+      'each --from needs one --from-version or --from-module. The numbers belong to the oldest releases, and the modules to the others',
+    );
+  if (args['from-config'].length > 1 && args['from-config'].length !== releases)
+    throw new UsageError('give --from-config once for all earlier specs, or once for each --from');
 }
 
 /** Throws InputProblem. */
@@ -56,20 +79,47 @@ export async function deploymentOf(
   args: Partial<DeploymentArguments> & SpecArguments,
   terminal: Terminal,
 ): Promise<SpecTexts['deployment']> {
-  const { from: spec, module, single, 'from-version': fromVersion } = args;
-  if (spec === undefined) return undefined;
-  const { source, findModule, config } = readSpec(
-    { ...args, spec, config: args['from-config'] ?? args.config },
-    terminal,
-  );
-  const texts = { source, findModule, config, single, fromVersion };
+  const { from = [], module, single } = args;
+  const { 'from-version': versions = [], 'from-module': modules = [], 'from-config': configs = [] } = args;
+  const releases = [];
+  for (const [number, spec] of from.entries()) {
+    const given = configs[number] ?? configs[0] ?? inheritedConfig(args, spec, terminal);
+    const { source, findModule, config } = readSpec({ ...args, spec, config: given }, terminal);
+    const version = versions[number];
+    const own = modules[number - versions.length];
+    releases.push({
+      source,
+      findModule,
+      config,
+      fromVersion: version === undefined ? undefined : Number(version),
+      fromModule:
+        own === undefined
+          ? undefined
+          : await optionsIn(own, 'If that program has neither, give --from-version 1.', terminal),
+    });
+  }
+  const replaced = releases.pop();
+  if (replaced === undefined) return undefined;
+  const texts = { ...replaced, before: releases, single };
   if (module === undefined) return texts;
+  return { ...texts, ...(await optionsIn(module, 'Export those that the host passes.', terminal)) };
+}
+
+function inheritedConfig(
+  { config, spec }: SpecArguments,
+  earlier: string,
+  terminal: Terminal,
+): string | undefined {
+  if (config === undefined) return undefined;
+  return counterpartOf(pathOf(config, terminal), pathOf(spec, terminal), pathOf(earlier, terminal));
+}
+
+/** Throws InputProblem. */
+async function optionsIn(module: string, remedy: string, terminal: Terminal): Promise<DurableStateOptions> {
   const loaded = await (await loadHost()).loadMigration(pathOf(module, terminal), module);
   if ('problem' in loaded) throw new InputProblem(loaded.problem);
   const { exports: _, ...options } = loaded;
   if (Object.keys(options).length === 0)
-    throw new InputProblem(
-      `${module} exports neither version nor migrate. Export those that the host passes.`,
-    );
-  return { ...texts, ...options };
+    throw new InputProblem(`${module} exports neither version nor migrate. ${remedy}`);
+  return options;
 }

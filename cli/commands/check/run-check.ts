@@ -75,7 +75,7 @@ async function checkAsAsked(run: ModelRun, request: CheckRequest, terminal: Term
   const { checkpoint, dump } = request;
   if (checkpoint !== undefined) refuseCheckpointFile(pathOf(checkpoint, terminal), checkpoint);
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
-  const restarts = request.restarts ?? (request.from === undefined ? undefined : 0);
+  const restarts = request.restarts ?? (request.from?.length ? 0 : undefined);
   const texts = {
     ...textsOf({ ...request, restarts }, terminal),
     deployment: await deploymentOf(request, terminal),

@@ -49,7 +49,7 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     name: 'deployment-without-crash',
     promise: 'A deployment interrupts tasks.',
     file: 'checker/deployment/step.ts',
-    edit: ['{ ...departure, values }', 'departure'],
+    edit: ['{ ...departure, values: stopped }', 'departure'],
     caughtBy: [
       ['cli/check-deployment.test.ts', 'interrupts tasks, and takes their results from the new spec'],
     ],
@@ -68,6 +68,116 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     edit: ['gaps.length === 0', 'true'],
     caughtBy: [
       ['cli/check-deployment.test.ts', 'is incomplete if the earlier spec was not explored in full'],
+    ],
+  },
+  {
+    name: 'version-assumed-raised',
+    promise: 'The check does not assume that the version was raised.',
+    file: 'checker/check-deployment.ts',
+    edit: ['hasVersion && chain.replaced.version !== version', 'false'],
+    caughtBy: [
+      [
+        'cli/deployment-versions.test.ts',
+        'fails a change that needs migrate, unless the earlier version is known to be lower',
+      ],
+    ],
+  },
+  {
+    name: 'rollback-refusal-ignored',
+    promise: 'Under one version, the earlier program must resume every new state.',
+    file: 'checker/check-rollback.ts',
+    edit: ['if (failure !== undefined) {', 'if (false) {'],
+    caughtBy: [['cli/deployment-versions.test.ts', 'fails %s under one version']],
+  },
+  {
+    name: 'rollback-claims-ignored',
+    promise: "Under one version, the earlier program must keep its claims in the new one's states.",
+    file: 'checker/check-rollback.ts',
+    edit: ['[true, false]', '[false]'],
+    caughtBy: [
+      [
+        'cli/deployment-versions.test.ts',
+        'fails a value that fits the earlier program, but means something else there',
+      ],
+    ],
+  },
+  {
+    name: 'rollback-blamed-for-old-fault',
+    promise: 'A release that mends a violation needs no higher version for that.',
+    file: 'checker/check-rollback.ts',
+    edit: ['hasPassed(await search.findingAfter(await returnFrom(earlier)))', 'true'],
+    caughtBy: [
+      ['cli/deployment-versions.test.ts', 'passes a release that mends a violation of the earlier spec'],
+    ],
+  },
+  {
+    name: 'chain-forgets-migrated',
+    promise: 'A chain has the states that an earlier migrate stored.',
+    file: 'checker/check-deployment.ts',
+    edit: ['search.addStage(release, search.history.stages)', 'search.addStage(release, [])'],
+    caughtBy: [
+      ['cli/deployment-chains.test.ts', 'finds a fault in a state that an earlier migrate has stored'],
+    ],
+  },
+  {
+    name: 'chain-forgets-sleepers',
+    promise: 'A chain has the states that sleep through a release.',
+    file: 'checker/deployment/arrivals.ts',
+    edit: ['(!step.isRollback || stage === this.stages.at(-1))', 'stage === this.stages.at(-1)'],
+    caughtBy: [
+      [
+        'cli/deployment-chains.test.ts',
+        'migrates a state that has slept through a release straight from its own version',
+      ],
+    ],
+  },
+  {
+    name: 'short-chain-in-silence',
+    promise: 'The verdict names the versions that a chain leaves out.',
+    file: 'checker/report/deployment-report.ts',
+    edit: ['if (first >= next) return [];', 'return [];'],
+    caughtBy: [['cli/deployment-chains.test.ts', 'says in its verdict which versions it has left out']],
+  },
+  {
+    name: 'effects-keep-old-inputs',
+    promise: "The right migration of a keyed task's input passes.",
+    file: 'checker/deployment/step.ts',
+    edit: ['this.inputs.convert(next);', ''],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'passes the migrate that converts the input inside Retry']],
+  },
+  {
+    name: 'retry-input-unchecked',
+    promise: 'A migrate must convert the input inside Retry.',
+    file: 'checker/deployment/arrivals.ts',
+    edit: ['step.inputs.requireConverted(departure, resumed);', ''],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'fails a migrate that %s']],
+  },
+  {
+    name: 'migrate-vouches-for-itself',
+    promise: 'A converted input counts only if the new spec gives it by itself.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['if (yield* this.own.has(slot, form)) this', 'if (true) this'],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'fails a wrong factor that migrate applies everywhere']],
+  },
+  {
+    name: 'changed-request-excused',
+    promise: 'Only migrate may change the input under a key.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['else if (forms.isByMigrate)', 'else'],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'still fails a new spec that repeats a key with another input'],
+    ],
+  },
+  {
+    name: 'dropped-task-passes',
+    promise: 'A migrate that drops an awaited task fails the check.',
+    file: 'checker/check-deployment.ts',
+    edit: ['arrivals.abandoned !== undefined && !findsHangs', 'false'],
+    caughtBy: [
+      [
+        'cli/check-deployment.test.ts',
+        'fails a migrate that drops an awaited task, although nothing checks for hangs',
+      ],
     ],
   },
 ];

@@ -48,6 +48,7 @@ const millsPerCent = (factor: number): DurableStateOptions =>
     return { order: { item, mills: cents * factor } };
   });
 const moving = (from: string, label: string): DurableStateOptions => ({
+  version: 2,
   migrate: (stored) => (stored.label === from ? { ...stored, label } : stored),
 });
 
@@ -95,7 +96,7 @@ const changes: readonly Change[] = [
       ['Attempts, Pause, ref', 'Attempts + 1, Pause, ref'],
       ['    send:', '    pack: skip;\n    send:'],
     ),
-    {},
+    { version: 2, migrate: (stored) => stored },
   ],
 ];
 
@@ -178,7 +179,11 @@ describe('a change of the order service', () => {
     async (_, finding, from, to, options) => {
       for (const text of sized([], finding === 'ok' ? [] : [from === original ? to : from]))
         expect((await checked(text)).result).toBe('ok');
-      const report = await checked(to, { source: new Source('orders.tla', from), ...options });
+      const report = await checked(to, {
+        source: new Source('orders.tla', from),
+        fromVersion: 1,
+        ...options,
+      });
       const verdict = report.message.includes('would refuse')
         ? 'refused'
         : (report.violated ?? report.result);
