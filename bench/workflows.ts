@@ -13,7 +13,7 @@ import pg from 'pg';
 import { startPostgres } from '../test/postgres-server.ts';
 import { starterIn } from './instances/measured.ts';
 import type { Measured, Starter } from './instances/measured.ts';
-import type { Setup } from './instances/program.ts';
+import type { HostRow, Setup } from './instances/program.ts';
 import { publish, tableHead, tableRow } from './page.ts';
 
 const { values } = parseArgs({
@@ -31,26 +31,34 @@ const manifest =
 const peer = manifest && `DBOS ${(JSON.parse(manifest) as { version: string }).version}`;
 if (peer === undefined) console.error('DBOS_DIR is not set, so DBOS is left out.');
 
-const statements = {
+const hostRows = {
   none: undefined,
-  insert: 'insert into results values ($1)',
-  shared: 'update stock set sold = sold + 1 where item = abs(hashint4($1) % 50)',
-};
-const tables = `create table results (number integer primary key);
+  insert: { writes: ['insert into results values ($1)'] },
+  'two inserts': { writes: ['insert into results values ($1)', 'insert into notes values ($1)'] },
+  'read, insert': {
+    read: 'select sold as found from stock where item = abs(hashint4($1) % 50)',
+    writes: ['insert into results values ($1, $2)'],
+  },
+  shared: { writes: ['update stock set sold = sold + 1 where item = abs(hashint4($1) % 50)'] },
+} satisfies Record<string, HostRow | undefined>;
+const tables = `create table results (number integer primary key, found integer); create table notes (number integer);
   create table stock (item integer primary key, sold integer); insert into stock select generate_series(0, 49), 0`;
 
 interface Load {
-  readonly row: keyof typeof statements;
+  readonly row: keyof typeof hostRows;
   readonly isFar: boolean;
   readonly callers: readonly number[];
-  /** Several numbers are compared with each other, and a single one with DBOS. */
-  readonly processes: readonly number[];
+  readonly processes: number;
 }
 
 const loads: readonly Load[] = [
-  { row: 'none', isFar: false, callers: [1, 100], processes: [1] },
-  { row: 'insert', isFar: true, callers: [100], processes: [2] },
-  { row: 'shared', isFar: true, callers: [100], processes: [1, 2] },
+  { row: 'none', isFar: false, callers: [1, 100], processes: 1 },
+  { row: 'insert', isFar: true, callers: [100], processes: 2 },
+  { row: 'two inserts', isFar: true, callers: [100], processes: 1 },
+  { row: 'read, insert', isFar: true, callers: [100], processes: 1 },
+  { row: 'read, insert', isFar: true, callers: [100], processes: 2 },
+  { row: 'shared', isFar: true, callers: [100], processes: 1 },
+  { row: 'shared', isFar: true, callers: [100], processes: 2 },
 ];
 
 /** Processes that share a database and the callers. */
@@ -105,35 +113,37 @@ async function figuresOf(teams: readonly Team[], callers: number): Promise<Figur
   }));
 }
 
+let databaseCount = 0;
+
 async function rowsOf(
   { row, isFar, callers, processes }: Load,
   start: Starter,
   url: string,
 ): Promise<string[]> {
   const teams: Measured[][] = [];
-  const addTeam = async (size: number, setup: Pick<Setup, 'role' | 'dbos'>): Promise<void> => {
+  const addTeam = async (setup: Pick<Setup, 'role' | 'dbos'>): Promise<void> => {
     const team: Measured[] = [];
-    const name = `${row}_${teams.push(team)}`;
+    teams.push(team);
+    databaseCount += 1;
+    const name = `load_${databaseCount}`;
     const place = new URL(`/${name}`, url).href;
     await sql(url, `create database ${name}`);
     await sql(place, tables);
-    while (team.length < size)
-      team.push(await start({ ...setup, place, statement: statements[row], firstNumber: 1e8 * team.length }));
+    while (team.length < processes)
+      team.push(await start({ ...setup, place, row: hostRows[row], firstNumber: 1e8 * team.length }));
   };
   try {
-    for (const size of processes) await addTeam(size, { role: 'workflows' });
-    if (dbosFolder !== undefined && processes.length === 1)
+    await addTeam({ role: 'workflows' });
+    if (dbosFolder !== undefined)
       for (const poolSize of poolSizes)
-        await addTeam(processes[0] ?? 1, { role: 'dbos', dbos: { folder: dbosFolder, poolSize } });
+        await addTeam({ role: 'dbos', dbos: { folder: dbosFolder, poolSize } });
     const lines: string[] = [];
     for (const count of values.callers === undefined ? callers : [Number(values.callers)]) {
-      const figures = await figuresOf(teams, count);
-      const [other] = figures.splice(processes.length).sort((a, b) => b.rate - a.rate);
-      for (const [index, { rate, cpu }] of figures.entries()) {
-        const ratio = other ? (rate / other.rate).toFixed(1) : '-';
-        const numbers = [isFar ? 2 : 0, processes[index], count, rate, other?.rate].map(whole);
-        lines.push(tableRow([row, ...numbers, ratio, whole(cpu), whole(other?.cpu)]));
-      }
+      const [{ rate, cpu }, ...others] = (await figuresOf(teams, count)) as [Figures, ...Figures[]];
+      const [other] = others.sort((a, b) => b.rate - a.rate);
+      const ratio = other ? (rate / other.rate).toFixed(1) : '-';
+      const numbers = [isFar ? 2 : 0, processes, count, rate, other?.rate].map(whole);
+      lines.push(tableRow([row, ...numbers, ratio, whole(cpu), whole(other?.cpu)]));
     }
     return lines;
   } finally {
@@ -142,7 +152,7 @@ async function rowsOf(
 }
 
 const chosen = loads.filter(({ row }) => row === (values.only ?? row));
-assert.ok(chosen.length > 0, '--only takes none, insert or shared');
+assert.ok(chosen.length > 0, `--only takes one of these: ${Object.keys(hostRows).join('; ')}`);
 const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-workflows-'));
 const server = await startPostgres({ max_connections: 300 });
 const line = await startLine(server.port);

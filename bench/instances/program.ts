@@ -13,10 +13,17 @@ export interface Setup {
   /** A data directory, or the URL of a database. */
   readonly place: string;
   readonly dbos?: { readonly folder: string; readonly poolSize: number };
-  /** Each workflow runs this SQL with its result. */
-  readonly statement?: string | undefined;
+  /** The SQL that each workflow runs with its result. */
+  readonly row?: HostRow | undefined;
   /** Processes that share a database need different numbers for their workflows. */
   readonly firstNumber?: number;
+}
+
+/** Each statement is awaited before the next. `$1` is the workflow's result. */
+export interface HostRow {
+  /** Its column `found` becomes `$2` of the writes. */
+  readonly read?: string;
+  readonly writes: readonly string[];
 }
 
 export type Operation = 'start' | 'call' | 'get' | 'workflow';
@@ -64,8 +71,18 @@ let started = setup.firstNumber ?? 0;
 let chosen = 0;
 const anyBelow = (limit: number): number => (chosen = (chosen + 7919) % limit);
 
+async function store(
+  client: Postgres.Transaction,
+  { read, writes }: HostRow,
+  result: unknown,
+): Promise<void> {
+  const values = [result];
+  if (read !== undefined) values.push((await client.query(read, [result])).rows[0]?.['found']);
+  for (const text of writes) await client.query(text, values);
+}
+
 async function ours(): Promise<Operations> {
-  const { modules, place, role, statement } = setup;
+  const { modules, place, role, row } = setup;
   const runtime = (await import(modules.runtime)) as typeof Runtime;
   const spec = (await import(modules.spec)) as Record<
     'newASleeper' | 'newAWorkflow' | 'newABooking',
@@ -76,7 +93,7 @@ async function ours(): Promise<Operations> {
     : undefined;
   const node = await runtime.openNode({ self: 'bench', ...(storage ? { storage } : { directory: place }) });
   if (role === 'workflows') {
-    const rows = statement && storage?.statements((sql, number) => sql.query(statement, [number]));
+    const rows = row && storage?.statements((sql, number) => store(sql, row, number));
     const flows = await node.instances('workflow', rows ? spec.newABooking : spec.newAWorkflow, {
       params: () => ({ work: node.task(increment), ...(rows && { rows }) }),
     });
@@ -108,11 +125,11 @@ async function ours(): Promise<Operations> {
 async function dbos({ folder, poolSize }: NonNullable<Setup['dbos']>): Promise<Operations> {
   const { DBOS } = createRequire(`${folder}/`)('@dbos-inc/dbos-sdk') as { DBOS: Dbos };
   const { Pool } = createRequire(`${folder}/`)('pg') as typeof Pg;
-  const { statement, place } = setup;
+  const { row, place } = setup;
   const pool = new Pool({ connectionString: place, max: poolSize });
   // This is the cheapest way for DBOS. A crash can repeat the statement, which a transaction of its own would prevent.
   const last = async (number: number): Promise<number> => {
-    if (statement !== undefined) await pool.query(statement, [number + 1]);
+    if (row !== undefined) await store(pool as Postgres.Transaction, row, number + 1);
     return number + 1;
   };
   const workflow = DBOS.registerWorkflow(
