@@ -12,6 +12,12 @@ export async function cancelStatement(other: Session, lane: Session): Promise<bo
   return isBlocked === 't';
 }
 
+/** As `cancelStatement`, but leaves the lane alone unless it waits for a lock. A commit may wait for a standby instead. */
+export async function cancelIfBlocked(other: Session, lane: Session): Promise<boolean> {
+  const text = 'select pg_cancel_backend($1) where cardinality(pg_blocking_pids($1)) > 0';
+  return (await other.read(text, [lane.pid]).catch(() => [])).length > 0;
+}
+
 /** Ends the transaction of a lost lane, if that is still running. True only if it is known to have stored nothing. */
 export async function isAborted(other: Session, transaction: string): Promise<boolean> {
   const text = `select pg_xact_status($1::xid8),

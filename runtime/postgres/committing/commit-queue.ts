@@ -174,6 +174,7 @@ export class CommitQueue<C extends Change> {
     const isAlone = group.length === 1 && (first.isIsolated || first.change.works.length <= 1);
     const limitMilliseconds = this.stalls.limitFor(first.arrival);
     const transaction = new SharedTransaction(lane, {
+      locking: holder.session,
       limitMilliseconds,
       habits: this.habits,
       triggers: isAlone ? undefined : this.triggers,
@@ -186,7 +187,7 @@ export class CommitQueue<C extends Change> {
       await transaction.commit(() => home.endingOf(changes));
     } catch (error) {
       const doubtful = lane.lost.failure && transaction.committing;
-      const trouble = await transaction.rollBack(error, holder.session);
+      const trouble = await transaction.rollBack(error);
       if (doubtful !== undefined && !(await isAborted(holder.session, doubtful))) {
         holder.lose(trouble.cause);
         return;
@@ -261,7 +262,10 @@ export class CommitQueue<C extends Change> {
       this.retryLater([entry], trouble);
     else if (wasAlone && kind === 'fault') park();
     else {
-      if (wasAlone) this.noteCut(change, 'alone', trouble);
+      if (wasAlone) {
+        this.noteCut(change, 'alone', trouble);
+        this.sendBack([entry]);
+      }
       this.isolate(entry);
     }
   }
@@ -292,10 +296,14 @@ export class CommitQueue<C extends Change> {
       cuts.forget(entry.change.key);
       if (now >= since + timeoutMilliseconds) overdue.push(entry);
     }
-    // A few changes that each take a while to fail would otherwise always be due before the others.
+    this.sendBack(entries);
+    this.giveUp(overdue, trouble);
+  }
+
+  /** A few changes that each take a while to fail would otherwise always come before the others. */
+  private sendBack(entries: readonly Entry<C>[]): void {
     this.remove(entries);
     this.entries.push(...entries);
-    this.giveUp(overdue, trouble);
   }
 
   /** @param proven These entries have just worked, and commit next. */

@@ -1,7 +1,7 @@
 /**
  * A deferred trigger runs at the commit, and should see the settings of the instance that caused it, such as a tenant. In a
- * shared transaction, only the last instance's settings are left by then. So each of the others has its triggers fired at
- * the end of its own statements. They must be named, because nothing restores the modes after `set constraints all`.
+ * shared transaction, only the last instance's settings are left by then. So each instance has its triggers fired at the end
+ * of its own statements. They must be named, because nothing restores the modes after `set constraints all`.
  *
  * The names are learnt from the tables that a transaction has written. If one was not known yet, that transaction is
  * rolled back. Deferred keys read no settings, and stay until the commit.

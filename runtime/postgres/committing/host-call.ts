@@ -19,7 +19,10 @@ interface Habit {
   isNeeded: boolean;
 }
 
-const [mostHabits, longestKey, mostEarlyAnswers] = [2000, 1000, 100];
+const mostHabits = 2000;
+const longestKey = 1000;
+/** A function that asks in an endless loop must come to wait for the server. */
+const mostEarlyAnswers = 100;
 
 export class Habits {
   private readonly byText = new Map<string, Habit>();

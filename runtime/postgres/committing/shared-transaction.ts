@@ -9,7 +9,7 @@ import type { Answer, Row, Statement } from '../connection/flight.ts';
 import { ignore, sqlStateOf } from '../connection/session.ts';
 import type { Changes, Session } from '../connection/session.ts';
 import { currentLevel, setCommitLevel } from '../connection/settings.ts';
-import { cancelStatement } from './backend.ts';
+import { cancelIfBlocked, cancelStatement } from './backend.ts';
 import { triggersQuery } from './deferred-triggers.ts';
 import type { DeferredTriggers } from './deferred-triggers.ts';
 import { longestGateWaitMilliseconds } from './gate.ts';
@@ -21,6 +21,8 @@ import { isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
 import type { TroubleKind } from './trouble.ts';
 
 export interface Terms {
+  /** The session that holds our locks. It can cancel a statement, unless the transaction runs on it. */
+  readonly locking: Session;
   /** The time that each function may take. We enforce it from outside, so no SQL handler can swallow it. */
   readonly limitMilliseconds: number;
   readonly habits: Habits;
@@ -62,6 +64,10 @@ function calling(action: 'lock' | 'xact_lock' | 'unlock', { key, isShared }: Adv
   return `pg_advisory_${action}${isShared ? '_shared' : ''}(${key})`;
 }
 
+function blocked(position: number | undefined): Trouble {
+  return new Trouble('blocked', position, new Error('another transaction holds a lock'));
+}
+
 /** A tick that a microtask asks for comes after all other microtasks. */
 async function afterMicrotasks(): Promise<void> {
   await Promise.resolve();
@@ -82,6 +88,8 @@ export class SharedTransaction implements CallHome {
   private steps: Step[] = [];
   /** The number of changes so far. */
   private size = 0;
+  /** The only call that may make further statements. */
+  private current: HostCall | undefined = undefined;
   private lastWork: HostWork | undefined = undefined;
   /** It has the statements of several instances or archetypes. */
   private isMixed = false;
@@ -121,6 +129,7 @@ export class SharedTransaction implements CallHome {
       this.lastWork = work;
       const call = new HostCall(this, position, mayGuess);
       this.calls.push(call);
+      this.current = call;
       void call.start(work);
       await this.follow(call, mayGuess);
     }
@@ -128,8 +137,10 @@ export class SharedTransaction implements CallHome {
 
   /** @param ending Is called once the functions have ended. */
   async commit(ending: () => Promise<Ending>): Promise<void> {
+    // Triggers that fail or hang here have a culprit. At the commit, they would be any instance's.
+    if (this.isMixed) this.planChangeOfAuthor(this.calls.at(-1) as HostCall);
     this.isEnding = true;
-    if (this.steps.length > 0 || this.isMixed) await this.inTime(this.flush());
+    if (this.steps.length > 0) await this.inTime(this.flush());
     await afterMicrotasks();
     for (const call of this.calls) if (call.review() !== 'nothing') await this.follow(call, false);
     this.requireNoFailure();
@@ -138,16 +149,13 @@ export class SharedTransaction implements CallHome {
     clearTimeout(this.timer);
     this.planEnd(await ending());
     this.committing = this.id;
-    await this.send();
+    await this.sendCommit();
   }
 
-  /**
-   * Returns the reason for the failure. Never rejects.
-   * @param locking The session that holds our locks.
-   */
-  async rollBack(error: unknown, locking: Session): Promise<Trouble> {
+  /** Returns the reason for the failure. Never rejects. */
+  async rollBack(error: unknown): Promise<Trouble> {
     const { session, calls } = this;
-    const { gate } = this.terms;
+    const { gate, locking } = this.terms;
     const trouble = error instanceof Trouble ? error : new Trouble('server', undefined, error);
     const { kind, position } = trouble;
     clearTimeout(this.timer);
@@ -162,7 +170,7 @@ export class SharedTransaction implements CallHome {
     await session.rows(`rollback; select ${cleanUp.join()}`).catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
     if (kind !== 'fault' && kind !== 'slow') return trouble;
-    if (wasBlocked) return new Trouble('blocked', position, new Error('another transaction holds a lock'));
+    if (wasBlocked) return blocked(position);
     // A connection that has stopped answering says nothing about the function.
     if (session.isLost) return new Trouble('cut', position, trouble.cause);
     // The function may have turned the error into one of its own.
@@ -171,7 +179,7 @@ export class SharedTransaction implements CallHome {
   }
 
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean {
-    if (call !== this.calls.at(-1)) return false;
+    if (call !== this.current) return false;
     this.steps.push({ statement, take, call });
     return true;
   }
@@ -212,6 +220,7 @@ export class SharedTransaction implements CallHome {
   private planChangeOfAuthor(call: HostCall): void {
     const { triggers } = this.terms;
     this.isMixed = true;
+    this.current = undefined;
     const judge = (): undefined => void triggers?.forget();
     for (const text of triggers?.firing ?? [])
       this.steps.push({ statement: { text, isHosts: true, isPrompt: true }, call, judge });
@@ -331,6 +340,25 @@ export class SharedTransaction implements CallHome {
         },
       });
     return this.send();
+  }
+
+  /** A deferred key or trigger may wait for a lock, and the server has no time limit for a commit. */
+  private async sendCommit(): Promise<void> {
+    const { session } = this;
+    const { locking, limitMilliseconds } = this.terms;
+    if (session === locking) return this.send();
+    let cancelling = Promise.resolve(false);
+    const cancel = (): void => {
+      cancelling = cancelling.then((isCancelled) => isCancelled || cancelIfBlocked(locking, session));
+    };
+    const timer = setInterval(cancel, limitMilliseconds);
+    try {
+      await this.send().finally(() => clearInterval(timer));
+    } catch (error) {
+      throw (await cancelling) ? blocked(undefined) : error;
+    }
+    // A cancellation that is under way must not reach the lane's next transaction.
+    await cancelling;
   }
 
   private async send(): Promise<void> {

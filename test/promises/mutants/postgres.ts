@@ -2,6 +2,8 @@ import type { CodeMutant } from '../mutant.ts';
 
 const folder = 'runtime/postgres';
 const tests = `${folder}/settings.postgres.ts`;
+const hostSql = `${folder}/host-sql.postgres.ts`;
+const connections = `${folder}/connections.postgres.ts`;
 const statements = `${folder}/statements.postgres.ts`;
 
 /** Their tests start a server, so they need PostgreSQL's programs. */
@@ -10,8 +12,94 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-statements-interleave',
     promise: 'The statements of two instances never interleave.',
     file: `${folder}/committing/shared-transaction.ts`,
-    edit: ['if (call !== this.calls.at(-1)) return false;', ''],
+    edit: ['if (call !== this.current) return false;', ''],
     caughtBy: [[statements, 'no update is lost if a function that usually %s goes on from what it has read']],
+  },
+  {
+    name: 'postgres-transactions-overlap',
+    promise: 'A name has one transaction with statements at a time.',
+    file: `${folder}/committing/commit-queue.ts`,
+    edit: [
+      'await this.attempt(lane, next);',
+      '{ this.remove(next); this.isBusy = false; await this.attempt(lane, next); }',
+    ],
+    caughtBy: [[hostSql, 'no later call reads a row while a function waits between its read and its write']],
+  },
+  {
+    name: 'postgres-lock-limit-reaches-host',
+    promise: "The host's statements have no limit of ours on their waits for locks.",
+    file: `${folder}/connection/settings.ts`,
+    edit: [
+      '{ ...identity, ...others, ...backstop }',
+      '{ ...identity, ...others, ...backstop, lock_timeout: 50 }',
+    ],
+    caughtBy: [[hostSql, 'a handler for all errors sees none while its statement waits for a lock']],
+  },
+  {
+    name: 'postgres-lock-limit-reaches-trigger',
+    promise: 'Deferred triggers have no limit of ours on their waits for locks.',
+    file: `${folder}/connection/settings.ts`,
+    edit: ['...planner, lock_timeout: 0, ...identity', '...planner, ...identity'],
+    caughtBy: [
+      [hostSql, "statements and deferred triggers have the role's lock_timeout, and the server's planner"],
+    ],
+  },
+  {
+    name: 'postgres-trigger-loses-setting',
+    promise: "A deferred trigger sees its own instance's settings.",
+    file: `${folder}/committing/deferred-triggers.ts`,
+    edit: ['wereKnown = false;', ''],
+    caughtBy: [
+      [
+        hostSql,
+        'a deferred trigger sees the setting and the role of its own instance, in a shared transaction',
+      ],
+    ],
+  },
+  {
+    name: 'postgres-trigger-stays-immediate',
+    promise: "A deferred trigger runs after its instance's statements.",
+    file: `${folder}/committing/deferred-triggers.ts`,
+    edit: ['deferred.length > 0', 'false'],
+    caughtBy: [[hostSql, "a deferred trigger runs after all of its instance's statements"]],
+  },
+  {
+    name: 'postgres-temporary-table-leaks',
+    promise: "A temporary table lasts for that instance's statements.",
+    file: `${folder}/committing/shared-transaction.ts`,
+    edit: ["{ text: 'discard temp' }", "{ text: 'select' }"],
+    caughtBy: [[hostSql, 'no instance sees the rows of another in a temporary table (%s)']],
+  },
+  {
+    name: 'postgres-names-connect-apart',
+    promise: 'The names of a storage share their connections.',
+    file: `${folder}/connection/shared-sessions.ts`,
+    edit: ['!names.has(name)', 'names.size === 0'],
+    caughtBy: [
+      [
+        connections,
+        'ten names take three connections, one more for their statements, and none once they are closed',
+      ],
+    ],
+  },
+  {
+    name: 'postgres-one-name-twice',
+    promise: 'A shard has one owner.',
+    file: `${folder}/connection/shared-sessions.ts`,
+    edit: ['!names.has(name)', 'names.size > 0'],
+    caughtBy: [[connections, 'two nodes that use one storage for the same name divide its shards']],
+  },
+  {
+    name: 'postgres-names-wait-together',
+    promise: "A statement that waits holds up no other name's.",
+    file: `${folder}/connection/lane-pool.ts`,
+    edit: ['const mostLanes = 4;', 'const mostLanes = 1;'],
+    caughtBy: [
+      [
+        connections,
+        "a statement that waits for a lock holds up no other name's, and its further connection closes again",
+      ],
+    ],
   },
   {
     name: 'postgres-tenant-leaks',

@@ -7,6 +7,7 @@ import { startPostgres } from '../../postgres-server.ts';
 import { eventually, newAAccount, sharesIn } from './accounts.ts';
 import { testDatabase } from './database.ts';
 import type { TestDatabase } from './database.ts';
+import { startPooler } from './pooler.ts';
 import { holding, ids, lockWaitsIn } from './shop.ts';
 
 // These tests count all of their server's connections.
@@ -105,6 +106,23 @@ it('all names rejoin on three connections after those were lost', async () => {
   await eventually(() => warnings).toHaveLength(names.length);
   await Promise.all(kinds.map(({ accounts }) => accounts.start('new')));
   await eventually(() => connectionsTo(database)).toBe(3);
+});
+
+it('a full pooler is named as the likely cause when a storage cannot open', async () => {
+  const database = testDatabase(server.url);
+  const pooler = await startPooler('127.0.0.1', server.port, 3);
+  await openKinds(await database.open({}, pooler.url));
+  await expect(database.open({ timeoutMilliseconds: 2000 }, pooler.url)).rejects.toThrow(
+    'gives no answer in 2000 ms. If it is a pooler, its pool may be full',
+  );
+});
+
+it('statements commit, with a warning, behind a pooler that has room for only three connections', async () => {
+  const database = testDatabase(server.url);
+  const pooler = await startPooler('127.0.0.1', server.port, 3);
+  const { kinds, warnings } = await openKinds(await database.open({ timeoutMilliseconds: 4000 }, pooler.url));
+  expect(await Promise.all(kinds.map(({ book }) => book('a0')))).toEqual(names.map(() => 0));
+  expect(warnings).toEqual([expect.stringContaining('grants no further connection')]);
 });
 
 it('two nodes that use one storage for the same name divide its shards', async () => {

@@ -71,7 +71,8 @@ it("statements and deferred triggers have the role's lock_timeout, and the serve
     seen.add((await sql.query(`select ${settings} as found`)).rows[0]?.['found']);
   });
   await audit(database, settings);
-  await bookAll();
+  await bookAll(ids.slice(1));
+  await bookAll(ids.slice(0, 1));
   expect([seen, await auditOf(database)]).toEqual([new Set(['7min on']), byId(() => '7min on')]);
 });
 
@@ -85,7 +86,9 @@ it('a deferred trigger sees the setting and the role of its own instance, in a s
     transactions.add((await sql.query(text, [id, roleOf(id)])).rows[0]?.['id']);
   });
   await audit(database, "current_setting('shop.tenant', true) || ' ' || current_setting('role')");
-  await bookAll(ids.toReversed());
+  await bookAll(ids.slice(1));
+  // This one has a transaction of its own.
+  await bookAll(ids.slice(0, 1));
   expect(await auditOf(database)).toEqual(byId((id) => `${id} ${roleOf(id)}`));
   expect(transactions.size).toBeLessThan(ids.length / 2);
 });
@@ -132,6 +135,29 @@ it('a deferred trigger that fails parks its own instance', async () => {
   const outcomes = await Promise.allSettled(ids.map((id) => ask(id, 'book')));
   expect(ids.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual(['a7']);
   expect(await sold()).toBe(ids.length - 1);
+});
+
+it.each(['a7', 'a39'])('a deferred trigger that hangs for %s parks that instance alone', async (bad) => {
+  const { database, accounts, ask } = await openShop(selling, { timeoutMilliseconds: 4000 });
+  await audit(database, `pg_sleep(case new.id when '${bad}' then 600 else 0 end)`);
+  const outcomes = await Promise.allSettled(ids.map((id) => ask(id, 'book')));
+  expect(ids.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual([bad]);
+  expect((await accounts.get(bad))?.status).toBe('failed');
+});
+
+it('a deferred key that waits for a lock ends the call in time, and parks nobody', async () => {
+  const { database, stock, ask } = await openShop(
+    (table) =>
+      (sql, { id }) =>
+        sql.query(`update ${table} set parent = 'a39' where id = $1`, [id]),
+    { timeoutMilliseconds: 1500 },
+  );
+  await database.sql(`alter table ${stock} add primary key (id), add parent text;
+    alter table ${stock} add foreign key (parent) references ${stock} initially deferred`);
+  const release = await holding(database, `select from ${stock} where id = 'a39' for update`);
+  await expect(ask('a0', 'book')).rejects.toThrow('another transaction holds a lock');
+  await release();
+  expect(await ask('a0', 'book')).toBe(0);
 });
 
 it.each(['on commit drop', ''])(

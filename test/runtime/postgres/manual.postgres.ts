@@ -2,11 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { build } from 'esbuild';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { captures, read, root } from '../../docs/pages.ts';
 import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
+import { idsUpTo, openAccounts } from './accounts.ts';
 import { testDatabase } from './database.ts';
+import type { Book } from './shop.ts';
 
 const page = read('docs/hosting/postgres.md');
 const block = (language: string): string =>
@@ -58,4 +61,23 @@ it('without pg, opening says how to install it', async () => {
   const program = `import('./postgres.mjs').then((one) => one.openPostgresStorage('postgres://127.0.0.1:1/shop'))`;
   const { stderr } = spawnSync(process.execPath, ['--eval', program], { cwd: folder, encoding: 'utf8' });
   expect(stderr).toMatch(/the package pg cannot be loaded: .* Run `npm install pg`/u);
+});
+
+it("the manual's function gives each invoice its own number", async () => {
+  const database = testDatabase();
+  const invoices = `${database.at}.invoices`;
+  const numbering = runInThisContext(block('js')) as Book;
+  const book: Book = (transaction, booking) =>
+    numbering(
+      { query: (text, values) => transaction.query(text.split('invoices').join(invoices), values) },
+      booking,
+    );
+  const { startAll, ask } = await openAccounts(database, { book });
+  await database.sql(`create table ${invoices} (number integer, id text)`);
+  const ids = idsUpTo(300);
+  await startAll(ids);
+  await Promise.all(ids.map((id) => ask(id, 'book')));
+  expect(await database.sql(`select count(distinct number)::integer from ${invoices}`)).toEqual([
+    { count: 300 },
+  ]);
 });

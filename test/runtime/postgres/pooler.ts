@@ -13,7 +13,7 @@ export interface Pooler {
  * Runs PgBouncer in session mode until the test ends.
  * @param host The server's address, or the folder of its socket.
  */
-export async function startPooler(host: string, serverPort: number): Promise<Pooler> {
+export async function startPooler(host: string, serverPort: number, poolSize = 40): Promise<Pooler> {
   const [folder, port] = [serverFolder(), await freePort()];
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const settings = [
@@ -25,7 +25,7 @@ export async function startPooler(host: string, serverPort: number): Promise<Poo
     'unix_socket_dir =',
     'auth_type = any',
     'pool_mode = session',
-    'default_pool_size = 40',
+    `default_pool_size = ${poolSize}`,
     // By default it would refuse clients for 15 s after a restart of the server.
     'server_login_retry = 1',
   ];

@@ -71,6 +71,7 @@ const writeOn = (session: Session): Promise<unknown> =>
 
 async function commit(session: Session, statement: string, ours = 'nothing as (select)'): Promise<void> {
   const transaction = new SharedTransaction(session, {
+    locking: session,
     limitMilliseconds: 10_000,
     habits: new Habits(),
     triggers: undefined,
