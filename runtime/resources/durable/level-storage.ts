@@ -134,7 +134,10 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   close(): Promise<void> {
-    this.closing ??= this.last.then(() => this.compactor.finish()).then(() => this.closeNow());
+    this.closing ??= this.last
+      .then(() => this.compactor.finish())
+      .then(() => this.last)
+      .then(() => this.closeNow());
     return this.closing;
   }
 

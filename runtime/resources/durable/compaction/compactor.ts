@@ -4,8 +4,10 @@ import type { StorageOperation } from '../../../kernel/environment.ts';
 import { dataPrefix } from '../level-identity.ts';
 import type { Database } from '../level-identity.ts';
 import { entryBytes, LiveBytes } from './live-bytes.ts';
-import { emptyPiece, endOfKeys, piecesOf, tablesIn, unusedKeysIn } from './pieces.ts';
-import type { Piece, TableRange } from './pieces.ts';
+import { piecesOf, unusedKeysIn } from './pieces.ts';
+import type { Piece } from './pieces.ts';
+import { binaryKeys, RangeCompactor } from './range-compactor.ts';
+import type { CompactedStorage } from './range-compactor.ts';
 
 /** A round starts when this share of the live bytes may have become garbage. It compacts the pieces that have as much. */
 const garbageShare = 0.5;
@@ -14,32 +16,19 @@ const leastRoundBytes = 16 * 2 ** 20;
 const leastPieceBytes = 2 ** 20;
 /** The most that `finish` has left to examine. */
 const mostOwedBytes = 64 * 2 ** 20;
-
-const binaryKeys = { keyEncoding: 'buffer' } as const;
+/** Neighbouring pieces are compacted together, up to this multiple of the bytes written during the last compaction. */
+const compactedPerWritten = 4;
+const mostJoinedBytes = 256 * 2 ** 20;
 const entriesPerTurn = 1_000;
 
-/** The package `level` does not declare these, because it lacks them in a browser. */
-interface NativeMethods {
-  getProperty(name: string): string;
-  approximateSize(start: Buffer, end: Buffer, options: typeof binaryKeys): Promise<number>;
-  compactRange(start: Buffer, end: Buffer, options: typeof binaryKeys): Promise<void>;
+interface MeasuredPiece extends Piece {
+  readonly fileBytes: number;
 }
-
-/** The compactor's view of the storage. */
-export interface CompactedStorage {
-  /** A synced write, in turn with all others. */
-  deleteKeys(keys: readonly Buffer[]): Promise<void>;
-  /** Resolves when the scans that are now in progress have ended. */
-  scansEnded(): Promise<unknown>;
-  fail(error: unknown): void;
-}
-
-/** The end of the last compaction that any database of this process has asked for. */
-let lastCompaction: Promise<unknown> = Promise.resolve();
 
 /** Works in rounds. Each compares the files of every piece with its live bytes, and compacts the piece if that pays. */
 export class Compactor {
-  private readonly database: Database & NativeMethods;
+  private readonly database: Database;
+  private readonly ranges: RangeCompactor;
   private readonly storage: CompactedStorage;
   private readonly live = new LiveBytes();
   /** False until the first round has read the entries that were there on opening. */
@@ -50,26 +39,31 @@ export class Compactor {
   private accountedBytes: number;
   private writtenBytes = 0;
   private examinedBytes = 0;
+  private joinedBytes = 0;
   private rounds: Promise<void> | undefined = undefined;
   private isFinishing = false;
 
   constructor(database: Database, storage: CompactedStorage) {
-    this.database = database as Database & NativeMethods;
+    this.database = database;
+    this.ranges = new RangeCompactor(database, storage, () => this.mayStop());
     this.storage = storage;
-    this.accountedBytes = this.tables().reduce((sum, { bytes }) => sum + bytes, 0);
+    this.accountedBytes = this.ranges.tables().reduce((sum, { bytes }) => sum + bytes, 0);
     this.startIfDue();
   }
 
   /** Call after each write. */
   noteWrite(batch: readonly StorageOperation[]): void {
+    let batchBytes = 0;
     for (const operation of batch) {
       const bytes = entryBytes(operation.key, operation.kind === 'put' ? operation.value : undefined);
       if (operation.kind === 'put') this.live.put(operation.key, bytes);
       else this.live.delete(operation.key);
       this.overtaken?.add(operation.key);
-      this.accountedBytes += bytes;
-      this.writtenBytes += bytes;
+      batchBytes += bytes;
     }
+    this.accountedBytes += batchBytes;
+    this.writtenBytes += batchBytes;
+    this.ranges.noteWrite(batchBytes);
     this.startIfDue();
   }
 
@@ -103,28 +97,47 @@ export class Compactor {
   private async runRound(): Promise<void> {
     this.accountedBytes = this.live.total;
     // Only tables are measured, and one large write may still be in the log.
-    if (this.writtenBytes > 0) await this.flush();
-    const tables = this.tables();
-    const pieces = piecesOf(tables);
-    let liveBytes = this.live.inEach(pieces);
+    if (this.writtenBytes > 0) await this.ranges.flush();
+    const tables = this.ranges.tables();
     let hasCompacted = false;
+    for await (const piece of this.wastefulAmong(piecesOf(tables))) {
+      const before = this.writtenBytes;
+      await this.ranges.compact(piece, unusedKeysIn(piece, tables));
+      this.joinedBytes = Math.min(compactedPerWritten * (this.writtenBytes - before), mostJoinedBytes);
+      this.examinedBytes += piece.fileBytes;
+      hasCompacted = true;
+    }
+    if (this.mayStop()) return;
+    this.knowsAllEntries = true;
+    if (hasCompacted) await this.ranges.flush();
+    if (hasCompacted || this.writtenBytes > 0) await this.ranges.confirm();
+  }
+
+  /** Yields the pieces that have much garbage. It joins neighbours as far as that is needed to outrun the writers. */
+  private async *wastefulAmong(pieces: readonly Piece[]): AsyncGenerator<MeasuredPiece> {
+    let liveBytes = this.live.inEach(pieces);
+    let joined: MeasuredPiece | undefined;
     for (const position of visitingOrder(pieces.length)) {
       if (this.mayStop()) return;
       const piece = pieces[position] as Piece;
       const pieceLiveBytes = this.knowsAllEntries ? (liveBytes[position] as number) : await this.read(piece);
-      const fileBytes = await this.database.approximateSize(piece.start, piece.end, binaryKeys);
-      if (fileBytes > (1 + garbageShare) * pieceLiveBytes + leastPieceBytes) {
-        await this.compact(piece, unusedKeysIn(piece, tables));
-        hasCompacted = true;
-        liveBytes = this.live.inEach(pieces);
-      }
-      this.examinedBytes += fileBytes;
+      const fileBytes = await this.ranges.fileBytes(piece);
+      const isWasteful = fileBytes > (1 + garbageShare) * pieceLiveBytes + leastPieceBytes;
+      if (isWasteful)
+        joined = {
+          start: piece.start,
+          end: (joined ?? piece).end,
+          fileBytes: fileBytes + (joined?.fileBytes ?? 0),
+        };
+      else this.examinedBytes += fileBytes;
+      if (joined === undefined) continue;
+      // After the first piece comes the last, which is no neighbour.
+      if (isWasteful && position > 0 && joined.fileBytes < this.joinedBytes) continue;
+      yield joined;
+      joined = undefined;
+      liveBytes = this.live.inEach(pieces);
     }
-    this.knowsAllEntries = true;
-    // LevelDB deletes the tables that a scan has kept alive only after its next flush or compaction.
-    if (hasCompacted) await this.flush();
-    // This write fails if a compaction has.
-    if (hasCompacted || this.writtenBytes > 0) await this.storage.deleteKeys([endOfKeys]);
+    if (joined !== undefined) yield joined;
   }
 
   /** Adds the entries of a piece to the sample, and returns the size of those that are still live. */
@@ -152,26 +165,6 @@ export class Compactor {
       this.overtaken = undefined;
       await iterator.close();
     }
-  }
-
-  /** Turns the log into a table. */
-  private flush(): Promise<void> {
-    return this.compact(emptyPiece, [endOfKeys]);
-  }
-
-  private async compact({ start, end }: Piece, unusedKeys: readonly Buffer[]): Promise<void> {
-    await this.storage.scansEnded();
-    const compaction = lastCompaction.then(async () => {
-      if (this.mayStop()) return;
-      await this.storage.deleteKeys(unusedKeys);
-      await this.database.compactRange(start, end, binaryKeys);
-    });
-    lastCompaction = compaction.catch(() => undefined);
-    await compaction;
-  }
-
-  private tables(): TableRange[] {
-    return tablesIn(this.database.getProperty('leveldb.sstables'));
   }
 }
 

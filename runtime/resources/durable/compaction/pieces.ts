@@ -6,13 +6,13 @@ const pieceBytes = 16 * 2 ** 20;
 /** Keys are UTF-8, which never has this byte. */
 const unusedByte = 0xff;
 const firstKey = Buffer.of(0);
-/** An unused key after all others. */
-export const endOfKeys = Buffer.of(unusedByte);
+const endOfKeys = Buffer.of(unusedByte);
 const beyondTables = Buffer.of(unusedByte, unusedByte);
 /** No table overlaps this range. */
 export const emptyPiece: Piece = { start: beyondTables, end: beyondTables };
 
 export interface TableRange {
+  readonly level: number;
   readonly bytes: number;
   readonly smallest: Buffer;
   readonly largest: Buffer;
@@ -29,13 +29,22 @@ const tableLine = /^ \d+:(\d+)\['(.*?)' @ \d+ : \d \.\. '(.*)' @ \d+ : \d\]$/;
 
 /** Parses LevelDB's property `leveldb.sstables`. The MANIFEST has the same, but behind all changes since the opening. */
 export function tablesIn(property: string): TableRange[] {
-  const lines = property.split('\n').filter((line) => line !== '' && !line.startsWith('--- level '));
-  return lines.map((line) => {
-    const [, bytes, smallest, largest] = tableLine.exec(line) ?? [];
-    if (smallest === undefined || largest === undefined)
-      throw new ResourceError('STORAGE_UNUSABLE', `LevelDB lists a table in an unknown form: ${line}`);
-    return { bytes: Number(bytes), smallest: keyOf(smallest), largest: keyOf(largest) };
-  });
+  return property
+    .split(/^--- level \d+ ---\n/m)
+    .slice(1)
+    .flatMap((lines, level) =>
+      lines
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => tableOf(line, level)),
+    );
+}
+
+function tableOf(line: string, level: number): TableRange {
+  const [, bytes, smallest, largest] = tableLine.exec(line) ?? [];
+  if (smallest === undefined || largest === undefined)
+    throw new ResourceError('STORAGE_UNUSABLE', `LevelDB lists a table in an unknown form: ${line}`);
+  return { level, bytes: Number(bytes), smallest: keyOf(smallest), largest: keyOf(largest) };
 }
 
 /** LevelDB does not escape a backslash, so a key may be misread. That only moves the border between two pieces. */
@@ -73,4 +82,11 @@ export function unusedKeysIn({ start, end }: Piece, tables: readonly TableRange[
 
 function unusedKeyAfter(key: Buffer): Buffer {
   return Buffer.concat([key, Buffer.of(0, unusedByte)]);
+}
+
+/** An unused key after those of all pieces. The higher the count, the lower the key. */
+export function fallingKey(count: number): Buffer {
+  const key = Buffer.alloc(9, unusedByte);
+  key.writeBigUInt64BE(BigInt(Number.MAX_SAFE_INTEGER - count), 1);
+  return key;
 }

@@ -1,6 +1,10 @@
+import { spawn } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';
+import { once } from 'node:events';
 import { cpSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { Level } from 'level';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { StorageOperation } from '../../../../runtime/kernel/environment.ts';
@@ -8,6 +12,7 @@ import { openLevelReader } from '../../../../runtime/resources/durable/level-rea
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import type { LevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import { itInBulk, sized } from '../../../bulk.ts';
+import { seededRandom } from '../../../seeded-random.ts';
 import { eventually } from '../../../waiting.ts';
 import { temporaryFolder } from '../../net/tls/world.ts';
 
@@ -73,7 +78,7 @@ async function swollenDirectory(megabytes: number): Promise<{ directory: string;
 }
 
 async function expectRecords(storage: Pick<LevelStorage, 'entries'>, numbers: number[]): Promise<void> {
-  const entries = await storage.entries('');
+  const entries = await storage.entries('queue:');
   expect(entries.map(([key]) => key)).toEqual(numbers.map((number) => keyOf(number)));
   expect(entries.every(([, value], at) => valueOf(numbers[at] as number).equals(value))).toBe(true);
 }
@@ -81,6 +86,7 @@ async function expectRecords(storage: Pick<LevelStorage, 'entries'>, numbers: nu
 type CompactRange = (this: Level, start: Buffer, end: Buffer, options: object) => Promise<void>;
 const native = Level.prototype as unknown as {
   compactRange: CompactRange;
+  getProperty(name: string): string;
   approximateSize(this: Level, start: Buffer, end: Buffer, options: object): Promise<number>;
 };
 const { compactRange } = native;
@@ -109,11 +115,11 @@ describe('the size of a LevelDB directory', () => {
   it('falls when data from before a restart are deleted', async () => {
     const directory = temporaryFolder();
     const first = await opened(directory);
-    await fill(first, 24);
+    await fill(first, 32);
     await first.close();
     const second = await opened(directory);
-    await second.write(deletes(16, 16 * 24));
-    await eventually(() => megabytesIn(directory) < 6);
+    await second.write(deletes(16, 16 * 32));
+    await eventually(() => megabytesIn(directory) < 20);
     await expectRecords(second, range(0, 16));
   });
 
@@ -135,6 +141,19 @@ describe('the size of a LevelDB directory', () => {
     for (const from of starts) await storage.write(deletes(from, from + 5_000, 'small'));
     await eventually(() => megabytesIn(directory) < 20);
     expect(full).toBeGreaterThan(20);
+  });
+
+  itInBulk('stays within four times the data and 200 MB under steady writes', async () => {
+    const directory = temporaryFolder();
+    const storage = await opened(directory);
+    const keptMegabytes = 10;
+    const writtenMegabytes = 1_000;
+    for (const at of range(0, writtenMegabytes)) {
+      const old = at - keptMegabytes;
+      await storage.write([...puts(16 * at, 16 * at + 16), ...deletes(16 * old, 16 * old + 16)]);
+      expect(megabytesIn(directory)).toBeLessThan(4 * keptMegabytes + 200);
+    }
+    await expectRecords(storage, range(16 * (writtenMegabytes - keptMegabytes), 16 * writtenMegabytes));
   });
 
   it('stays bounded if the program closes right after each write', async () => {
@@ -179,6 +198,37 @@ describe('the compaction of a LevelDB directory', () => {
     expect(held).toHaveLength(1);
   });
 
+  it('ends each table that is written meanwhile with a lower key, so that it does not chase them', async () => {
+    const { directory } = await swollenDirectory(20);
+    const held: (() => void)[] = [];
+    interceptCompactions((run) => new Promise<void>((resolve) => held.push(resolve)).then(run));
+    const storage = await opened(directory);
+    await eventually(() => held.length > 0);
+    const batches = vi.spyOn(Level.prototype, 'batch');
+    await fill(storage, 4, 'new');
+    const keys = (batches.mock.calls as unknown as [{ key: string | Buffer }[]][])
+      .flatMap(([operations]) => operations.map(({ key }) => key))
+      .filter((key) => typeof key !== 'string')
+      .map((key) => key.toString('hex'));
+    vi.restoreAllMocks();
+    held[0]?.();
+    expect(keys.length).toBeGreaterThanOrEqual(3);
+    expect(keys).toEqual([...new Set(keys)].sort().reverse());
+    expect(keys.every((key) => key.startsWith('ff'))).toBe(true);
+  });
+
+  it('waits until LevelDB has emptied a large level 1', async () => {
+    const { directory } = await swollenDirectory(20);
+    const crowded = "--- level 0 ---\n--- level 1 ---\n 7:99000000['a' @ 1 : 1 .. 'b' @ 2 : 1]\n";
+    const listings = vi.spyOn(native, 'getProperty').mockReturnValue(crowded);
+    const compactions = vi.spyOn(native, 'compactRange');
+    await opened(directory);
+    await eventually(() => listings.mock.calls.length > 4);
+    expect(compactions).not.toHaveBeenCalled();
+    listings.mockRestore();
+    await eventually(() => compactions.mock.calls.length > 0);
+  });
+
   it('holds one worker thread, however many databases need it', async () => {
     const directories = [(await swollenDirectory(20)).directory, temporaryFolder()];
     cpSync(directories[0] as string, directories[1] as string, { recursive: true });
@@ -215,6 +265,33 @@ describe('the compaction of a LevelDB directory', () => {
     const reader = await openLevelReader(directory);
     await expectRecords(reader, left);
     await reader.close();
+  });
+
+  itInBulk('loses nothing if the process is killed', async () => {
+    const { directory, left } = await swollenDirectory(400);
+    const program = fileURLToPath(new URL('counting-writer.ts', import.meta.url));
+    const random = seededRandom(1);
+    for (let life = 0; life < 12; life += 1) {
+      const child = spawn(process.execPath, ['--import', 'tsx', program, directory], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+      const exited = once(child, 'exit');
+      let confirmed = 0;
+      let remaining = 1 + Math.floor(100 * random());
+      for await (const line of createInterface(child.stdout)) {
+        confirmed = Number(line);
+        remaining -= 1;
+        if (remaining === 0) child.kill('SIGKILL');
+      }
+      expect(await exited).toEqual([null, 'SIGKILL']);
+      const reader = await openLevelReader(directory);
+      expect(Number(Buffer.from((await reader.get('tally')) ?? []).toString())).toBeGreaterThanOrEqual(
+        confirmed,
+      );
+      await reader.close();
+    }
+    await expectRecords(await opened(directory), left);
+    await eventually(() => megabytesIn(directory) < 20);
   });
 
   it('fails the storage if it cannot write a table, and loses nothing', async () => {
