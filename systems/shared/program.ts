@@ -1,7 +1,7 @@
 import { FlagError, parseFlags } from './flags.ts';
 import type { Flag, FlagValues } from './flags.ts';
 import { outliveReader } from './lost-output.ts';
-import { messageOf } from './text.ts';
+import { isStorageFailure, messageOf } from './text.ts';
 import { packageVersion } from './version.ts';
 
 export const exitCodes = {
@@ -65,6 +65,7 @@ function report({ name, usage, takesWords, explain }: Program, error: unknown): 
   }
   const explanation = explain(error, name);
   if (explanation !== undefined) return [explanation, exitCodes.problem];
+  if (isStorageFailure(error)) return [`${name}: ${messageOf(error)}`, exitCodes.failure];
   const trace = error instanceof Error ? (error.stack ?? error.message) : messageOf(error);
   return [`${name}: ${trace}`, exitCodes.failure];
 }

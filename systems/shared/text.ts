@@ -19,3 +19,9 @@ export function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined;
   return typeof error.code === 'string' ? error.code : undefined;
 }
+
+/** True if the error comes from a disk that is full, has failed, or has lost the data directory. */
+export function isStorageFailure(error: unknown): boolean {
+  if (codeOf(error)?.startsWith('STORAGE_') === true) return true;
+  return error instanceof Error && isStorageFailure(error.cause);
+}

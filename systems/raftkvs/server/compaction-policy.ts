@@ -20,6 +20,10 @@ const leastReplayedEntries = 2_000;
 /** With more keys, few writes between two snapshots hit the same one. Then that share of the log's bytes is enough too. */
 const manyKeys = 100_000;
 
+/** Deleted data stay on disk until the next snapshot. So one comes early if the data lose this share, and enough to matter. */
+const lostShare = 1 / 3;
+const leastLostBytes = 8 * 2 ** 20;
+
 /** Multiplies those limits. A small store loads at once, so its restart has time to spare. In a huge one, loading outweighs the rest. */
 function toleranceFor(keys: number): number {
   return keys < manyKeys ? 3 : Math.max(1, keys / (3 * manyKeys));
@@ -62,6 +66,10 @@ export class CompactionPolicy extends Gauge {
   private keys = 0;
   /** The least number of keys since the last snapshot. */
   private fewestKeys = Infinity;
+  /** The largest size of the data since they last shrank. */
+  private mostUsedBytes = 0;
+  /** True from then until the next snapshot. */
+  private hasShrunk = false;
 
   constructor(longestLogEntries: number, budget: Limits, clock: Clock) {
     super();
@@ -80,7 +88,11 @@ export class CompactionPolicy extends Gauge {
         return kept.length === 0 ? [0] : kept;
       };
       [this.sums, this.weights] = [cut(this.sums), cut(this.weights)];
-      if (start !== this.start) [this.fewestKeys, this.keptEntries] = [Infinity, entries.length];
+      if (start !== this.start) {
+        this.fewestKeys = Infinity;
+        this.keptEntries = entries.length;
+        this.hasShrunk = false;
+      }
       this.start = start;
       this.show(undefined);
     }
@@ -99,6 +111,16 @@ export class CompactionPolicy extends Gauge {
     this.sessions = sessions;
     this.keys = count;
     this.fewestKeys = Math.min(this.fewestKeys, count);
+  }
+
+  /** Call regularly with the size of the data. A server that gets no more writes has no other reason to decide again. */
+  observeUsage(bytes: number): void {
+    this.mostUsedBytes = Math.max(this.mostUsedBytes, bytes);
+    if (this.mostUsedBytes - bytes >= Math.max(leastLostBytes, lostShare * this.mostUsedBytes)) {
+      this.mostUsedBytes = bytes;
+      this.hasShrunk = true;
+    }
+    if (this.hasShrunk) this.decide();
   }
 
   /** Call with the new and previous values of the leader's `matchIndex`. */
@@ -148,8 +170,9 @@ export class CompactionPolicy extends Gauge {
       this.keys >= manyKeys &&
       this.bytesBehind(Math.min(this.keptEntries, length)) >=
         tolerance * replayedShare * this.budget.logBytes;
+    const isOversized = this.hasShrunk && length > 0;
     // Surplus sessions end if they are idle between two snapshots.
-    const isEarly = (hasGrown || isStale || isHeavy) && this.sessions <= maxSessions;
+    const isEarly = (hasGrown || isStale || isHeavy || isOversized) && this.sessions <= maxSessions;
     const weight = (this.weights.at(-1) as number) - (this.weights[0] as number);
     const hasRoom = weight < this.budget.logBytes && bytes < this.budget.bulkyLogBytes;
     if (length < this.longestLogEntries && hasRoom && !isEarly) return;

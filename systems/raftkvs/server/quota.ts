@@ -103,6 +103,8 @@ class Forecast {
  */
 export class Quota extends Gauge {
   readonly limitBytes: number;
+  /** The size of the pairs at the end of the last measurement. */
+  lastMeasuredBytes = 0;
   private readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
   private measured: TlaFunctionLike = asFunction(emptyTuple);
   private measuredBytes = 0;
@@ -188,6 +190,7 @@ export class Quota extends Gauge {
       else
         this.measuredBytes += bytesOfPair(change.key, change.after) - bytesOfPair(change.key, change.before);
     }
+    if (this.uncounted === undefined) this.lastMeasuredBytes = this.measuredBytes;
   }
 
   /** Treats a repeated request like a new one. The next measurement corrects that. */

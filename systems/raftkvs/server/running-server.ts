@@ -1,7 +1,7 @@
 import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
 import type { Environment, Monitor, SystemNode, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
-import { codeOf, messageOf } from '../../shared/text.ts';
+import { codeOf, isStorageFailure, messageOf } from '../../shared/text.ts';
 import { packageVersion } from '../../shared/version.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
@@ -109,6 +109,7 @@ export class Server implements RunningServer {
   private readonly requestTimes: RequestTimes;
   private readonly contacts: Contacts;
   private readonly quota: Quota;
+  private readonly compaction: CompactionPolicy;
   private readonly checkup: Health;
   private readonly succession: HandOver;
   private readonly log: ServerLog;
@@ -148,6 +149,7 @@ export class Server implements RunningServer {
       staggered(budget, id),
       environment.clock,
     );
+    this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
@@ -269,7 +271,9 @@ export class Server implements RunningServer {
   private fail(cause: unknown): RaftkvsError {
     const message = `cannot continue: ${messageOf(cause)}`;
     this.parts.monitor.markFailed(this.id);
-    this.parts.logger.fatal({ event: 'failed', err: cause }, message);
+    // A stack trace would suggest a bug.
+    const err = isStorageFailure(cause) ? { code: codeOf(cause), message: messageOf(cause) } : cause;
+    this.parts.logger.fatal({ event: 'failed', err }, message);
     return new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} ${message}`, { cause });
   }
 
@@ -391,6 +395,7 @@ export class Server implements RunningServer {
 
   private reportUsage(): void {
     this.log.usage(this.quota.measure(), this.quota.limitBytes);
+    this.compaction.observeUsage(this.quota.lastMeasuredBytes);
   }
 
   /** Runs every second, and reports the conditions that need an operator. */
@@ -402,6 +407,7 @@ export class Server implements RunningServer {
     this.log.standing();
     this.log.followers(this.checkup.followers());
     if (this.security.review()) this.network.describer.announce();
+    this.compaction.observeUsage(this.quota.lastMeasuredBytes);
     if (this.quota.wasFull) this.reportUsage();
     else this.followUsage();
     const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));

@@ -106,6 +106,157 @@ export const resourcesMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/resources/durable/syncs.test.ts', 'confirms no write after one that has failed']],
   },
   {
+    name: 'swollen-directory-stays',
+    promise: 'A directory that has grown under an earlier release shrinks by itself.',
+    file: 'runtime/resources/durable/compaction/compactor.ts',
+    edit: ['sum + bytes, 0);\n    this.startIfDue();', 'sum + bytes, 0);'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'falls without a write, in bounded pieces, if an earlier release let it swell',
+      ],
+    ],
+  },
+  {
+    name: 'deepest-tables-stay',
+    promise: "A directory's size follows its data.",
+    file: 'runtime/resources/durable/compaction/compactor.ts',
+    edit: ['unusedKeysIn(piece, tables)', '[]'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'falls without a write, in bounded pieces, if an earlier release let it swell',
+      ],
+    ],
+  },
+  {
+    name: 'compaction-in-one-piece',
+    promise: 'The storage compacts about 16 MB at a time.',
+    file: 'runtime/resources/durable/compaction/pieces.ts',
+    edit: ['bytes < pieceBytes', 'true'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'falls without a write, in bounded pieces, if an earlier release let it swell',
+      ],
+    ],
+  },
+  {
+    name: 'deletions-free-nothing',
+    promise: "A directory's size follows its data.",
+    file: 'runtime/resources/durable/compaction/compactor.ts',
+    edit: ['else this.live.delete(operation.key);', ''],
+    caughtBy: [
+      ['runtime/resources/durable/compaction.test.ts', 'falls when data from before a restart are deleted'],
+    ],
+  },
+  {
+    name: 'short-runs-never-compact',
+    promise: 'Frequent restarts leave no garbage behind.',
+    file: 'runtime/resources/durable/compaction/compactor.ts',
+    edit: ['Math.min(4 * this.writtenBytes, mostOwedBytes)', '0'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'stays bounded if the program closes right after each write',
+      ],
+    ],
+  },
+  {
+    name: 'live-pieces-compacted',
+    promise: 'A compaction skips ranges that are mostly live.',
+    file: 'runtime/resources/durable/compaction/compactor.ts',
+    edit: ['(1 + garbageShare) * pieceLiveBytes', '0'],
+    caughtBy: [['runtime/resources/durable/compaction.test.ts', 'rewrites no piece whose data are live']],
+  },
+  {
+    name: 'compaction-ends-empty-log',
+    promise: 'A crash during a compaction loses nothing.',
+    file: 'runtime/resources/durable/compaction/range-compactor.ts',
+    edit: ['await this.confirm(unusedKeys);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'never ends an empty log, which the checks would take for damage after a crash',
+      ],
+    ],
+  },
+  {
+    name: 'compactions-take-all-threads',
+    promise: "Compaction takes one of Node's four worker threads.",
+    file: 'runtime/resources/durable/compaction/range-compactor.ts',
+    edit: ['lastCompaction = compaction.catch(() => undefined);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'holds one worker thread, however many databases need it',
+      ],
+    ],
+  },
+  {
+    name: 'compaction-chases-writes',
+    promise: 'Reads and writes continue during a compaction.',
+    file: 'runtime/resources/durable/compaction/range-compactor.ts',
+    edit: ['this.fallingKeys += 1;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/compaction.test.ts',
+        'ends each table that is written meanwhile with a lower key, so that it does not chase them',
+      ],
+    ],
+  },
+  {
+    name: 'compaction-crowds-level-one',
+    promise: 'Reads and writes continue during a compaction.',
+    file: 'runtime/resources/durable/compaction/range-compactor.ts',
+    edit: ['> mostLevelOneBytes', '> Infinity'],
+    caughtBy: [
+      ['runtime/resources/durable/compaction.test.ts', 'waits until LevelDB has emptied a large level 1'],
+    ],
+  },
+  {
+    name: 'mark-names-unsynced-log',
+    promise: 'A crash during a compaction loses nothing.',
+    file: 'runtime/resources/durable/leveldb/sync-mark.ts',
+    edit: ['bytes > 0 || this.log === undefined', 'true'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/sync-mark.test.ts',
+        'the sync mark names no log that a compaction has only just begun',
+      ],
+    ],
+  },
+  {
+    name: 'unused-pages-stay',
+    promise: "A directory's size follows its data.",
+    file: 'runtime/resources/durable/stored-structure.ts',
+    edit: ['of this.takeGarbage())', 'of this.takeGarbage().slice(0, 3))'],
+    caughtBy: [
+      ['runtime/resources/durable/pages.test.ts', 'writes little for a removed range, and frees its pages'],
+    ],
+  },
+  {
+    name: 'staged-pages-stay',
+    promise: "A directory's size follows its data.",
+    file: 'runtime/resources/durable/persistent-structure.ts',
+    edit: ['deletions.length > 0', 'false'],
+    caughtBy: [
+      ['runtime/resources/durable/pages.test.ts', 'deletes on opening the pages that a crash has left'],
+    ],
+  },
+  {
+    name: 'deleted-pairs-stay',
+    promise: 'A server takes a snapshot after its data have lost a third of their size.',
+    file: 'systems/raftkvs/server/compaction-policy.ts',
+    edit: [' || isOversized', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/compaction-policy.test.ts',
+        'data that lose a third of their size bring one snapshot forward, unless they are small',
+      ],
+    ],
+  },
+  {
     name: 'log-forgets-dependency',
     promise: 'No outsider sees state that a crash could undo.',
     file: 'runtime/resources/durable/persistent-log.ts',

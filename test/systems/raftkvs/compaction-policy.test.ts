@@ -112,3 +112,14 @@ it('many new keys bring a snapshot forward, which keeps the log', () => {
     6,
   ]);
 });
+
+it('data that lose a third of their size bring one snapshot forward, unless they are small', () => {
+  const policy = new Policy(100, memoryBudget(2 ** 32), new ManualClock());
+  const upTo = (megabytes: number, index: number): Value | undefined => {
+    policy.observeUsage(megabytes * 2 ** 20);
+    return policy.upTo(index, 10);
+  };
+  expect([upTo(7, 0), upTo(0, 0), upTo(90, 0), upTo(61, 0)].filter(Boolean)).toEqual([]);
+  expect(upTo(59, 0)).toBe(1);
+  expect([upTo(59, 1), upTo(59, 1)]).toEqual([undefined, undefined]);
+});

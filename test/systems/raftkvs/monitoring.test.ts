@@ -42,6 +42,7 @@ describe('a running cluster', () => {
     const lines = (await leader.metrics()).split('\n');
     expect(lines).toContain('raftkvs_request_seconds_count{type="put"} 1');
     expect(lines).toContainEqual(expect.stringMatching(/^mpcal_sync_seconds_count [1-9]/));
+    expect(lines).toContainEqual(expect.stringMatching(/^mpcal_storage_bytes [1-9]/));
     expect(lines).toContainEqual(
       expect.stringMatching(/^mpcal_commits_total\{label="AServer.serverLoop"\} [1-9]/),
     );
