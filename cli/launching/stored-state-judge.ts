@@ -93,22 +93,26 @@ function standInFor(archetype: MPCalArchetype, parameter: string): Resource {
 
 /**
  * `Retry` takes any input, so its stored call always fits. But it writes that input to its task again, and the instance
- * fails then if the task's type has changed. Returns the reason.
+ * fails then if the task's type has changed.
  */
-function refusedInput(
+function judgeInput(
   archetype: MPCalArchetype,
   iface: ArchetypeInterface,
   { procedure, label, variables, references }: StoredCall<Plain | Value>,
-): string | undefined {
+): { readonly refusal?: string; readonly doubt?: string } {
   const { input, attempts } = variables;
   const { work: task = '' } = references;
   const isLastAttempt = label === 'retryResult' && attempts === 1;
-  if (procedure !== 'Retry' || input === undefined || isLastAttempt) return undefined;
-  const type = mappingOf(archetype, task)?.writes?.(iface);
-  const error = type?.problemWith(toValue(input as Plain, 'input'), 'input');
-  return (
-    error && `the input${error.path} of its call of Retry for ${task} ${error.problem.replace(/\.$/, '')}`
-  );
+  if (procedure !== 'Retry' || input === undefined || isLastAttempt) return {};
+  const call = `its call of Retry for ${task}`;
+  const value = toValue(input as Plain, 'input');
+  try {
+    const error = mappingOf(archetype, task)?.writes?.(iface).problemWith(value, 'input');
+    return error ? { refusal: `the input${error.path} of ${call} ${error.problem.replace(/\.$/, '')}` } : {};
+  } catch (error) {
+    // The type reads a constant that nothing else here needs.
+    return { doubt: `the input of ${call} was not tested: ${reasonOf(error)}` };
+  }
 }
 
 const instance: NonNullable<StateHome['instance']> = {
@@ -171,15 +175,16 @@ function resumerOf(
     };
     const iface = { ...scope, self: boundValue(archetype, 'self', fieldOf(value, 'self'), selfType) };
     try {
-      const { isMigrated, doubts } = new StateKeeper(home, archetype, iface, {
-        refParams,
-        frame: archetype.newFrame(),
-      });
-      const call =
-        migrated === undefined ? storedStateOf(value, (data) => data).calls.at(-1) : migrated.calls.at(-1);
-      const refusal = call && refusedInput(archetype, iface, call);
+      const keeper = new StateKeeper(home, archetype, iface, { refParams, frame: archetype.newFrame() });
+      const { isMigrated, isOfOtherSpec } = keeper;
+      const call = (migrated ?? storedStateOf(value, (data) => data)).calls.at(-1);
+      const { refusal, doubt } = call === undefined ? {} : judgeInput(archetype, iface, call);
       if (refusal !== undefined)
         return { outcome: 'fail', reasons: [(isMigrated ? 'after migrate, ' : '') + refusal] };
+      const doubts = [...keeper.doubts];
+      if (doubt !== undefined) doubts.push(doubt);
+      if (isOfOtherSpec)
+        doubts.push(`another spec has stored it under the same version ${version}; raise version`);
       return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [], doubts };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;

@@ -19,7 +19,7 @@ describe('the versions in the check of a deployment', () => {
     });
     const unknown = await checkIn(folder, {}, { version: 3, migrate });
     expect([unknown.result, labelsOf(unknown)]).toEqual(['deadlock', 'a b (deploy)']);
-    expect(unknown.message).toContain('if the earlier program has version 3 too');
+    expect(unknown.message).toContain('has version 3 too, since migrate is not called');
     const after = async (version: number): Promise<string> =>
       (await checkIn(folder, {}, { version: 3, migrate, fromModule: { version } })).result;
     expect([await after(2), await after(3)]).toEqual(['ok', 'deadlock']);

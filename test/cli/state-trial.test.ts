@@ -40,6 +40,14 @@ describe('mpcal-ts state --spec', () => {
     ]);
   });
 
+  it('warns of states that another spec has stored under the same version', async () => {
+    const { trial } = await site();
+    expect(await trial(text.replace('first:', 'first: skip;'))).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/warn +4 +a +another spec has stored it under the same version 1/u),
+    });
+  });
+
   it('calls migrate, tests its result, and stores nothing', async () => {
     const { folder, trial } = await site();
     const before = await runIn(folder, 'state', 'data', '--json');
@@ -115,6 +123,12 @@ EXTENDS Naturals, Resources
       return trial(inCents, '--module', name);
     };
     expect((await trial(source)).code).toBe(0);
+    const withConstant = source.replace('(* --mpcal', 'CONSTANT Prices\n$&').replace(': Nat]', ': Prices]');
+    expect(await trial(withConstant)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('was not tested'),
+    });
+    expect((await trial(withConstant, '--const', 'Prices = {6}')).code).toBe(12);
     expect(await trial(inCents)).toMatchObject({
       code: 12,
       out: expect.stringMatching(/fail +1 +a +the input.* of its call of Retry for charge/u),
