@@ -54,7 +54,21 @@ export async function loadCompiled(
   text: string,
   hosts: readonly string[] = [],
 ): Promise<unknown> {
-  const value = compiledText(name, text);
+  return loadModule(name, compiledText(name, text), hosts);
+}
+
+/** Imports the module that an earlier release has generated in `place`. */
+export function loadReleased(name: string, place: string): Promise<unknown> {
+  const typescript = readFileSync(`${place}/${name}.ts`, 'utf8');
+  const sourceMap = readFileSync(`${place}/${name}.ts.map`, 'utf8');
+  return loadModule(name, { typescript, sourceMap }, []);
+}
+
+async function loadModule(
+  name: string,
+  value: ReturnType<typeof compiledText>,
+  hosts: readonly string[],
+): Promise<unknown> {
   // The folder must be inside the project, so that `mpcal-ts/runtime` resolves to the same modules.
   const place = mkdtempSync(`${folder}.compiled-`);
   try {

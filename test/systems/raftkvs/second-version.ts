@@ -10,6 +10,7 @@ import type * as Raftkvs from '../../../systems/raftkvs/index.ts';
 //     --alias:mpcal-ts/runtime=./runtime/index.ts | gzip -9n > second-version.js.gz
 
 // third-version.js.gz is from commit b9a74da6, with --alias:mpcal-ts/runtime/generated=./runtime/generated.ts besides.
+// release-0.3.0.js.gz is from commit eb19a66d, with both aliases too.
 
 function load(archive: string): typeof Raftkvs {
   // The module must be inside the project to find its dependencies.
@@ -27,3 +28,6 @@ export const secondVersion = load('./second-version.js.gz');
 
 /** Loads the last release without revisions. */
 export const loadThirdVersion = (): typeof Raftkvs => load('./third-version.js.gz');
+
+/** Loads 0.3.0, the last release that leaves the garbage in its directories. */
+export const loadFifthVersion = (): typeof Raftkvs => load('./release-0.3.0.js.gz');

@@ -8,29 +8,15 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
-import type {
-  Condition,
-  Pair,
-  RaftkvsStore,
-  ReadOptions,
-  Transaction,
-} from '../../../systems/raftkvs/index.ts';
+import type { Condition, Transaction } from '../../../systems/raftkvs/index.ts';
 import { unpack } from '../../archive.ts';
 import { itInBulk } from '../../bulk.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { TestCluster, until } from './cluster.ts';
+import { rowOf, rowsIn } from './rows.ts';
+import type { Row } from './rows.ts';
 
 useVirtualTime();
-
-/** Each character of a key or a value stands for one byte. */
-type Row = [
-  key: string,
-  value: string,
-  created: number,
-  modified: number,
-  version: number,
-  lease: string | null,
-];
 
 interface Sample {
   readonly revision: number;
@@ -50,14 +36,6 @@ interface Sample {
     result: [ok: boolean, revision: number];
   }[];
 }
-
-function rowOf({ keyBytes, valueBytes, created, modified, version, lease }: Pair): Row {
-  const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
-  return [text(keyBytes), text(valueBytes), created, modified, version, lease ?? null];
-}
-
-const rowsIn = async (store: RaftkvsStore, options?: ReadOptions): Promise<Row[]> =>
-  (await store.read({ prefix: '' }, options)).pairs.map(rowOf);
 
 const settings =
   'leaderElection: { timeout: 400ms, timeoutOffset: 400ms }\nappendEntriesSendInterval: 50ms\nsnapshotEntries: 100';
