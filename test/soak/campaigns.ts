@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { basename, join, sep } from 'node:path';
 
 /** Tests that take their random choices from SEED, and their size from COUNT. */
 export interface Campaign {
@@ -87,6 +87,16 @@ const named: readonly Campaign[] = [
   { name: 'random-tla', files: ['test/checker/as-in-tlc.tlc.ts'], count: 10, needs: 'TLA2TOOLS_JAR' },
 ];
 
+/** One campaign for each subject of test/endurance. Its count is the number of turnovers. */
+const endurance = readdirSync(new URL('../endurance/subjects', import.meta.url))
+  .map((file) => basename(file, '.ts'))
+  .map((subject): Campaign => ({
+    name: `endurance-${subject}`,
+    files: ['test/endurance/run.ts'],
+    count: 20,
+    env: { SUBJECT: subject },
+  }));
+
 /** The projects of vitest.config.ts that need nothing but Node, TLC or PostgreSQL. */
 const projects = ['test', 'long', 'race', 'tlc', 'postgres'];
 
@@ -104,7 +114,13 @@ export function campaignsIn(root: string): Campaign[] {
       files: [file],
       ...(file.endsWith('.tlc.ts') && { needs: 'TLA2TOOLS_JAR' }),
     }));
-  return [...named, ...others];
+  return [...named, ...endurance, ...others];
+}
+
+/** The campaign of this name. If there is none, the family whose names begin with it and a dash. */
+export function campaignsNamed(wanted: string, all: readonly Campaign[]): Campaign[] {
+  const exact = all.filter(({ name }) => name === wanted);
+  return exact.length > 0 ? exact : all.filter(({ name }) => name.startsWith(`${wanted}-`));
 }
 
 /** The arguments with which Node runs a campaign from the repository's root. */

@@ -1,8 +1,8 @@
 /**
- * `make soak` runs the campaigns with fresh seeds for MINUTES. ONLY names some of them, with commas between. With SEED,
- * each runs once and shows its output.
+ * `make soak` runs the campaigns with fresh seeds for MINUTES. ONLY names some of them, or a family such as
+ * `endurance`, with commas between. With SEED, each runs once and shows its output.
  */
-import { campaignsIn } from './campaigns.ts';
+import { campaignsIn, campaignsNamed } from './campaigns.ts';
 import { runRound, soak } from './soak.ts';
 
 function refuse(message: string): never {
@@ -21,11 +21,12 @@ const seed = numberIn('SEED', /^\d{1,9}$/u, 'a whole number of at most nine digi
 const count = numberIn('COUNT', /^[1-9]\d*$/u, 'a whole number above 0');
 const all = campaignsIn('.');
 const names = all.map(({ name }) => name);
-const chosen = (process.env['ONLY'] ? process.env['ONLY'].split(',') : names).map(
-  (only) =>
-    all.find(({ name }) => name === only) ??
-    refuse(`There is no campaign "${only}". ONLY takes these names:\n  ${names.join('\n  ')}`),
-);
+const chosen = (process.env['ONLY'] ? process.env['ONLY'].split(',') : names).flatMap((only) => {
+  const found = campaignsNamed(only, all);
+  return found.length > 0
+    ? found
+    : refuse(`There is no campaign "${only}". ONLY takes these names:\n  ${names.join('\n  ')}`);
+});
 
 const end = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => end.abort());

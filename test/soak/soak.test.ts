@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { eventually } from '../waiting.ts';
-import { argumentsOf, campaignsIn } from './campaigns.ts';
+import { argumentsOf, campaignsIn, campaignsNamed } from './campaigns.ts';
 import type { Campaign } from './campaigns.ts';
 import { soak } from './soak.ts';
 
@@ -75,6 +75,14 @@ it('a soak ends a round that outlasts it, and does not count that round', async 
 it('the files of each campaign exist and take a seed', () => {
   for (const file of campaignsIn('.').flatMap(({ files }) => files))
     expect(readFileSync(file, 'utf8'), file).toMatch(/'SEED'|\bcampaign\b/u);
+});
+
+it('a name chooses its campaign, or else its family', () => {
+  const namesOf = (wanted: string): string[] =>
+    campaignsNamed(wanted, campaignsIn('.')).map(({ name }) => name);
+  expect(namesOf('endurance-raftkvs')).toEqual(['endurance-raftkvs']);
+  expect(namesOf('endurance')).toHaveLength(readdirSync('test/endurance/subjects').length);
+  expect(namesOf('endure')).toEqual([]);
 });
 
 it('a new test that takes a seed becomes a campaign', () => {

@@ -1,0 +1,27 @@
+/** Clients of raftkvs that connect, write, watch and leave. */
+import { startCluster } from '../cluster.ts';
+import { chooseSize, keyOf, repeat } from '../load.ts';
+import type { Subject } from '../subject.ts';
+
+const cause =
+  'a server keeps up to 10,000 sessions (docs/raftkvs/README.md#guests-and-configured-clients); see raftkvs-sessions';
+const sessionBytes = 0;
+
+export const start: Subject = async (site) => {
+  const { values, valueBytes } = chooseSize(site, { values: 60, bytes: 3e6 });
+  const { connect, turnoverOf } = await startCluster(site);
+
+  async function visit(index: number): Promise<void> {
+    const store = await connect();
+    await store.put(keyOf(index), site.noise(valueBytes));
+    if (index % 2 === 0) await store.watch({ prefix: 'quiet/' });
+    await store.close();
+  }
+
+  return {
+    turnOver: turnoverOf(async () => {
+      await repeat(values, 16, visit);
+    }),
+    growsByDesign: [{ measure: 'heap', place: 'server.js', perTurnover: values * sessionBytes, cause }],
+  };
+};
