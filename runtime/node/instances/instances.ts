@@ -168,11 +168,15 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       void Promise.resolve()
         .then(() => program.inHostContext(() => (onFailure ?? warnOf)(id as never, error)))
         .catch(warn);
+    const versions = new Versions(name, program, warn, options.convert);
     // A table may call its host before it is open.
     let instances: Instances | undefined = undefined;
     const host: InstanceHost = {
       scheduler,
       version,
+      spec: program.archetype.module.digest,
+      program: program.digest,
+      obstacleTo: (row) => versions.obstacleTo(row),
       takesShare: options.share !== false,
       serve: async (...request) => instances?.serve(...request),
       gained: () => instances?.share.gained(),
@@ -189,7 +193,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       table,
       share,
       scheduler.environment.clock,
-      new Versions(name, program, warn, options.convert),
+      versions,
     ));
     share.gained();
     if (!isShared)

@@ -1,8 +1,8 @@
 /** The instances that are in memory: how they come, and how they leave. */
-import { otherSpecWarning } from '../../kernel/durable-state/other-spec.ts';
+import { isOfOtherSpec, otherSpecWarning } from '../../kernel/durable-state/other-spec.ts';
 import { specOf } from '../../kernel/durable-state/stored-state.ts';
 import { errorOf, reasonOf } from '../../kernel/errors.ts';
-import { DeadlockError } from '../../kernel/index.ts';
+import { DeadlockError, StoredStateError } from '../../kernel/index.ts';
 import type { Resource, Scheduler } from '../../kernel/index.ts';
 import { Alarm } from '../../resources/channels/alarm.ts';
 import { ResourceError } from '../../resources/errors.ts';
@@ -50,6 +50,8 @@ const [idleMilliseconds, mostIdle] = [1000, 256];
 
 export const stopped: Standing = { ...running, status: 'stopped', time: undefined };
 
+type Problem = 'newer' | 'other program' | 'unfit spec';
+
 export class Residents implements RecordHome, StayHome {
   readonly stays = new Map<string, Stay>();
   readonly name: string;
@@ -70,7 +72,7 @@ export class Residents implements RecordHome, StayHome {
   private readonly resting = new Map<Stay, number>();
   private readonly alarm: Alarm;
   /** The problems that were reported. Thousands of instances may share one. */
-  private readonly reported = new Set<'newer' | 'other program'>();
+  private readonly reported = new Set<Problem>();
 
   constructor(options: ResidentsOptions) {
     this.options = options;
@@ -146,7 +148,7 @@ export class Residents implements RecordHome, StayHome {
     return refusal;
   }
 
-  /** Resumes a stored instance, or returns the reason why it cannot. Unless it is newer, it is then parked. */
+  /** Resumes a stored instance, or returns the reason why it cannot. It is then parked, or waits for its own program. */
   async resume(record: InstanceRecord): Promise<Error | undefined> {
     const refusal = this.refusalOf(record);
     if (refusal !== undefined) return this.setAside(record, refusal);
@@ -175,7 +177,10 @@ export class Residents implements RecordHome, StayHome {
     } catch (thrown) {
       probation?.end();
       record.suspicion = undefined;
+      if (thrown instanceof StoredStateError && (await this.mayItsSpecReturn(record)))
+        return this.setAside(record, this.refusalOfSpec(record, thrown));
       await this.park(record, self, errorOf(thrown), unfit);
+      this.table.noteUnfit?.();
       return errorOf(thrown);
     }
   }
@@ -191,7 +196,7 @@ export class Residents implements RecordHome, StayHome {
     return (stay.leaving ??= this.end(stay, why, closed));
   }
 
-  private warnOnce(problem: 'newer' | 'other program', warning: Error): void {
+  private warnOnce(problem: Problem, warning: Error): void {
     if (!this.reported.has(problem)) this.scheduler.environment.warn?.(warning);
     this.reported.add(problem);
   }
@@ -208,10 +213,25 @@ export class Residents implements RecordHome, StayHome {
   /** An instance that waits for another program keeps its state, its status and its deadline. Its error says why. */
   private async setAside(record: InstanceRecord, refusal: Error): Promise<Error> {
     const standing = record.standing as Standing;
-    if (hasEnded(standing)) return refusal;
     const { status, time } = standing;
-    record.update({ status, time, error: storableError(refusal.message), program: unfit });
+    if (!hasEnded(standing))
+      record.update({ status, time, error: storableError(refusal.message), program: unfit });
     await record.synced();
+    if (record.standing?.program === unfit) this.table.noteUnfit?.();
+    return refusal;
+  }
+
+  /** True if another spec has stored the instance under our version, and ours is not known to have replaced that. */
+  private async mayItsSpecReturn({ value }: InstanceRecord): Promise<boolean> {
+    const { version, archetype } = this.program;
+    if (!isOfOtherSpec(value, version, archetype.module)) return false;
+    return (await this.table.mayReturn?.(specOf(value) as string)) === true;
+  }
+
+  private refusalOfSpec({ id }: InstanceRecord, cause: StoredStateError): ResourceError {
+    const message = `${this.titleOf(id)} was stored by another spec under the same version ${this.program.version}, and ${cause.differences.join('; ')}. Such instances wait for their program. Run it, or give this one a higher version and migrate.`;
+    const refusal = new ResourceError('INSTANCE_VERSION', message, { cause });
+    this.warnOnce('unfit spec', refusal);
     return refusal;
   }
 

@@ -89,6 +89,10 @@ export interface InstanceTable extends InstanceReader {
     signal: AbortSignal | undefined,
     runsSpec: boolean,
   ): Promise<Uint8Array | undefined>;
+  /** Says that this process has stored the `program` `unfit` for an instance. Another process may be able to run it. */
+  noteUnfit?(): void;
+  /** True if the spec with this digest may take the instances back from ours. Without it, none does. */
+  mayReturn?(spec: string): Promise<boolean>;
   /** Without it, an instance that ends the process is not parked. */
   readonly blackBox?: (() => Promise<BlackBox>) | undefined;
   /** Gives up the share. All stays have ended. */
@@ -100,6 +104,10 @@ export interface InstanceHost {
   readonly scheduler: Scheduler;
   /** That of its program. */
   readonly version: number;
+  /** The digest of its spec. Undefined for a module that has none. */
+  readonly spec: string | undefined;
+  /** The `program` of the rows that it leaves waiting. */
+  readonly program: string;
   /** False for a process that only sends requests. */
   readonly takesShare: boolean;
   /**
@@ -112,6 +120,8 @@ export interface InstanceHost {
     signal: AbortSignal,
     version: number | undefined,
   ): Promise<Uint8Array | undefined>;
+  /** The reason why it could not resume an instance. Nothing runs or is stored. */
+  obstacleTo(row: InstanceRow): Error | undefined;
   /** The share has grown. */
   gained(): void;
   /**

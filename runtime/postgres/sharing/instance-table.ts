@@ -14,9 +14,14 @@ import type { InstanceTable, TimedId } from '../../node/instances/table.ts';
 import { onAbort } from '../../abort.ts';
 import { closedError, ResourceError } from '../../resources/errors.ts';
 import { blackBoxOf } from './black-box.ts';
+import { Misjudged } from './candidacy.ts';
 import type { Database } from '../connection/database.ts';
 import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
+import { specKeyOf, standingBy } from './roster.ts';
+import { SpecHistory } from './spec-history.ts';
+import { holdTrial } from './trial.ts';
+import type { TrialTerms, Verdict } from './trial.ts';
 import { RowReader } from '../tables/rows.ts';
 import { ignore } from '../connection/session.ts';
 import type { Row } from '../connection/session.ts';
@@ -87,8 +92,11 @@ export class PostgresTable implements InstanceTable, MemberHome {
   readonly database: Database;
   readonly name: string;
   readonly host: InstanceHost;
+  readonly specs: SpecHistory;
+  firstStanding = standingBy;
   private member: Member | undefined = undefined;
   private rows!: RowReader;
+  private number!: number;
   /** The reason why there is no member. */
   private outage: Error | undefined = undefined;
   private isReleasing = false;
@@ -103,11 +111,16 @@ export class PostgresTable implements InstanceTable, MemberHome {
     this.database = source.database;
     this.name = name;
     this.host = host;
+    this.specs = new SpecHistory(specKeyOf(host.spec), this.database.schema, this.read.bind(this));
   }
 
   static async open(source: SessionSource, name: string, host: InstanceHost): Promise<PostgresTable> {
     const table = new PostgresTable(source, name, host);
     await table.join();
+    // Until its trial is over, a new version could only refuse requests.
+    await table.member?.tried();
+    // The next change is the first look of the member that has joined again.
+    if (table.outage instanceof Misjudged) await table.change(0, undefined);
     return table;
   }
 
@@ -173,6 +186,18 @@ export class PostgresTable implements InstanceTable, MemberHome {
     return this.closing;
   }
 
+  noteUnfit(): void {
+    this.member?.noteUnfit();
+  }
+
+  mayReturn(spec: string): Promise<boolean> {
+    return this.specs.mayReturn(specKeyOf(spec), this.number);
+  }
+
+  holdTrial(terms: TrialTerms, last: Verdict | undefined): Promise<Verdict> {
+    return holdTrial(this.rows, this.host, terms, last);
+  }
+
   mayTake(): boolean {
     return !this.isReleasing;
   }
@@ -189,8 +214,9 @@ export class PostgresTable implements InstanceTable, MemberHome {
   }
 
   private async join(): Promise<void> {
-    const member = await Member.join(this);
+    const member = await Member.join(this).finally(() => (this.firstStanding = standingBy));
     this.member = member;
+    this.number = member.number;
     this.outage = undefined;
     this.rows = new RowReader((text, values) => this.read(text, values), this.database.schema, member.number);
     await member.begin();
@@ -205,8 +231,9 @@ export class PostgresTable implements InstanceTable, MemberHome {
     this.outage = loss;
     this.isReleasing = true;
     const released = this.host.release(true).catch(warn);
+    if (loss instanceof Misjudged) this.firstStanding = loss.standing;
     // A server that refuses all writes ends each new session at once. That is one outage.
-    if (performance.now() - this.rejoinedAt > longestPauseMilliseconds) {
+    else if (performance.now() - this.rejoinedAt > longestPauseMilliseconds) {
       this.pauseMilliseconds = firstPauseMilliseconds;
       const message = `${loss.message}. The instances of ${this.name} rejoin by themselves.`;
       warn(new ResourceError('STORAGE_UNUSABLE', message));

@@ -1,4 +1,4 @@
-/** Decides which version owns the shards of a name. */
+/** Decides which version is the newest among the members of a name. */
 import { versionOf } from '../../node/instances/versions.ts';
 import { decodeValue } from '../../tla/index.ts';
 import { fromHex } from '../tables/bytes.ts';
@@ -37,11 +37,10 @@ export class Lineage {
   }
 
   /**
-   * The members that divide the shards: those of the newest version. An elder cannot be told to step back, and would
+   * The members of the newest version. An elder cannot be told to step back, and would
    * fail a newer state. So a newer version waits for the elders to leave, unless it has begun before they came.
    */
-  ownersAmong(peers: readonly Peer[]): Peer[] {
-    const willing = peers.filter(({ takesShare }) => takesShare);
+  newestAmong(willing: readonly Peer[]): Peer[] {
     const newest = Math.max(...willing.map(({ version = -1 }) => version));
     const isAhead = Math.min(newest, this.highest) > (this.eldersVersion ?? -1);
     if (isAhead || !willing.some(isElder)) return willing.filter(({ version }) => version === newest);
@@ -58,7 +57,7 @@ export class Lineage {
     const rows = await this.reader.read(
       `with recursive cohorts as (
         ${first('cohort is not null')} union all select next.* from cohorts, lateral ${first('cohort > cohorts.cohort')} next)
-      select shard, takeovers::text from ${schema}.holders where number = $1 and shard < 0
+      select shard, takeovers::text from ${schema}.holders where number = $1 and shard in (${highestRow}, ${eldersRow})
       union all select 0, encode(state, 'hex') from cohorts
       union all (select 0, encode(state, 'hex') from ${table}
         where status = 'finished' and time is not null order by time desc limit 1)`,

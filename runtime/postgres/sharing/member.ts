@@ -6,14 +6,26 @@ import { ResourceError } from '../../resources/errors.ts';
 import type { Database, Warn } from '../connection/database.ts';
 import { LockHolder } from '../connection/lock-holder.ts';
 import type { SessionSource, SessionUse, SharedSessions } from '../connection/shared-sessions.ts';
+import { Candidacy, Misjudged } from './candidacy.ts';
+import type { CandidacyHome } from './candidacy.ts';
 import { abstention, Elders } from './elders.ts';
 import { Evictor } from './evictor.ts';
 import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
 import { Requests } from './requests.ts';
-import { announce, badgeOf, companionKeyOf, isElder, readRoster, withdraw } from './roster.ts';
-import type { Peer } from './roster.ts';
+import {
+  announce,
+  badgeOf,
+  changeStanding,
+  companionKeyOf,
+  isElder,
+  readRoster,
+  withdraw,
+} from './roster.ts';
+import type { Peer, Standing } from './roster.ts';
+import type { SpecHistory } from './spec-history.ts';
+import { isOfEarlierRelease, ownersAmong } from './succession.ts';
 import { Rounds } from '../rounds.ts';
 import { heartbeatMilliseconds, ignore } from '../connection/session.ts';
 import type { Session } from '../connection/session.ts';
@@ -22,11 +34,12 @@ import type { Tenure } from '../shards.ts';
 import { instanceTableOf, lockClassOf, numberOf } from '../tables/tables.ts';
 import { Writer } from '../committing/writer.ts';
 
-export interface MemberHome {
+export interface MemberHome extends CandidacyHome {
   readonly source: SessionSource;
   readonly database: Database;
-  readonly name: string;
-  readonly host: InstanceHost;
+  readonly specs: SpecHistory;
+  /** That of the next member. */
+  readonly firstStanding: Standing;
   /** False while stays of an earlier session are still in memory. */
   mayTake(): boolean;
   /** The owner of some shard may have changed. */
@@ -62,6 +75,7 @@ export class Member {
   private readonly requests: Requests;
   private readonly use: SessionUse;
   private readonly lineage: Lineage;
+  private readonly candidacy: Candidacy;
   private readonly elders: Elders;
   private readonly evictor: Evictor;
   /** As of the last look. */
@@ -106,6 +120,7 @@ export class Member {
       refused: (error) => holder.lose(error, 'has refused a notification'),
     });
     this.lineage = new Lineage(sessions.reader, number, host.version);
+    this.candidacy = new Candidacy(home, this.lineage);
     this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
       host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
     );
@@ -143,6 +158,16 @@ export class Member {
     if (this.isOwner) this.post.send(everyone, 'look');
   }
 
+  /** Resolves once a trial that is under way has had its effect. Never rejects. */
+  async tried(): Promise<void> {
+    await this.candidacy.trial?.then(() => this.look());
+  }
+
+  /** See `InstanceTable.noteUnfit`. */
+  noteUnfit(): void {
+    this.candidacy.noteUnfit();
+  }
+
   get ownShards(): number[] {
     return [...this.tenures.values()].flatMap(({ shard, phase }) => (phase === 'owned' ? [shard] : []));
   }
@@ -159,7 +184,10 @@ export class Member {
     runsSpec: boolean,
   ): Promise<Uint8Array | undefined> {
     const holder = this.holders.get(shardOf(id));
-    const canAsk = holder !== undefined && this.canReach(holder) && (!runsSpec || this.understands(holder));
+    const canAsk =
+      holder !== undefined &&
+      this.canReach(holder) &&
+      (!runsSpec || (this.understands(holder) && !this.succeeds(holder)));
     return canAsk ? this.requests.ask(holder.number, id, request, signal) : Promise.resolve(undefined);
   }
 
@@ -198,11 +226,11 @@ export class Member {
   /** Nobody sends to a member before it listens, since the lock with its number comes last. */
   private async enter(): Promise<void> {
     const { holder, post, lockClass, self } = this;
-    const { host } = this.home;
+    const { host, firstStanding } = this.home;
     await post.listen();
-    await announce(host, this.sessions, lockClass, self);
+    await announce(host, firstStanding, this.sessions, lockClass, self);
     const text = 'select pg_advisory_lock($1, $2), case when not $3 then pg_notify($4, $5) end';
-    const values = [lockClass, self, host.takesShare, ...post.broadcastOf(abstention)];
+    const values = [lockClass, self, firstStanding.isActive, ...post.broadcastOf(abstention)];
     await holder.turn(() => holder.session.rows(text, values));
     this.hasJoined = true;
   }
@@ -223,7 +251,7 @@ export class Member {
   /** They take any shard that is free, although they must have none. */
   private get outdatedElders(): Peer[] {
     const { peers } = this;
-    return this.lineage.ownersAmong(peers).some(isElder) ? [] : peers.filter(isElder);
+    return ownersAmong(peers, this.lineage).some(isElder) ? [] : peers.filter(isElder);
   }
 
   private canReach(peer: Peer): boolean {
@@ -241,8 +269,17 @@ export class Member {
     return version === undefined ? this.lineage.eldersVersion === own : version >= own;
   }
 
+  /** True if this member's program is about to get the shards of `holder`, which may be unable to serve a request. */
+  private succeeds(holder: Peer): boolean {
+    return this.isOwner && !this.owners.some(({ number }) => number === holder.number);
+  }
+
+  private get isAtWork(): boolean {
+    return this.hasJoined && !this.isClosing && this.holder.lost.failure === undefined;
+  }
+
   private async guarded(work: () => Promise<void>): Promise<void> {
-    if (!this.hasJoined || this.isClosing || this.holder.lost.failure !== undefined) return;
+    if (!this.isAtWork) return;
     await work().catch((error: unknown) => this.holder.lose(error, 'has refused a lock'));
     this.home.changed();
   }
@@ -255,6 +292,7 @@ export class Member {
     const { partners } = requests;
     const roster = await readRoster(this.sessions.messages, this.lockClass, this.roster);
     this.roster = roster;
+    this.home.specs.meet(roster);
     const members = new Set(roster.flatMap(({ number, isListening }) => (isListening ? [number] : [])));
     const held = roster.filter(({ number }) => !departed.has(number));
     this.holders = new Map(held.flatMap((peer) => peer.shards.map((shard) => [shard, peer])));
@@ -275,17 +313,34 @@ export class Member {
     return this.sessions.locking.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
   }
 
+  /** Announces this member's standing, and reads everyone's again, until it is the right one. */
+  private async settleStanding(): Promise<void> {
+    const { candidacy } = this;
+    while (this.isAtWork) {
+      if (this.peers.some(isElder)) await this.lineage.refresh();
+      const { peers } = this;
+      const self = peers.find(({ number }) => number === this.self);
+      if (self?.takesShare !== true) return;
+      const standing = candidacy.review(self, peers);
+      if (standing.isActive === self.isActive && standing.isTroubled === self.isTroubled) {
+        if (candidacy.isMisjudged(self, peers)) this.holder.lost.fail(new Misjudged(standing));
+        return;
+      }
+      await changeStanding(this.holder, this.lockClass, self, standing);
+      this.post.send(everyone, 'look');
+      await this.looks.next();
+      if (standing.isActive !== self.isActive) candidacy.noteChange(this.peers);
+    }
+  }
+
   /** Returns this member's quota of shards, and asks or forces members of release 0.2.0 to free them. */
   private async settleQuota(): Promise<number> {
-    if (this.peers.some(isElder)) await this.lineage.refresh();
     const { peers, elders, outdatedElders } = this;
-    this.owners = this.lineage.ownersAmong(peers);
+    this.owners = ownersAmong(peers, this.lineage);
     if (!this.isOwner) {
       if (this.tenures.size === 0) elders.abstain(peers);
       return 0;
     }
-    if (peers.some((peer) => elders.wasTold(peer)))
-      throw this.home.database.error('STORAGE_UNUSABLE', 'now shows that this process may take a share');
     for (const elder of outdatedElders)
       if (elder.shards.length > 0 && (await this.evictor.evict(elder))) this.lookSoon();
     if (outdatedElders.length > 0) return shardCount;
@@ -300,16 +355,21 @@ export class Member {
   }
 
   private async balance(): Promise<void> {
+    await this.settleStanding();
+    if (!this.isAtWork) return;
     const quota = await this.settleQuota();
     const staying = [...this.tenures.values()].filter(({ phase }) => phase !== 'leaving');
     const excess = staying.length - quota;
     const leaving = excess > 0 ? staying.filter(({ phase }) => phase === 'owned').slice(-excess) : [];
     if (leaving.length > 0) this.move(this.handOver(leaving));
     if (excess >= 0 || !this.home.mayTake()) return;
+    // An outranked member that is still active may be about to take the same shards.
+    if (this.peers.some((peer) => peer.isActive && !isOfEarlierRelease(peer) && this.succeeds(peer))) return;
     const isFree = (shard: number): boolean => !this.holders.has(shard) && !this.tenures.has(shard);
     const free = Array.from({ length: shardCount }, (_, shard) => shard).filter(isFree);
     if (free.length === 0) return;
     await this.lineage.record(this.sessions.locking);
+    await this.home.specs.record(this.sessions.locking, this.number);
     const { taken, readyAt } = await this.locks.take(free.slice(0, -excess));
     // Another member was after the same ones.
     if (taken.length < Math.min(free.length, -excess)) this.lookSoon();

@@ -5,16 +5,29 @@
 import type { InstanceHost } from '../../node/instances/table.ts';
 import type { AdvisoryLock } from '../committing/gate.ts';
 import type { FlightMerger } from '../connection/flight-merger.ts';
+import type { LockHolder } from '../connection/lock-holder.ts';
 import type { Session } from '../connection/session.ts';
 import type { SharedSessions } from '../connection/shared-sessions.ts';
 import { shardCount } from '../shards.ts';
 
-export interface Peer {
+/** The part of a member's announcement that changes. See succession.ts. */
+export interface Standing {
+  /** False for a member that stands by, and for one that takes no share. */
+  readonly isActive: boolean;
+  /** It has met an instance that it cannot run, as an owner or in a trial. */
+  readonly isTroubled: boolean;
+}
+
+export const standingBy: Standing = { isActive: false, isTroubled: false };
+
+export interface Peer extends Standing {
   readonly number: number;
   /** The backend of the session that has its shards. */
   readonly pid: number;
   /** Undefined for an *elder*: a member of release 0.2.0, which announces none. */
   readonly version: number | undefined;
+  /** See `specKeyOf`. Undefined if it takes no share, or is of a release before 0.4.0. */
+  readonly spec: number | undefined;
   readonly takesShare: boolean;
   /** False if its process has gone, while a backend that waits for a standby or a socket still has its locks. */
   readonly isListening: boolean;
@@ -23,11 +36,47 @@ export interface Peer {
 
 /** The key of a shared lock is one of these tags plus a number. A version has up to 53 bits, so it takes two. */
 const span = 2 ** 27;
-const tags = { low: 0, high: span, guest: 2 * span, companion: 3 * span, listener: 2 ** 31 };
+const tags = {
+  low: 0,
+  high: span,
+  guest: 2 * span,
+  companion: 3 * span,
+  spec: 4 * span,
+  active: 5 * span,
+  troubled: 6 * span,
+  listener: 2 ** 31,
+};
 
 async function show(session: Session, lockClass: number, keys: readonly number[]): Promise<void> {
   const text = 'select pg_advisory_lock_shared($1::bigint << 32 | key) from unnest($2::bigint[]) key';
   await session.turn(() => session.rows(text, [lockClass, keys]));
+}
+
+/** The part of a spec's digest that fits into a key. All modules without a digest count as one spec. */
+export function specKeyOf(digest = '0'): number {
+  return parseInt(digest, 16) % span;
+}
+
+/** Release 0.3.0 leaves a quota to each member, unless that is a guest. */
+function keysOf({ isActive, isTroubled }: Standing): number[] {
+  const keys = [isActive ? tags.active : tags.guest];
+  if (isTroubled) keys.push(tags.troubled);
+  return keys;
+}
+
+/** Replaces the standing that `announce` or an earlier call has shown. */
+export function changeStanding(
+  holder: LockHolder,
+  lockClass: number,
+  before: Standing,
+  after: Standing,
+): Promise<unknown> {
+  const dropped = keysOf(before).filter((key) => !keysOf(after).includes(key));
+  const added = keysOf(after).filter((key) => !keysOf(before).includes(key));
+  const text = `select case when key = any($2) then pg_advisory_unlock_shared($1::bigint << 32 | key)::text
+      else pg_advisory_lock_shared($1::bigint << 32 | key)::text end
+    from unnest($2::bigint[] || $3::bigint[]) key`;
+  return holder.turn(() => holder.session.rows(text, [lockClass, dropped, added]));
 }
 
 /** The key that a member's further sessions show, so that they can be found once it has gone. */
@@ -42,14 +91,16 @@ export function badgeOf(lockClass: number, member: number): AdvisoryLock {
 
 /** Precedes the lock that makes a process a member. */
 export async function announce(
-  { version, takesShare }: InstanceHost,
+  { version, spec, takesShare }: InstanceHost,
+  standing: Standing,
   { locking, listener, reader }: SharedSessions,
   lockClass: number,
   self: number,
 ): Promise<void> {
-  const keys = [tags.low + (version % span), tags.high + Math.floor(version / span)];
+  const keys = [tags.low + (version % span), tags.high + Math.floor(version / span), ...keysOf(standing)];
+  if (takesShare) keys.push(tags.spec + specKeyOf(spec));
   await Promise.all([
-    show(locking, lockClass, takesShare ? keys : [...keys, tags.guest]),
+    show(locking, lockClass, keys),
     show(listener, lockClass, [tags.listener + self, companionKeyOf(self)]),
     show(reader, lockClass, [companionKeyOf(self)]),
   ]);
@@ -92,14 +143,24 @@ export async function readRoster(
   return rows.flatMap(([pid, exclusive, shared]): Peer[] => {
     const [[number = 0, ...shards], keys] = [keysIn(exclusive), keysIn(shared)];
     if (number < shardCount) return [];
-    const part = (tag: number): number => (keys.find((key) => key >= tag && key < tag + span) ?? tag) - tag;
-    const { version, takesShare } = known.find((peer) => peer.number === number) ?? {
-      version: keys.length === 0 ? undefined : part(tags.high) * span + part(tags.low),
-      takesShare: !keys.includes(tags.guest),
-    };
+    const { version, spec, takesShare } = known.find((peer) => peer.number === number) ?? programIn(keys);
     const isListening = version === undefined || shown.has(tags.listener + number);
-    return [{ number, pid: Number(pid), version, takesShare, isListening, shards }];
+    const isActive = spec === undefined ? takesShare : keys.includes(tags.active);
+    const isTroubled = keys.includes(tags.troubled);
+    return [
+      { number, pid: Number(pid), version, spec, takesShare, isActive, isTroubled, isListening, shards },
+    ];
   });
+}
+
+function programIn(keys: readonly number[]): Pick<Peer, 'version' | 'spec' | 'takesShare'> {
+  const part = (tag: number): number | undefined => {
+    const key = keys.find((one) => one >= tag && one < tag + span);
+    return key === undefined ? undefined : key - tag;
+  };
+  const version = keys.length === 0 ? undefined : (part(tags.high) ?? 0) * span + (part(tags.low) ?? 0);
+  const spec = part(tags.spec);
+  return { version, spec, takesShare: spec !== undefined || !keys.includes(tags.guest) };
 }
 
 export function isElder({ version }: Pick<Peer, 'version'>): boolean {

@@ -1,3 +1,4 @@
+import { unfit } from '../../node/instances/record.ts';
 import { instanceStatuses } from '../../node/instances/table.ts';
 import type {
   InstanceFilter,
@@ -117,6 +118,16 @@ export class RowReader implements InstanceReader {
       shards,
     ]);
     return rows.map(([id]) => id as string);
+  }
+
+  /**
+   * The first ids after `after` that a program would resume by itself if it had all shards.
+   * @param among The instances that their last owner could not resume, or the others.
+   */
+  async toResume(among: 'fit' | 'unfit', program: string, after: string, limit: number): Promise<string[]> {
+    const cohortFits = `coalesce(program <> $3, status = 'running') and (coalesce(program, '') = $4) = $5`;
+    const values = [after, limit, program, unfit, among === 'unfit'];
+    return (await this.read(this.idsInCohorts(cohortFits, 'true'), values)).map(([id]) => id as string);
   }
 
   /** The gets that come during one query share the next. With a round trip for each, their queue could grow for ever. */

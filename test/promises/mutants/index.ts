@@ -10,6 +10,7 @@ import { nodeMutants } from './node.ts';
 import { storageToolMutants } from './storage-tools.ts';
 import { packedMutants } from './packed.ts';
 import { postgresMutants } from './postgres.ts';
+import { successionMutants } from './succession.ts';
 import { profileMutants } from './profile.ts';
 import { raftkvsCallMutants } from './raftkvs-calls.ts';
 import { raftkvsClientMutants } from './raftkvs-clients.ts';
@@ -34,6 +35,7 @@ const areas = {
   node: nodeMutants,
   packed: packedMutants,
   postgres: postgresMutants,
+  succession: successionMutants,
   'storage-tools': storageToolMutants,
   profile: profileMutants,
   'raftkvs-calls': raftkvsCallMutants,

@@ -1,28 +1,14 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { startPostgres } from '../../../postgres-server.ts';
-import { eventually, idsUpTo, sharesIn } from '../accounts.ts';
-import { testDatabase } from '../database.ts';
+import { eventually } from '../accounts.ts';
 import { loadElder, open, present } from './releases.ts';
+import { forAll, refused, siteOn } from './site.ts';
 
 // The runner of mutants provides no server.
 const server = await startPostgres();
 afterAll(() => server.close());
 
-const ids = idsUpTo(20);
-const refused = ['INSTANCE_VERSION'];
-
-/** The different results and error codes of one request for each id. */
-async function forAll(request: (id: string) => Promise<unknown>, prefix = ''): Promise<unknown[]> {
-  const results = ids.map((id) => request(prefix + id).catch(({ code }: { code: string }) => code));
-  return [...new Set(await Promise.all(results))];
-}
-
-function site() {
-  const database = testDatabase(server.url);
-  const place = { url: database.url, schema: database.schema };
-  const shares = (...expected: number[]) => eventually(() => sharesIn(database)).toEqual(expected);
-  return { database, place, impatient: { ...place, timeoutMilliseconds: 1500 }, shares };
-}
+const site = () => siteOn(server.url);
 
 it('the newest of three versions runs all instances, and refuses the input of the others', async () => {
   const { place, shares } = site();

@@ -1,4 +1,4 @@
-/** This release and 0.2.0, in the test's process and in processes of their own. */
+/** This release and earlier ones, in the test's process and in processes of their own. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { onTestFinished } from 'vitest';
 import { compile, Source } from '../../../../compiler/index.ts';
 import { nodeEnvironment, openNode } from '../../../../runtime/index.ts';
 import { openPostgresStorage } from '../../../../runtime/postgres/index.ts';
-import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
 import { openBills } from './bills.ts';
 import type { Place, Release } from './bills.ts';
 
@@ -20,18 +20,28 @@ const { newABill } = (await loadCompiled('bill', spec)) as Release;
 
 export const present: Release = { openNode, nodeEnvironment, openPostgresStorage, newABill };
 
+const review = 'review: with (c = api) { api := [id |-> c.id, reply |-> amount]; };';
+const longer = edited(edited(spec, 'goto Done;', 'goto review;'), '\n  }\n', ` ${review} }`);
+
+/** Its spec has a further last step, which answers one more call. */
+export const reviewing: Release = {
+  ...present,
+  newABill: ((await loadCompiled('bill', longer)) as Release).newABill,
+};
+
 /**
- * A folder inside the project, so that its modules find `pg`. The archive is a module of release 0.2.0 that exports a
+ * A folder inside the project, so that its modules find `pg`. Each archive is a module of its release that exports a
  * `Release`, after `esbuild --bundle --minify --format=esm --platform=node --packages=external`.
  */
-function folderWithElder(): string {
+function folderWithElder(release = '0.2.0'): string {
   const folder = mkdtempSync(pathOf('../../../specs/.compiled-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(`${folder}/elder.mjs`, gunzipSync(readFileSync(pathOf('release-0.2.0.js.gz'))));
+  writeFileSync(`${folder}/elder.mjs`, gunzipSync(readFileSync(pathOf(`release-${release}.js.gz`))));
   return folder;
 }
 
-export const loadElder = (): Promise<Release> => import(`${folderWithElder()}/elder.mjs`) as Promise<Release>;
+export const loadElder = (release?: '0.3.0'): Promise<Release> =>
+  import(`${folderWithElder(release)}/elder.mjs`) as Promise<Release>;
 
 /** Closes with the test. */
 export const open: typeof openBills = async (...args) => {

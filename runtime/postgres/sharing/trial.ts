@@ -1,0 +1,63 @@
+/**
+ * Once a process has migrated an instance, the old program cannot take it back. So a process that is about to take over
+ * first resumes the instances as a dry run, while their owners go on serving them. It writes nothing.
+ */
+import { unfit } from '../../node/instances/record.ts';
+import type { InstanceHost, InstanceRow } from '../../node/instances/table.ts';
+import type { RowReader } from '../tables/rows.ts';
+
+/** An *unfit* instance is one that its last owner could not resume. */
+export interface TrialTerms {
+  /** The present owners cannot run the unfit instances either, so those are no obstacle. */
+  readonly excusesUnfit: boolean;
+  /** The process has no reason to take over unless it can run one of those. */
+  readonly mustRescue: boolean;
+}
+
+export interface Verdict {
+  readonly hasPassed: boolean;
+  /** The reason why the process must not take over. Undefined if it only has no reason to. */
+  readonly obstacle?: Error;
+  /** The instance that it cannot run. */
+  readonly id?: string;
+}
+
+const pageSize = 256;
+
+/**
+ * Tries the instances that are running or waiting, apart from those that this very program has left waiting.
+ * @param last The verdict of the last trial against the same owners.
+ */
+export async function holdTrial(
+  rows: RowReader,
+  host: InstanceHost,
+  { excusesUnfit, mustRescue }: TrialTerms,
+  last: Verdict | undefined,
+): Promise<Verdict> {
+  // Even if that instance has moved on, the owners may bring another into the same state at any moment.
+  if (last?.id !== undefined && !(excusesUnfit && (await rows.get(last.id))?.program === unfit)) return last;
+  const groups: readonly Group[] = excusesUnfit ? ['fit'] : ['fit', 'unfit'];
+  for (const group of groups)
+    for await (const row of rowsOf(group, rows, host)) {
+      const obstacle = host.obstacleTo(row);
+      if (obstacle !== undefined) return { hasPassed: false, obstacle, id: row.id };
+    }
+  if (!mustRescue) return { hasPassed: true };
+  for await (const row of rowsOf('unfit', rows, host))
+    if (host.obstacleTo(row) === undefined) return { hasPassed: true };
+  return { hasPassed: false };
+}
+
+type Group = Parameters<RowReader['toResume']>[0];
+
+async function* rowsOf(
+  group: Group,
+  rows: RowReader,
+  { program }: InstanceHost,
+): AsyncGenerator<InstanceRow> {
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const ids: string[] = await rows.toResume(group, program, after, pageSize);
+    for (const row of await Promise.all(ids.map((id) => rows.get(id)))) if (row !== undefined) yield row;
+    after = ids[pageSize - 1];
+  }
+}

@@ -1,0 +1,227 @@
+/** A process never takes an instance that it cannot run from a process that can, whatever their versions say. */
+import { afterAll, describe, expect, it } from 'vitest';
+import type { StoredState } from '../../../../runtime/index.ts';
+import { startPostgres } from '../../../postgres-server.ts';
+import { eventually } from '../accounts.ts';
+import { loadElder, open, present, reviewing } from './releases.ts';
+import { forAll, ids, refused, siteOn } from './site.ts';
+
+// The runner of mutants provides no server.
+const server = await startPostgres();
+afterAll(() => server.close());
+
+const site = () => siteOn(server.url);
+
+type Process = Awaited<ReturnType<typeof open>>;
+
+/** A rolling deployment has no use for a `migrate` that the spec does not need. */
+const unmigrated = { migrate: undefined };
+const warningOf = (text: string): object => ({
+  code: 'INSTANCE_VERSION',
+  message: expect.stringContaining(text),
+});
+
+/** Starts the bills, and brings them to the step that only the longer spec has. */
+async function leaveInReview({ start, add }: Process, prefix = ''): Promise<void> {
+  await forAll(start, prefix);
+  expect(await forAll((id) => add(id, 'end'), prefix)).toEqual([6]);
+}
+
+/** Resolves once the process has looked at all bills, and has left each waiting with an error. */
+async function expectSetAside({ bills, failures }: Process): Promise<void> {
+  const error = expect.stringContaining('wait for their program');
+  await eventually(() => bills.list()).toMatchObject(ids.map(() => ({ status: 'waiting', error })));
+  expect(failures).toEqual([]);
+}
+
+describe('two specs under one version', () => {
+  it('never share: the one that came first serves both, until its last process has gone', async () => {
+    const { place, shares } = site();
+    const [old, other] = [await open(present, place, 1), await open(present, place, 1)];
+    const next = await open(reviewing, place, 1);
+    await forAll(old.start);
+    expect(await forAll(next.add)).toEqual([6]);
+    await shares(0, 32, 32);
+    await old.node.close();
+    await shares(0, 64);
+    expect(next.warnings).toMatchObject([warningOf('another spec, under the same version 1')]);
+    await other.node.close();
+    expect(await forAll(next.add)).toEqual([7]);
+    expect(next.warnings.slice(1)).toMatchObject([{ code: 'STORED_STATE_DIFFERS' }]);
+  });
+
+  it('an old process gets no instance while a new one runs, and keeps them waiting while none does', async () => {
+    const { place, shares } = site();
+    const [first, second] = [await open(reviewing, place, 1), await open(reviewing, place, 1)];
+    await leaveInReview(first);
+    const old = await open(present, place, 1, unmigrated);
+    await first.node.close();
+    await shares(0, 64);
+    await second.node.close();
+    await expectSetAside(old);
+    expect(await forAll(old.add)).toEqual(refused);
+    const again = await open(reviewing, place, 1);
+    expect([await forAll(again.add), await forAll(old.start, 'late')]).toEqual([[6], [true]]);
+    expect(await forAll(async (id) => (await old.bills.wait(id)).status)).toEqual(['finished']);
+    expect(again.failures).toEqual([]);
+  });
+
+  it('an old process that restarts alone parks nothing, and may share with its like', async () => {
+    const { place, shares } = site();
+    await (await open(present, place, 1)).node.close();
+    const newer = await open(reviewing, place, 1);
+    await leaveInReview(newer);
+    await newer.node.close();
+    await expectSetAside(await open(present, place, 1, unmigrated));
+    await open(present, place, 1, unmigrated);
+    await shares(32, 32);
+    expect(await forAll((await open(reviewing, place, 1)).add)).toEqual([6]);
+    await shares(0, 0, 64);
+  });
+
+  it('a spec that has replaced the other parks what does not fit', async () => {
+    const { place } = site();
+    const old = await open(reviewing, place, 1);
+    await leaveInReview(old);
+    await old.node.close();
+    const { bills, failures } = await open(present, place, 1, unmigrated);
+    await eventually(() => failures).toHaveLength(ids.length);
+    expect(await bills.counts()).toMatchObject({ failed: ids.length });
+  });
+});
+
+describe('a higher version', () => {
+  const failingFor = (id: string) => (stored: StoredState) => {
+    if (stored.self === id) throw new Error('not this one');
+    return {
+      ...stored,
+      variables: { ...stored.variables, amount: 100 * Number(stored.variables['amount']) },
+    };
+  };
+  const last = ids.toSorted().at(-1) as string;
+
+  it.each([
+    ['its migrate is missing', unmigrated, 'Convert it with the option migrate'],
+    ['its migrate throws for one', { migrate: failingFor(last) }, 'not this one'],
+    [
+      'its migrate drops a variable',
+      { migrate: (stored: object) => ({ ...stored, variables: {} }) },
+      'no value',
+    ],
+    ['it lacks a binding', { params: () => ({}) }, 'does not bind api'],
+  ])('leaves all instances to the older process if %s', async (_, options, cause) => {
+    const { place, shares } = site();
+    const old = await open(present, place, 1);
+    await forAll(old.start);
+    const broken = await open(present, place, 2, options);
+    expect(broken.warnings).toMatchObject([warningOf(cause)]);
+    expect(await forAll(old.add)).toEqual([6]);
+    await shares(0, 64);
+    const mended = await open(present, place, 2);
+    expect([await forAll(mended.add), broken.failures, mended.failures]).toEqual([[7], [], []]);
+  });
+
+  it('that has failed does not try its luck once the obstacle has gone, but can after a restart', async () => {
+    const { place } = site();
+    const old = await open(present, place, 1);
+    await Promise.all([forAll(old.start), old.start('odd')]);
+    const options = { migrate: failingFor('odd') };
+    const newer = await open(present, { ...place, timeoutMilliseconds: 2500 }, 2, options);
+    await old.add('odd', 'end');
+    expect([await forAll(newer.add), await forAll(old.add)]).toEqual([refused, [6]]);
+    expect(await forAll((await open(present, place, 2, options)).add)).toEqual([7]);
+  });
+
+  it('is not held up by an instance that the older process cannot run either', async () => {
+    const { place } = site();
+    const newest = await open(present, place, 3);
+    await newest.start('ahead');
+    await newest.node.close();
+    const old = await open(present, place, 1);
+    await forAll(old.start);
+    await eventually(() => old.bills.get('ahead')).toHaveProperty('error', expect.any(String));
+    const newer = await open(present, place, 2);
+    expect(await forAll(newer.add)).toEqual([6]);
+  });
+
+  it('parks the instances when it is alone, and gives them back to an older process that can run them', async () => {
+    const { place, shares } = site();
+    const old = await open(present, place, 1);
+    await forAll(old.start);
+    const broken = await open(present, place, 2, unmigrated);
+    await old.node.close();
+    await eventually(() => broken.failures).toHaveLength(ids.length);
+    const again = await open(present, place, 1);
+    await eventually(() => again.bills.counts()).toMatchObject({ waiting: ids.length });
+    expect(await forAll(again.add)).toEqual([6]);
+    await shares(0, 64);
+  });
+
+  it('that is a rollback waits if it lacks the step at which instances stand', async () => {
+    const { place } = site();
+    const newer = await open(reviewing, place, 2);
+    await leaveInReview(newer);
+    const rollback = await open(present, place, 3);
+    expect(rollback.warnings).toMatchObject([warningOf('it is at the label review')]);
+    expect([await forAll(newer.add), rollback.failures]).toEqual([[6], []]);
+  });
+
+  it('that is broken does not get the instances of a version that leaves, while another can run them', async () => {
+    const { place } = site();
+    const owner = await open(present, place, 1);
+    await forAll(owner.start);
+    const [spare, broken] = [await open(reviewing, place, 1), await open(present, place, 2, unmigrated)];
+    await owner.node.close();
+    expect([await forAll(spare.add), broken.failures]).toEqual([[6], []]);
+  });
+});
+
+describe('beside release 0.3.0', () => {
+  it('a process of the same version shares the instances, in either order and without a warning', async () => {
+    const { place, shares } = site();
+    const earlier = await loadElder('0.3.0');
+    const old = await open(earlier, place, 1);
+    await forAll(old.start);
+    const upgraded = await open(present, place, 1);
+    await shares(32, 32);
+    expect([await forAll(upgraded.add), await forAll(old.add)]).toEqual([[6], [7]]);
+    await old.node.close();
+    const again = await open(earlier, place, 1);
+    await shares(32, 32);
+    expect([await forAll(again.add), upgraded.warnings, again.warnings]).toEqual([[8], [], []]);
+  });
+
+  it('a higher version takes over only if it can run the instances', async () => {
+    const { place, shares } = site();
+    const old = await open(await loadElder('0.3.0'), place, 1);
+    await forAll(old.start);
+    const broken = await open(present, place, 2, unmigrated);
+    expect([await forAll(old.add), broken.warnings]).toMatchObject([[6], [warningOf('migrate')]]);
+    const mended = await open(present, place, 2);
+    expect([await forAll(mended.add), await forAll(old.add)]).toEqual([[7], refused]);
+    await Promise.all([mended.node.close(), broken.node.close()]);
+    await shares(64);
+    expect([await forAll(old.start, 'late'), old.failures, broken.failures]).toEqual([[true], [], []]);
+  });
+
+  it('every shard has an owner although a second spec stands by', async () => {
+    const { place, shares } = site();
+    await open(await loadElder('0.3.0'), place, 1);
+    await open(present, place, 1);
+    await shares(32, 32);
+    const other = await open(reviewing, place, 1);
+    await shares(0, 32, 32);
+    expect(await forAll(other.start)).toEqual([true]);
+  });
+
+  it('every shard has an owner after a rollback, although a process now stands by', async () => {
+    const { place, shares } = site();
+    const upgraded = await open(present, place, 1);
+    const old = await open(await loadElder('0.3.0'), place, 1);
+    await shares(32, 32);
+    const newer = await open(present, place, 2);
+    await forAll(newer.start);
+    await newer.node.close();
+    expect([await forAll(old.start, 'late'), await forAll(upgraded.add, 'late')]).toEqual([[true], [6]]);
+  });
+});
