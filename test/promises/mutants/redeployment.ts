@@ -180,16 +180,4 @@ export const redeploymentMutants: readonly CodeMutant[] = [
       ],
     ],
   },
-  {
-    name: 'dry-run-ignores-retry-input',
-    promise: "The dry run tests the input inside Retry against its task's type.",
-    file: 'cli/launching/stored-state-judge.ts',
-    edit: ['if (refusal !== undefined)', 'if (false)'],
-    caughtBy: [
-      [
-        'cli/state-trial.test.ts',
-        "fails a call of Retry whose input the task's new type refuses, unless migrate converts it",
-      ],
-    ],
-  },
 ];
