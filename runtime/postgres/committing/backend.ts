@@ -12,10 +12,17 @@ export async function cancelStatement(other: Session, lane: Session): Promise<bo
   return isBlocked === 't';
 }
 
-/** As `cancelStatement`, but leaves the lane alone unless it waits for a lock. A commit may wait for a standby instead. */
-export async function cancelIfBlocked(other: Session, lane: Session): Promise<boolean> {
-  const text = 'select pg_cancel_backend($1) where cardinality(pg_blocking_pids($1)) > 0';
-  return (await other.read(text, [lane.pid]).catch(() => [])).length > 0;
+/**
+ * Cancels the lane's commit if that is running deferred triggers or checks, and says why those take long. A wait for the
+ * disk or a standby is left alone. Never rejects.
+ */
+export async function cancelCommit(other: Session, lane: Session): Promise<'blocked' | 'slow' | undefined> {
+  const text = `select cardinality(pg_blocking_pids(pid)) > 0, pg_cancel_backend(pid) from pg_stat_activity
+    where pid = $1 and state = 'active' and query = 'commit'
+      and coalesce(wait_event, '') !~* '^(WAL|SyncRep|CommitDelay|Client)'`;
+  const [found] = await other.read(text, [lane.pid]).catch(() => []);
+  if (found === undefined) return undefined;
+  return found[0] === 't' ? 'blocked' : 'slow';
 }
 
 /** Ends the transaction of a lost lane, if that is still running. True only if it is known to have stored nothing. */

@@ -20,8 +20,7 @@ import { ourLockLimit, SharedTransaction } from './shared-transaction.ts';
 import type { Ending } from './shared-transaction.ts';
 import { StallClock } from './stall-clock.ts';
 import type { HostWork } from './statements.ts';
-import { readOnlyState } from './trouble.ts';
-import type { Trouble } from './trouble.ts';
+import { outOfMemoryState, readOnlyState, Trouble } from './trouble.ts';
 
 /** It is stored whole or not at all. Changes that are in a queue together may commit in any order. */
 export interface Change {
@@ -132,7 +131,7 @@ export class CommitQueue<C extends Change> {
 
   private async run(): Promise<void> {
     const { lanes } = this.home;
-    const lane = await lanes.take();
+    const lane = await this.takeLane();
     const group = await lane.turn(async () => {
       const next = this.nextGroup();
       if (next.length > 0) await this.attempt(lane, next);
@@ -146,10 +145,22 @@ export class CommitQueue<C extends Change> {
       this.alarm = setTimeout(() => this.startSoon(), Math.max(1, dueAt - performance.now()));
   }
 
+  /** The statements of other names may be stuck on all lanes. That time is lost like any other stall. */
+  private async takeLane(): Promise<Session> {
+    const step = this.holder.database.timeoutMilliseconds / 10;
+    const timer = setInterval(() => {
+      const cause = new Error('the statements of other names occupy all its connections');
+      this.noteStall(step, new Trouble('blocked', undefined, cause), []);
+    }, step);
+    const lane = await this.home.lanes.take();
+    clearInterval(timer);
+    return lane;
+  }
+
   private nextGroup(): Entry<C>[] {
     const now = performance.now();
     const group: Entry<C>[] = [];
-    let mostChanges = mostWorks;
+    let mostChanges = this.triggers.areExpected ? 1 : mostWorks;
     let works = 0;
     let bytes = 0;
     for (const entry of this.entries) {
@@ -177,7 +188,7 @@ export class CommitQueue<C extends Change> {
       locking: holder.session,
       limitMilliseconds,
       habits: this.habits,
-      triggers: isAlone ? undefined : this.triggers,
+      triggers: this.triggers,
       gate: this.gate.lock,
       badge: home.badge,
     });
@@ -233,18 +244,17 @@ export class CommitQueue<C extends Change> {
     }
     if (kind === 'overlap') this.gate.noteOverlap();
     if (kind === 'gate') this.gate.noteTimeout();
+    else if (kind === 'unshareable') this.triggers.noteSeen();
     else if (kind === 'fenced') {
       if (group.every(({ change }) => change.tenure?.end === undefined))
         holder.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
-    } else if (kind === 'server') this.retryLater(group, trouble);
+    } else if (group.length > 1 && sqlStateOf(trouble.cause) === outOfMemoryState) this.halve(group);
+    else if (kind === 'server') this.retryLater(group, trouble);
     else if (position !== undefined) {
       // The changes before the culprit have worked, so they commit first.
       for (const entry of group.slice(0, position)) entry.mostChanges = position;
       this.blame(group[position] as Entry<C>, trouble, isAlone, limit);
-    } else if (kind !== 'guess') {
-      // Halving finds the culprit.
-      for (const entry of group) entry.mostChanges = group.length >> 1;
-    }
+    } else this.halve(group);
   }
 
   /** @param limit The time in milliseconds that its function had. */
@@ -300,6 +310,12 @@ export class CommitQueue<C extends Change> {
     this.giveUp(overdue, trouble);
   }
 
+  /** This finds a culprit whose position is unknown, and shrinks a transaction that takes more locks than the server has. */
+  private halve(group: readonly Entry<C>[]): void {
+    for (const entry of group) entry.mostChanges = group.length >> 1;
+    this.sendBack(group);
+  }
+
   /** A few changes that each take a while to fail would otherwise always come before the others. */
   private sendBack(entries: readonly Entry<C>[]): void {
     this.remove(entries);
@@ -308,6 +324,9 @@ export class CommitQueue<C extends Change> {
 
   /** @param proven These entries have just worked, and commit next. */
   private noteStall(milliseconds: number, trouble: Trouble, proven: readonly Entry<C>[]): void {
+    // A quick fault takes its change out of the way, so the queue is moving, however many of them there are.
+    const isQuick = milliseconds < this.holder.database.timeoutMilliseconds / 20;
+    if (isQuick && (trouble.kind === 'fault' || trouble.kind === 'guess')) return;
     this.stalls.advance(milliseconds);
     const overdue = this.entries.filter(
       (entry) => this.stalls.isOverdue(entry.arrival) && !proven.includes(entry),

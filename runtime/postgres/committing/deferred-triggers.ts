@@ -1,51 +1,26 @@
 /**
  * A deferred trigger runs at the commit, and should see the settings of the instance that caused it, such as a tenant. In a
- * shared transaction, only the last instance's settings are left by then. So each instance has its triggers fired at the end
- * of its own statements. They must be named, because nothing restores the modes after `set constraints all`.
- *
- * The names are learnt from the tables that a transaction has written. If one was not known yet, that transaction is
- * rolled back. Deferred keys read no settings, and stay until the commit.
+ * shared transaction, only the last instance's settings are left by then. Firing the triggers early is no remedy, since
+ * that changes their order. So a shared transaction that has written a table with such a trigger is rolled back, and for
+ * a while each instance gets its own. Deferred keys read no settings, and do not count.
  */
-import type { Row } from '../connection/flight.ts';
 
-/** Lists the deferrable triggers of the tables that the current transaction has written. */
-export const triggersQuery = `
-  select pg_catalog.format('%s.%I', connamespace::regnamespace, conname), condeferred from pg_catalog.pg_constraint
-  where contype = 't' and condeferrable and (conrelid in (
-    select relation from pg_catalog.pg_locks where pid = pg_backend_pid() and mode = 'RowExclusiveLock')) is true`;
+/** True if the current transaction has written a table that has a deferrable trigger. */
+export const hasDeferredTriggers = `exists (
+  select from pg_catalog.pg_constraint where contype = 't' and condeferrable and (conrelid in (
+    select relation from pg_catalog.pg_locks where pid = pg_backend_pid() and mode = 'RowExclusiveLock')) is true)`;
+
+const apartMilliseconds = 60_000;
 
 export class DeferredTriggers {
-  /** By its quoted name, whether a trigger is deferred at the start of a transaction. */
-  private readonly known = new Map<string, boolean>();
+  private seenAt = -Infinity;
 
-  /** The statements that run the pending triggers, and defer their next events again. */
-  get firing(): string[] {
-    const all = [...this.known.keys()];
-    const deferred = all.filter((name) => this.known.get(name));
-    const statements: string[] = [];
-    if (all.length > 0) statements.push(`set constraints ${all.join()} immediate`);
-    if (deferred.length > 0) statements.push(`set constraints ${deferred.join()} deferred`);
-    return statements;
+  /** True if a recent transaction has had them, so that changes should not share the next one. */
+  get areExpected(): boolean {
+    return performance.now() < this.seenAt + apartMilliseconds;
   }
 
-  /** Takes the rows of `triggersQuery`. Returns false if `firing` has missed one of them. */
-  learn(rows: readonly Row[]): boolean {
-    // Triggers of several tables can have one name, and `set constraints` then treats them alike.
-    const found = new Map<string, boolean>();
-    for (const [name, isDeferred] of rows)
-      found.set(String(name), isDeferred === 't' || found.get(String(name)) === true);
-    let wereKnown = true;
-    for (const [name, isDeferred] of found) {
-      const known = this.known.get(name);
-      if (known === true || known === isDeferred) continue;
-      this.known.set(name, isDeferred);
-      wereKnown = false;
-    }
-    return wereKnown;
-  }
-
-  /** `firing` has failed, perhaps because a trigger was dropped. */
-  forget(): void {
-    this.known.clear();
+  noteSeen(): void {
+    this.seenAt = performance.now();
   }
 }

@@ -8,16 +8,16 @@
 import type { Answer, Row, Statement } from '../connection/flight.ts';
 import { ignore, sqlStateOf } from '../connection/session.ts';
 import type { Changes, Session } from '../connection/session.ts';
-import { currentLevel, setCommitLevel } from '../connection/settings.ts';
-import { cancelIfBlocked, cancelStatement } from './backend.ts';
-import { triggersQuery } from './deferred-triggers.ts';
+import { currentLevel, lockLimit, setCommitLevel } from '../connection/settings.ts';
+import { cancelCommit, cancelStatement } from './backend.ts';
+import { hasDeferredTriggers } from './deferred-triggers.ts';
 import type { DeferredTriggers } from './deferred-triggers.ts';
 import { longestGateWaitMilliseconds } from './gate.ts';
 import type { AdvisoryLock } from './gate.ts';
 import { fromFirstWord, HostCall, rolledBack } from './host-call.ts';
 import type { CallHome, Habits } from './host-call.ts';
 import type { HostWork } from './statements.ts';
-import { isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
+import { assertion, isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
 import type { TroubleKind } from './trouble.ts';
 
 export interface Terms {
@@ -26,8 +26,7 @@ export interface Terms {
   /** The time that each function may take. We enforce it from outside, so no SQL handler can swallow it. */
   readonly limitMilliseconds: number;
   readonly habits: Habits;
-  /** Undefined leaves all deferred triggers to the commit. */
-  readonly triggers: DeferredTriggers | undefined;
+  readonly triggers: DeferredTriggers;
   readonly gate: AdvisoryLock | undefined;
   /** Shows other processes whose transaction this is, so that they can end it once its process has fallen silent. */
   readonly badge: AdvisoryLock | undefined;
@@ -55,17 +54,8 @@ const rollbackMilliseconds = 1000;
 /** Only a mistake or maintenance locks our rows. A write to them gives way, and is tried again. The host's SQL never has it. */
 export const ourLockLimit = lockLimit(50);
 
-/** Limits the waits for locks in the rest of a transaction. */
-function lockLimit(milliseconds: number): Statement {
-  return { text: "select set_config('lock_timeout', $1, true)", values: [String(Math.ceil(milliseconds))] };
-}
-
 function calling(action: 'lock' | 'xact_lock' | 'unlock', { key, isShared }: AdvisoryLock): string {
   return `pg_advisory_${action}${isShared ? '_shared' : ''}(${key})`;
-}
-
-function blocked(position: number | undefined): Trouble {
-  return new Trouble('blocked', position, new Error('another transaction holds a lock'));
 }
 
 /** A tick that a microtask asks for comes after all other microtasks. */
@@ -80,7 +70,7 @@ export class SharedTransaction implements CallHome {
   readonly habits: Habits;
   /** The server's number for the transaction, once its commit has been sent. */
   committing: string | undefined = undefined;
-  /** The time at which the transaction last went on to another function. */
+  /** The time at which the transaction last went on to another function, or to its commit. */
   advancedAt = performance.now();
   private readonly terms: Terms;
   private readonly calls: HostCall[] = [];
@@ -88,13 +78,9 @@ export class SharedTransaction implements CallHome {
   private steps: Step[] = [];
   /** The number of changes so far. */
   private size = 0;
-  /** The only call that may make further statements. */
-  private current: HostCall | undefined = undefined;
   private lastWork: HostWork | undefined = undefined;
   /** It has the statements of several instances or archetypes. */
   private isMixed = false;
-  /** `commit` has been called. */
-  private isEnding = false;
   /** Undefined if statements have run since the server gave it. */
   private id: string | undefined = undefined;
   /** The values of `settings.overridden` that the last function has left. They are as current as `id`. */
@@ -102,7 +88,6 @@ export class SharedTransaction implements CallHome {
   /** The commit levels that statements have left, as SQL. */
   private readonly levels = new Set<string>();
   private beganReadOnly = true;
-  private hasMissedTriggers = false;
   private failed: HostCall | undefined = undefined;
   private isFlying = false;
   /** The call whose time is running. Undefined during our own statements. */
@@ -129,7 +114,6 @@ export class SharedTransaction implements CallHome {
       this.lastWork = work;
       const call = new HostCall(this, position, mayGuess);
       this.calls.push(call);
-      this.current = call;
       void call.start(work);
       await this.follow(call, mayGuess);
     }
@@ -137,17 +121,14 @@ export class SharedTransaction implements CallHome {
 
   /** @param ending Is called once the functions have ended. */
   async commit(ending: () => Promise<Ending>): Promise<void> {
-    // Triggers that fail or hang here have a culprit. At the commit, they would be any instance's.
-    if (this.isMixed) this.planChangeOfAuthor(this.calls.at(-1) as HostCall);
-    this.isEnding = true;
     if (this.steps.length > 0) await this.inTime(this.flush());
     await afterMicrotasks();
     for (const call of this.calls) if (call.review() !== 'nothing') await this.follow(call, false);
     this.requireNoFailure();
     if (this.id === undefined) await this.inTime(this.flush());
-    if (this.hasMissedTriggers) throw new Trouble('guess', undefined, rolledBack());
     clearTimeout(this.timer);
     this.planEnd(await ending());
+    this.advancedAt = performance.now();
     this.committing = this.id;
     await this.sendCommit();
   }
@@ -170,7 +151,7 @@ export class SharedTransaction implements CallHome {
     await session.rows(`rollback; select ${cleanUp.join()}`).catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
     if (kind !== 'fault' && kind !== 'slow') return trouble;
-    if (wasBlocked) return blocked(position);
+    if (wasBlocked) return this.lateness('blocked', position);
     // A connection that has stopped answering says nothing about the function.
     if (session.isLost) return new Trouble('cut', position, trouble.cause);
     // The function may have turned the error into one of its own.
@@ -179,7 +160,7 @@ export class SharedTransaction implements CallHome {
   }
 
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean {
-    if (call !== this.current) return false;
+    if (call !== this.calls.at(-1)) return false;
     this.steps.push({ statement, take, call });
     return true;
   }
@@ -216,14 +197,9 @@ export class SharedTransaction implements CallHome {
     });
   }
 
-  /** Finishes the statements of `call`, and undoes its settings. Only `reset all` reaches those that the host has made up. */
+  /** Undoes the settings of `call`. Only `reset all` reaches those that the host has made up, such as a tenant. */
   private planChangeOfAuthor(call: HostCall): void {
-    const { triggers } = this.terms;
     this.isMixed = true;
-    this.current = undefined;
-    const judge = (): undefined => void triggers?.forget();
-    for (const text of triggers?.firing ?? [])
-      this.steps.push({ statement: { text, isHosts: true, isPrompt: true }, call, judge });
     this.steps.push(
       { statement: { text: 'show synchronous_commit' }, call, take: (answer) => this.noteLevel(answer) },
       { statement: { text: 'reset all' }, call },
@@ -237,6 +213,7 @@ export class SharedTransaction implements CallHome {
     const { forUs, floors, restoring } = session.settings;
     const locks = [this.terms.gate, this.terms.badge].filter((lock) => lock !== undefined);
     const level = setCommitLevel('transaction', [...floors, ...[...this.levels].sort(), currentLevel]);
+    this.planTestForTriggers();
     this.plan(`select ${forUs}`);
     this.steps.push(
       { statement: ourLockLimit },
@@ -260,6 +237,28 @@ export class SharedTransaction implements CallHome {
       { statement: { text: restoring, values: this.hostsValues }, judge: () => 'server' },
       { statement: { text: 'commit' }, judge: () => (calls.length > 0 ? undefined : 'server') },
     );
+  }
+
+  private planTestForTriggers(): void {
+    const { triggers } = this.terms;
+    if (this.size > 1) {
+      const test = assertion(
+        `not ${hasDeferredTriggers}`,
+        'deferred triggers need transactions of their own',
+      );
+      this.steps.push({
+        statement: { text: `select ${test}` },
+        judge: (error) => (isAssertion(error) ? 'unshareable' : 'server'),
+      });
+    } else if (triggers.areExpected) {
+      this.steps.push({
+        statement: { text: `select ${hasDeferredTriggers}` },
+        judge: () => 'server',
+        take: ({ rows }) => {
+          if (rows[0]?.[0] === 't') triggers.noteSeen();
+        },
+      });
+    }
   }
 
   private plan(...texts: string[]): void {
@@ -296,9 +295,15 @@ export class SharedTransaction implements CallHome {
   }
 
   private timeOut(): void {
-    if (this.timed === undefined) return;
-    const late = new Error(`no result in ${Math.round(this.terms.limitMilliseconds)} ms`);
-    this.onTimeout(new Trouble('slow', this.timed.position, late));
+    if (this.timed !== undefined) this.onTimeout(this.lateness('slow', this.timed.position));
+  }
+
+  private lateness(kind: 'slow' | 'blocked', position: number | undefined): Trouble {
+    const reason =
+      kind === 'slow'
+        ? `no result in ${Math.round(this.terms.limitMilliseconds)} ms`
+        : 'another transaction holds a lock';
+    return new Trouble(kind, position, new Error(reason));
   }
 
   /** Rejects if the time of a call runs out first. Timers can fire only during these waits. */
@@ -315,7 +320,6 @@ export class SharedTransaction implements CallHome {
 
   /** Sends the steps so far, and asks for all that `planEnd` needs. The session must have its limits back before it is idle. */
   private flush(): Promise<void> {
-    const { triggers } = this.terms;
     const { limits, overridden } = this.session.settings;
     const { statement, call } = this.steps.at(-1) ?? {};
     this.id = undefined;
@@ -332,30 +336,25 @@ export class SharedTransaction implements CallHome {
           this.hostsValues = values.slice(0, overridden.length);
         },
       });
-    if (this.isEnding && this.isMixed && triggers !== undefined)
-      this.steps.push({
-        statement: { text: triggersQuery },
-        take: ({ rows }) => {
-          if (!triggers.learn(rows)) this.hasMissedTriggers = true;
-        },
-      });
     return this.send();
   }
 
-  /** A deferred key or trigger may wait for a lock, and the server has no time limit for a commit. */
+  /** Deferred triggers and checks may hang, and the server has no time limit for a commit. */
   private async sendCommit(): Promise<void> {
     const { session } = this;
     const { locking, limitMilliseconds } = this.terms;
     if (session === locking) return this.send();
-    let cancelling = Promise.resolve(false);
-    const cancel = (): void => {
-      cancelling = cancelling.then((isCancelled) => isCancelled || cancelIfBlocked(locking, session));
-    };
-    const timer = setInterval(cancel, limitMilliseconds);
+    // Finding the culprit in a shared commit takes several attempts. Only keys are checked there, so no handler notices.
+    const milliseconds = this.size > 1 ? session.database.timeoutMilliseconds / 10 : limitMilliseconds;
+    let cancelling: ReturnType<typeof cancelCommit> = Promise.resolve(undefined);
+    const timer = setInterval(() => {
+      cancelling = cancelling.then((reason) => reason ?? cancelCommit(locking, session));
+    }, milliseconds);
     try {
       await this.send().finally(() => clearInterval(timer));
     } catch (error) {
-      throw (await cancelling) ? blocked(undefined) : error;
+      const reason = await cancelling;
+      throw reason === undefined ? error : this.lateness(reason, undefined);
     }
     // A cancellation that is under way must not reach the lane's next transaction.
     await cancelling;

@@ -1,6 +1,7 @@
 /** The reasons why a transaction does not commit. commit-queue.ts decides what follows from each. */
 import { reasonOf } from '../../kernel/errors.ts';
 import { sqlStateOf } from '../connection/session.ts';
+import { lockNotAvailable } from '../connection/settings.ts';
 
 /**
  * - `overlap`: the server has rolled it back in favour of a concurrent transaction.
@@ -10,12 +11,23 @@ import { sqlStateOf } from '../connection/session.ts';
  * - `slow`: its function has run out of time.
  * - `blocked`: its function has run out of time while it waited for a lock.
  * - `cut`: someone else has cancelled a statement, or the session has ended.
- * - `guess`: a function has departed from its habits, or has caused a deferred trigger that was not known yet.
+ * - `guess`: a function has departed from its habits.
+ * - `unshareable`: the changes need transactions of their own, for the sake of their deferred triggers.
  * - `gate`: another transaction has kept the gate for too long.
  * - `fenced`: a change no longer belongs to this process.
  */
 export type TroubleKind =
-  'overlap' | 'locked' | 'server' | 'fault' | 'slow' | 'blocked' | 'cut' | 'guess' | 'gate' | 'fenced';
+  | 'overlap'
+  | 'locked'
+  | 'server'
+  | 'fault'
+  | 'slow'
+  | 'blocked'
+  | 'cut'
+  | 'guess'
+  | 'unshareable'
+  | 'gate'
+  | 'fenced';
 
 export class Trouble extends Error {
   readonly kind: TroubleKind;
@@ -30,6 +42,7 @@ export class Trouble extends Error {
 }
 
 export const readOnlyState = '25006';
+export const outOfMemoryState = '53200';
 
 /** The kind of an error by its code, as in the appendix "PostgreSQL Error Codes". */
 export function kindOf(error: unknown): TroubleKind {
@@ -37,7 +50,7 @@ export function kindOf(error: unknown): TroubleKind {
   // A serialization failure and a deadlock.
   if (state === '40001' || state === '40P01') return 'overlap';
   // A lock that is not available, and an object in use.
-  if (state === '55P03' || state === '55006') return 'locked';
+  if (state === lockNotAvailable || state === '55006') return 'locked';
   // A lack of disk, memory or connections, an I/O error, and a foreign server that is away.
   if (state === readOnlyState || /^(53[0-3]|580|080)/u.test(state)) return 'server';
   return state === '57014' ? 'cut' : 'fault';

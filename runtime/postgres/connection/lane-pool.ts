@@ -17,7 +17,8 @@ export interface Lanes {
   giveBack(lane: Session): void;
 }
 
-const mostLanes = 4;
+/** With the three other sessions, a storage thus takes at most ten connections for its instances. */
+const mostLanes = 7;
 /** A further lane opens once a name has waited this long. It is also the pause after the server has refused one. */
 const waitMilliseconds = 200;
 /** A lane closes after it was idle for this long, unless it is the last. */

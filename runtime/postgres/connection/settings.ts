@@ -1,4 +1,5 @@
 /** The settings that a writing session relies on. A reload or the host's statements may change them at any time. */
+import type { Statement } from './flight.ts';
 
 /** Our statements are planned once, which takes longer than running them. No plan may rely on a table being small. */
 const planner = {
@@ -80,6 +81,14 @@ function setting(values: Values): string {
 function literal(value: string | number): string {
   return `E'${String(value).replace(/['\\]/gu, '$&$&')}'`;
 }
+
+/** Limits the waits for locks in the rest of a transaction. */
+export function lockLimit(milliseconds: number): Statement {
+  return { text: "select set_config('lock_timeout', $1, true)", values: [String(Math.ceil(milliseconds))] };
+}
+
+/** The code of the error with which such a wait ends. */
+export const lockNotAvailable = '55P03';
 
 /** The durable values of `synchronous_commit`, from the weakest to the strongest. */
 const levels = `'{local,remote_write,on,remote_apply}'::text[]`;

@@ -7,6 +7,7 @@ import { FlightMerger } from './flight-merger.ts';
 import { LanePool } from './lane-pool.ts';
 import { Rounds } from '../rounds.ts';
 import { ignore, Session } from './session.ts';
+import { YieldingReads } from './yielding-reads.ts';
 
 const silenceMilliseconds = 3000;
 
@@ -35,7 +36,7 @@ export class SharedSessions {
     this.lanes = new LanePool(locking, reader, warn);
     this.writes = new FlightMerger(locking);
     this.messages = new FlightMerger(listener);
-    this.reads = new FlightMerger(reader);
+    this.reads = new YieldingReads(reader);
     this.renewals = new Rounds(() => locking.ping().catch(ignore));
   }
 

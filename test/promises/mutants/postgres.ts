@@ -12,7 +12,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-statements-interleave',
     promise: 'The statements of two instances never interleave.',
     file: `${folder}/committing/shared-transaction.ts`,
-    edit: ['if (call !== this.current) return false;', ''],
+    edit: ['if (call !== this.calls.at(-1)) return false;', ''],
     caughtBy: [[statements, 'no update is lost if a function that usually %s goes on from what it has read']],
   },
   {
@@ -47,21 +47,18 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'postgres-trigger-loses-setting',
     promise: "A deferred trigger sees its own instance's settings.",
-    file: `${folder}/committing/deferred-triggers.ts`,
-    edit: ['wereKnown = false;', ''],
-    caughtBy: [
-      [
-        hostSql,
-        'a deferred trigger sees the setting and the role of its own instance, in a shared transaction',
-      ],
-    ],
+    file: `${folder}/committing/shared-transaction.ts`,
+    edit: ['if (this.size > 1) {', 'if (false) {'],
+    caughtBy: [[hostSql, 'a deferred trigger sees the setting and the role of its own instance']],
   },
   {
-    name: 'postgres-trigger-stays-immediate',
-    promise: "A deferred trigger runs after its instance's statements.",
-    file: `${folder}/committing/deferred-triggers.ts`,
-    edit: ['deferred.length > 0', 'false'],
-    caughtBy: [[hostSql, "a deferred trigger runs after all of its instance's statements"]],
+    name: 'postgres-faults-add-up',
+    promise: 'An instance whose statement fails does so alone.',
+    file: `${folder}/committing/commit-queue.ts`,
+    edit: ['if (isQuick && ', 'if (false && '],
+    caughtBy: [
+      [hostSql, 'healthy calls succeed among many whose statements fail, however long those take together'],
+    ],
   },
   {
     name: 'postgres-temporary-table-leaks',
@@ -93,7 +90,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-names-wait-together',
     promise: "A statement that waits holds up no other name's.",
     file: `${folder}/connection/lane-pool.ts`,
-    edit: ['const mostLanes = 4;', 'const mostLanes = 1;'],
+    edit: ['const mostLanes = 7;', 'const mostLanes = 1;'],
     caughtBy: [
       [
         connections,
@@ -133,7 +130,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'postgres-lock-parks',
     promise: 'Passing trouble is retried.',
     file: `${folder}/committing/trouble.ts`,
-    edit: ["state === '55P03' || ", ''],
+    edit: ['state === lockNotAvailable || ', ''],
     caughtBy: [[statements, 'passing trouble is retried, for instances and under a name']],
   },
   {

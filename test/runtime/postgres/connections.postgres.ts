@@ -2,6 +2,7 @@
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { Flight } from '../../../runtime/postgres/connection/flight.ts';
+import { LanePool } from '../../../runtime/postgres/connection/lane-pool.ts';
 import type { PostgresStorage } from '../../../runtime/postgres/index.ts';
 import { startPostgres } from '../../postgres-server.ts';
 import { eventually, newAAccount, sharesIn } from './accounts.ts';
@@ -74,15 +75,36 @@ it("a statement that waits for a lock holds up no other name's, and its further 
   await eventually(() => connectionsTo(database)).toBe(4);
 });
 
-it('a storage takes at most seven connections, however many names wait for locks', async () => {
+it('a storage takes at most ten connections, however many names wait for locks', async () => {
   const database = testDatabase(server.url);
   const { kinds } = await openKinds(await database.open({ timeoutMilliseconds: 600_000 }));
   const release = await holding(database, 'select pg_advisory_xact_lock(n) from generate_series(0, 9) n');
   const held = Promise.all(kinds.map(({ book }) => book('a0')));
-  await eventually(() => lockWaitsIn(database, 1000)).toBeGreaterThanOrEqual(4);
-  expect(await connectionsTo(database)).toBe(7);
+  await eventually(() => lockWaitsIn(database, 1000)).toBeGreaterThanOrEqual(7);
+  expect(await connectionsTo(database)).toBe(10);
   await release();
   expect(await held).toEqual(names.map(() => 0));
+});
+
+it('a call is given up in time while other names occupy all lanes', async () => {
+  const database = testDatabase(server.url);
+  const { kinds } = await openKinds(await database.open({ timeoutMilliseconds: 2000 }), names.slice(0, 1));
+  const take = vi.spyOn(LanePool.prototype, 'take').mockReturnValue(new Promise(() => {}));
+  onTestFinished(() => take.mockRestore());
+  await expect(kinds[0].book('a0')).rejects.toThrow('other names occupy all its connections');
+});
+
+it("a read of a locked table holds up no other name's", async () => {
+  const database = testDatabase(server.url);
+  const { kinds } = await openKinds(await database.open({ timeoutMilliseconds: 600_000 }), names.slice(0, 2));
+  const [{ number } = {}] = await database.sql(
+    `select number from ${database.at}.names where name = 'kind 0'`,
+  );
+  const release = await holding(database, `lock ${database.at}.instances_${String(number)}`);
+  const held = kinds[0].accounts.list();
+  expect(await kinds[1].accounts.start('new')).toBe(true);
+  await release();
+  expect(await held).toHaveLength(4);
 });
 
 it('a name that loses its shards rejoins, and the other names do not notice', async () => {

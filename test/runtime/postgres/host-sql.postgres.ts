@@ -2,7 +2,7 @@
 import pg from 'pg';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { startPostgres } from '../../postgres-server.ts';
-import { eventually } from './accounts.ts';
+import { eventually, idsUpTo } from './accounts.ts';
 import type { TestDatabase } from './database.ts';
 import { holding, ids, lockWaitsIn, sell, selling, shopsAt } from './shop.ts';
 
@@ -76,57 +76,49 @@ it("statements and deferred triggers have the role's lock_timeout, and the serve
   expect([seen, await auditOf(database)]).toEqual([new Set(['7min on']), byId(() => '7min on')]);
 });
 
-it('a deferred trigger sees the setting and the role of its own instance, in a shared transaction', async () => {
+it('a deferred trigger sees the setting and the role of its own instance', async () => {
   const roleOf = (id: string): string => (id.length === 2 ? 'pg_write_all_data' : 'postgres');
-  const transactions = new Set<unknown>();
   const { database, bookAll } = await openShop((stock) => async (sql, { id }) => {
     await sell(sql, stock, id);
-    const text =
-      "select set_config('shop.tenant', $1, true), set_config('role', $2, true), pg_current_xact_id() id";
-    transactions.add((await sql.query(text, [id, roleOf(id)])).rows[0]?.['id']);
+    await sql.query("select set_config('shop.tenant', $1, true), set_config('role', $2, true)", [
+      id,
+      roleOf(id),
+    ]);
   });
+  // The trigger comes while the instances run.
+  await bookAll();
   await audit(database, "current_setting('shop.tenant', true) || ' ' || current_setting('role')");
-  await bookAll(ids.slice(1));
-  // This one has a transaction of its own.
-  await bookAll(ids.slice(0, 1));
+  await bookAll();
   expect(await auditOf(database)).toEqual(byId((id) => `${id} ${roleOf(id)}`));
-  expect(transactions.size).toBeLessThan(ids.length / 2);
 });
 
-it("a deferred trigger runs after all of its instance's statements", async () => {
+it("a deferred trigger runs after its instance's statements, and sees its new state", async () => {
   const { database, stock, bookAll } = await openShop((table) => async (sql, { id }) => {
     await sell(sql, table, id);
     await sql.query(`insert into ${table} values ($1, 10)`, [id]);
   });
-  await audit(database, `(select sum(sold) from ${stock} where id = new.id)`);
+  const isStored = `(select xmin = pg_current_xact_id()::xid from ${database.at}.instances where id = new.id)`;
+  await audit(database, `(select sum(sold) from ${stock} where id = new.id) || ' ' || ${isStored}`);
   await bookAll();
-  expect(await auditOf(database)).toEqual(byId(() => '11'));
+  expect(await auditOf(database)).toEqual(byId(() => '11 true'));
 });
 
-it('deferred triggers may come and go while instances run', async () => {
-  const { database, stock, bookAll, warnings } = await openShop((table) => async (sql, { id }) => {
-    await sql.query("select set_config('shop.tenant', $1, true)", [id]);
-    await sell(sql, table, id);
+it('deferred triggers cost one rollback, and none if they belong to another table', async () => {
+  let runs = 0;
+  const transactions = new Set<unknown>();
+  const { database, bookAll } = await openShop((table) => async (sql, { id, count }) => {
+    runs += 1;
+    const text = `update ${count === 1 ? `${table.slice(0, -'stock'.length)}bookings` : table} set id = id where id = $1`;
+    await sql.query(text, [id]);
+    transactions.add((await sql.query('select pg_current_xact_id() id')).rows[0]?.['id']);
   });
+  await audit(database, "''");
   await bookAll();
-  for (const trigger of ['first', 'second']) {
-    await audit(database, "current_setting('shop.tenant', true)", trigger);
-    await bookAll();
-    expect(await auditOf(database)).toEqual(byId((id) => id));
-    await database.sql(`drop trigger ${trigger} on ${stock}`);
-  }
-  expect(warnings).toEqual([]);
-});
-
-it('a deferred trigger that cannot be fired by its name still sees its own settings', async () => {
-  const { database, bookAll } = await openShop((stock) => async (sql, { id }) => {
-    await sql.query("select set_config('shop.tenant', $1, true)", [id]);
-    await sell(sql, stock, id);
-  });
-  await audit(database, "current_setting('shop.tenant', true)");
-  await database.sql(`create table ${database.at}.other (n integer constraint late check (n > 0))`);
+  expect([runs, transactions.size < ids.length / 2]).toEqual([ids.length, true]);
   await bookAll();
-  expect(await auditOf(database)).toEqual(byId((id) => id));
+  runs = 0;
+  await bookAll();
+  expect(runs).toBe(ids.length);
 });
 
 it('a deferred trigger that fails parks its own instance', async () => {
@@ -145,17 +137,19 @@ it.each(['a7', 'a39'])('a deferred trigger that hangs for %s parks that instance
   expect((await accounts.get(bad))?.status).toBe('failed');
 });
 
-it('a deferred key that waits for a lock ends the call in time, and parks nobody', async () => {
+it('a deferred key that waits for a lock ends its own call in time, and parks nobody', async () => {
   const { database, stock, ask } = await openShop(
     (table) =>
       (sql, { id }) =>
-        sql.query(`update ${table} set parent = 'a39' where id = $1`, [id]),
-    { timeoutMilliseconds: 1500 },
+        sql.query(`update ${table} set parent = $2 where id = $1`, [id, id === 'a0' ? 'locked' : id]),
+    { timeoutMilliseconds: 5000 },
   );
   await database.sql(`alter table ${stock} add primary key (id), add parent text;
-    alter table ${stock} add foreign key (parent) references ${stock} initially deferred`);
-  const release = await holding(database, `select from ${stock} where id = 'a39' for update`);
-  await expect(ask('a0', 'book')).rejects.toThrow('another transaction holds a lock');
+    alter table ${stock} add foreign key (parent) references ${stock} initially deferred;
+    insert into ${stock} values ('locked')`);
+  const release = await holding(database, `select from ${stock} where id = 'locked' for update`);
+  const [first, ...others] = ids.map((id) => ask(id, 'book'));
+  await Promise.all([expect(first).rejects.toThrow('another transaction holds a lock'), ...others]);
   await release();
   expect(await ask('a0', 'book')).toBe(0);
 });
@@ -174,3 +168,27 @@ it.each(['on commit drop', ''])(
     expect(counts).toEqual(new Set([1]));
   },
 );
+
+it('a shared transaction that overflows the lock table is split', async () => {
+  const { bookAll } = await openShop(() => (sql, { id }) => {
+    const first = 1000 * Number(id.slice(1));
+    return sql.query('select count(pg_advisory_xact_lock(n)) from generate_series($1::integer, $1 + 999) n', [
+      first,
+    ]);
+  });
+  expect(await bookAll()).toEqual(ids.map(() => 0));
+});
+
+it('healthy calls succeed among many whose statements fail, however long those take together', async () => {
+  const isBad = (id: string): boolean => Number(id.slice(1)) % 2 === 0;
+  const { startAll, ask } = await openShop(
+    () =>
+      (sql, { id }) =>
+        sql.query('select 1 / $1::integer', [isBad(id) ? 0 : 1]),
+    { timeoutMilliseconds: 4000, latencyMilliseconds: 20 },
+  );
+  const many = idsUpTo(200);
+  await startAll(many);
+  const outcomes = await Promise.allSettled(many.map((id) => ask(id, 'book')));
+  expect(many.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual(many.filter(isBad));
+});

@@ -2,6 +2,7 @@
 import pg from 'pg';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Database } from '../../../runtime/postgres/connection/database.ts';
+import { DeferredTriggers } from '../../../runtime/postgres/committing/deferred-triggers.ts';
 import { Habits } from '../../../runtime/postgres/committing/host-call.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { Session } from '../../../runtime/postgres/connection/session.ts';
@@ -74,7 +75,7 @@ async function commit(session: Session, statement: string, ours = 'nothing as (s
     locking: session,
     limitMilliseconds: 10_000,
     habits: new Habits(),
-    triggers: undefined,
+    triggers: new DeferredTriggers(),
     gate: undefined,
     badge: undefined,
   });
