@@ -146,9 +146,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     promise: "A directory's size follows its data.",
     file: 'runtime/resources/durable/compaction/compactor.ts',
     edit: ['else this.live.delete(operation.key);', ''],
-    caughtBy: [
-      ['runtime/resources/durable/compaction.test.ts', 'falls when data from before a restart are deleted'],
-    ],
+    caughtBy: [['runtime/resources/durable/compaction.test.ts', 'falls when data are deleted']],
   },
   {
     name: 'short-runs-never-compact',
@@ -158,7 +156,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/resources/durable/compaction.test.ts',
-        'stays bounded if the program closes right after each write',
+        'falls before a short run has closed, in proportion to its writes',
       ],
     ],
   },

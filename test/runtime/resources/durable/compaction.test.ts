@@ -112,6 +112,15 @@ describe('the size of a LevelDB directory', () => {
     await expectRecords(storage, left);
   });
 
+  it('falls when data are deleted', async () => {
+    const directory = temporaryFolder();
+    const storage = await opened(directory);
+    await fill(storage, 24);
+    await storage.write(deletes(16, 16 * 24));
+    await eventually(() => megabytesIn(directory) < 6);
+    await expectRecords(storage, range(0, 16));
+  });
+
   it('falls when data from before a restart are deleted', async () => {
     const directory = temporaryFolder();
     const first = await opened(directory);
@@ -156,9 +165,16 @@ describe('the size of a LevelDB directory', () => {
     await expectRecords(storage, range(16 * (writtenMegabytes - keptMegabytes), 16 * writtenMegabytes));
   });
 
-  it('stays bounded if the program closes right after each write', async () => {
+  it('falls before a short run has closed, in proportion to its writes', async () => {
+    const { directory } = await swollenDirectory(32);
+    const storage = await opened(directory);
+    await Promise.all([storage.write(puts(0, 16 * 16, 'new')), storage.close()]);
+    expect(megabytesIn(directory)).toBeLessThan(24);
+  });
+
+  itInBulk('stays bounded if the program closes right after each write', async () => {
     const directory = temporaryFolder();
-    const lives = sized(16, 100);
+    const lives = 100;
     for (const life of range(0, lives)) {
       const storage = await openLevelStorage(directory);
       await storage.write([...puts(64 * life, 64 * life + 64), ...deletes(64 * life, 64 * life + 63)]);
