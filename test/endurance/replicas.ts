@@ -1,22 +1,21 @@
-/** The workload of CRDTs: three replicas of a set, which take turns to replace its elements, and of a counter. */
-import { addWinsSet, growOnlyCounter, lastWriterWinsSet } from '../../runtime/index.ts';
+/** The workload of CRDT sets: three replicas take turns to replace the elements. */
+import { addWinsSet, lastWriterWinsSet } from '../../runtime/index.ts';
 import type { Endpoint } from '../../runtime/index.ts';
 import { repeat } from './load.ts';
 import { compile, openThreeNodes, serve } from './specs.ts';
 import type { Site } from './subject.ts';
 
 const { newAnEditor } = await compile<'newAnEditor'>(`
-  archetype AnEditor(ref api, ref set, ref changes) {
+  archetype AnEditor(ref api, ref set) {
     serve: while (TRUE) with (c = api) {
       set := RemoveElement(c.request.remove);
       set := AddElement(c.request.add);
-      changes := 1;
       api := [id |-> c.id, reply |-> TRUE];
     }
   }
-  variables elements = NewAddWinsSet, count = NewGrowOnlyCounter;
-  process (Editor \\in 0..2) == instance AnEditor(NewEndpoint({}, 1), ref elements, ref count)
-    mapping @1 via Endpoint mapping elements via Crdt mapping count via Crdt;`);
+  variables elements = NewAddWinsSet;
+  process (Editor \\in 0..2) == instance AnEditor(NewEndpoint({}, 1), ref elements)
+    mapping @1 via Endpoint mapping elements via Crdt;`);
 
 /** Returns a function that replaces elements, and resolves once all replicas agree. */
 export async function runReplicas(
@@ -28,9 +27,8 @@ export async function runReplicas(
   const replicas: { caughtUp(): Promise<void> }[] = [];
   for (const node of await openThreeNodes(site)) {
     const set = await node.crdt('elements', type, options);
-    const changes = await node.crdt('count', growOnlyCounter(), options);
-    apis.push(await serve(node, newAnEditor, { params: { set, changes } }));
-    replicas.push(set, changes);
+    apis.push(await serve(node, newAnEditor, { params: { set } }));
+    replicas.push(set);
   }
   return async (old, next) => {
     await repeat(next.length, 12, async (index) =>

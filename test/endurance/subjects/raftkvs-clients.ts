@@ -4,8 +4,8 @@ import { chooseSize, keyOf, repeat } from '../load.ts';
 import type { Subject } from '../subject.ts';
 
 const cause =
-  'a server keeps up to 10,000 sessions (docs/raftkvs/README.md#guests-and-configured-clients); see raftkvs-sessions';
-const sessionBytes = 0;
+  'a server remembers clients that have left, up to a limit (docs/raftkvs/README.md#guests-and-configured-clients)';
+const bytesPerClient = 2_500;
 
 export const start: Subject = async (site) => {
   const { values, valueBytes } = chooseSize(site, { values: 60, bytes: 3e6 });
@@ -22,6 +22,6 @@ export const start: Subject = async (site) => {
     turnOver: turnoverOf(async () => {
       await repeat(values, 16, visit);
     }),
-    growsByDesign: [{ measure: 'heap', place: 'server.js', perTurnover: values * sessionBytes, cause }],
+    growsByDesign: [{ measure: 'heap', place: 'server.js', perTurnover: values * bytesPerClient, cause }],
   };
 };
