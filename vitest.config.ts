@@ -36,6 +36,7 @@ const beyondCi = [
   'compiler/pluscal/states',
   'conformance/bindings',
   'editor/answers',
+  'endurance/planted-leaks',
   'runtime/node/instances/crashes',
   'lint/architecture',
   // CI runs this one on the newest Node.
