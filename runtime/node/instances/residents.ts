@@ -206,7 +206,7 @@ export class Residents implements RecordHome, StayHome {
     const { program } = this;
     if (specOf(value) !== undefined || versionOf(value) !== program.version) return;
     if (!program.differsFrom(standing?.program)) return;
-    const author = 'another spec or with other constants';
+    const author = 'another spec, or harmlessly by this one with other constants';
     this.warnOnce('other program', otherSpecWarning(`instances of ${this.name}`, program.version, author));
   }
 

@@ -1,6 +1,7 @@
 import type { CodeMutant } from '../mutant.ts';
 
 const succession = 'runtime/postgres/versions/succession.postgres.ts';
+const rules = 'runtime/postgres/versions/succession.test.ts';
 
 export const successionMutants: readonly CodeMutant[] = [
   {
@@ -15,12 +16,7 @@ export const successionMutants: readonly CodeMutant[] = [
     promise: 'A process never takes an instance that it cannot run from a process that can.',
     file: 'runtime/postgres/sharing/trial.ts',
     edit: ['last?.id !== undefined &&', 'last?.id === "" &&'],
-    caughtBy: [
-      [
-        succession,
-        'that has failed does not try its luck once the obstacle has gone, but can after a restart',
-      ],
-    ],
+    caughtBy: [[rules, 'a failed trial stands until the owners have set its obstacle aside']],
   },
   {
     name: 'trial-skipped-without-owners',
@@ -29,8 +25,8 @@ export const successionMutants: readonly CodeMutant[] = [
     edit: ['self.isTroubled || willing.every((peer) => haveSameProgram(peer, self))', 'true'],
     caughtBy: [
       [
-        succession,
-        'that is broken does not get the instances of a version that leaves, while another can run them',
+        rules,
+        'programs that start together are tried from the highest version down, and that one is the last resort',
       ],
     ],
   },
