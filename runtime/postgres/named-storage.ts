@@ -54,7 +54,7 @@ export async function openNamedStorage(
   let lastWrite: Promise<unknown> = Promise.resolve();
   const queue = new CommitQueue<Batch>({
     holder,
-    lanes: { take: () => Promise.resolve(session), giveBack: ignore },
+    lanes: { take: () => Promise.resolve(session), giveBack: ignore, stalledMilliseconds: 0 },
     endingOf: ([batch]) => Promise.resolve(batch as Batch),
   });
 

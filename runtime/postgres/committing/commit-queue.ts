@@ -20,7 +20,8 @@ import { ourLockLimit, SharedTransaction } from './shared-transaction.ts';
 import type { Ending } from './shared-transaction.ts';
 import { StallClock } from './stall-clock.ts';
 import type { HostWork } from './statements.ts';
-import { outOfMemoryState, readOnlyState, Trouble } from './trouble.ts';
+import { outOfMemoryState, readOnlyState } from './trouble.ts';
+import type { Trouble } from './trouble.ts';
 
 /** It is stored whole or not at all. Changes that are in a queue together may commit in any order. */
 export interface Change {
@@ -132,12 +133,13 @@ export class CommitQueue<C extends Change> {
   private async run(): Promise<void> {
     const { lanes } = this.home;
     const lane = await this.takeLane();
+    const stalledBefore = this.stalls.now;
     const group = await lane.turn(async () => {
       const next = this.nextGroup();
       if (next.length > 0) await this.attempt(lane, next);
       return next;
     });
-    lanes.giveBack(lane);
+    lanes.giveBack(lane, this.stalls.now - stalledBefore);
     this.isBusy = false;
     if (group.length > 0) return this.startSoon();
     const dueAt = this.entries.reduce((first, { retry }) => Math.min(first, retry?.dueAt ?? 0), Infinity);
@@ -145,15 +147,13 @@ export class CommitQueue<C extends Change> {
       this.alarm = setTimeout(() => this.startSoon(), Math.max(1, dueAt - performance.now()));
   }
 
-  /** The statements of other names may be stuck on all lanes. That time is lost like any other stall. */
+  /** The wait counts as a stall as far as other names were stuck meanwhile, and not if they were only busy. */
   private async takeLane(): Promise<Session> {
-    const step = this.holder.database.timeoutMilliseconds / 10;
-    const timer = setInterval(() => {
-      const cause = new Error('the statements of other names occupy all its connections');
-      this.noteStall(step, new Trouble('blocked', undefined, cause), []);
-    }, step);
-    const lane = await this.home.lanes.take();
-    clearInterval(timer);
+    const { lanes } = this.home;
+    const began = performance.now();
+    const stalledBefore = lanes.stalledMilliseconds;
+    const lane = await lanes.take();
+    this.stalls.advance(Math.min(performance.now() - began, lanes.stalledMilliseconds - stalledBefore));
     return lane;
   }
 

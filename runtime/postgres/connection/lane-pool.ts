@@ -14,7 +14,10 @@ import type { Session } from './session.ts';
 export interface Lanes {
   /** Never rejects. Once the session with the locks is lost, it resolves with a lost session. */
   take(): Promise<Session>;
-  giveBack(lane: Session): void;
+  /** @param stalledMilliseconds The time for which the lane was stuck in a statement that then failed. */
+  giveBack(lane: Session, stalledMilliseconds: number): void;
+  /** The sum of those times. */
+  readonly stalledMilliseconds: number;
 }
 
 /** With the three other sessions, a storage thus takes at most ten connections for its instances. */
@@ -30,6 +33,7 @@ interface Waiter {
 }
 
 export class LanePool implements Lanes {
+  stalledMilliseconds = 0;
   private readonly locking: Session;
   private readonly reader: Session;
   private readonly warn: Warn;
@@ -69,7 +73,8 @@ export class LanePool implements Lanes {
     }).finally(() => clearTimeout(timer));
   }
 
-  giveBack(lane: Session): void {
+  giveBack(lane: Session, stalledMilliseconds: number): void {
+    this.stalledMilliseconds += stalledMilliseconds;
     if (lane === this.reader) this.isReaderLent = false;
     else if (this.lanes.has(lane)) {
       const timer = setTimeout(() => this.closeSpare(lane), spareMilliseconds).unref();
@@ -123,7 +128,7 @@ export class LanePool implements Lanes {
       this.isOpening = false;
       this.lanes.add(lane);
       lane.lost.onFailure(() => this.forget(lane));
-      this.giveBack(lane);
+      this.giveBack(lane, 0);
     } catch (error) {
       this.refusal = reasonOf(error);
       setTimeout(() => {

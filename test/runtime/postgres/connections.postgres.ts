@@ -2,7 +2,8 @@
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { Flight } from '../../../runtime/postgres/connection/flight.ts';
-import { LanePool } from '../../../runtime/postgres/connection/lane-pool.ts';
+import { StallClock } from '../../../runtime/postgres/committing/stall-clock.ts';
+import { Session } from '../../../runtime/postgres/connection/session.ts';
 import type { PostgresStorage } from '../../../runtime/postgres/index.ts';
 import { startPostgres } from '../../postgres-server.ts';
 import { eventually, newAAccount, sharesIn } from './accounts.ts';
@@ -17,16 +18,18 @@ afterAll(() => server.close());
 
 const names = Array.from({ length: 10 }, (_, index) => `kind ${index}`);
 
-/** A node whose statements take the advisory lock with the position of their name. */
-async function openKinds(storage: PostgresStorage, wanted = names) {
+/** A node whose statements get the position of their name. By default, they take the advisory lock with that key. */
+async function openKinds(
+  storage: PostgresStorage,
+  wanted = names,
+  text = 'select pg_advisory_xact_lock_shared($1)',
+) {
   const warnings: string[] = [];
   const environment = { ...rt.nodeEnvironment(), warn: ({ message }: Error) => void warnings.push(message) };
   const node = await rt.openNode({ self: 'bank', storage, environment });
   onTestFinished(() => node.close().catch(() => {}));
   const open = async (name: string, index: number) => {
-    const sql = storage.statements((transaction) =>
-      transaction.query('select pg_advisory_xact_lock_shared($1)', [index]),
-    );
+    const sql = storage.statements((transaction) => transaction.query(text, [index]));
     const params = () => ({ api: node.endpoint(), pay: node.task(() => ''), sql, clock: node.clock });
     const accounts = await node.instances(name, newAAccount, { constants: { Patience: 86_400_000 }, params });
     return { accounts, book: (id: string) => accounts.call(id, 'api', { op: 'book' }) };
@@ -86,12 +89,32 @@ it('a storage takes at most ten connections, however many names wait for locks',
   expect(await held).toEqual(names.map(() => 0));
 });
 
-it('a call is given up in time while other names occupy all lanes', async () => {
+/** Lets a storage keep the lane that it has, and grants it no other. */
+async function limitToOneLane({ book }: { book(id: string): Promise<unknown> }): Promise<void> {
+  await book('a3');
+  const spy = vi.spyOn(Session.prototype, 'openDependent').mockRejectedValue(new Error('too many clients'));
+  onTestFinished(() => spy.mockRestore());
+}
+
+it('the waits of names that are stuck on one lane do not add up', async () => {
   const database = testDatabase(server.url);
-  const { kinds } = await openKinds(await database.open({ timeoutMilliseconds: 2000 }), names.slice(0, 1));
-  const take = vi.spyOn(LanePool.prototype, 'take').mockReturnValue(new Promise(() => {}));
-  onTestFinished(() => take.mockRestore());
-  await expect(kinds[0].book('a0')).rejects.toThrow('other names occupy all its connections');
+  const { kinds } = await openKinds(await database.open({ timeoutMilliseconds: 2000 }), names.slice(0, 4));
+  await limitToOneLane(kinds[0]);
+  await holding(database, 'select pg_advisory_xact_lock(n) from generate_series(0, 9) n');
+  const limits = vi.spyOn(StallClock.prototype, 'limitFor');
+  onTestFinished(() => limits.mockRestore());
+  const codes = await Promise.all(kinds.map(({ book }) => book('a0').catch(({ code }) => code)));
+  expect(new Set(codes)).toEqual(new Set(['INSTANCE_IN_DOUBT']));
+  expect(limits.mock.results.at(-1)?.value).toBeLessThan(1000);
+});
+
+it('calls wait for as long as other names keep the only lane busy', async () => {
+  const database = testDatabase(server.url);
+  const storage = await database.open({ timeoutMilliseconds: 1500 });
+  const { kinds } = await openKinds(storage, names.slice(0, 4), 'select $1::integer, pg_sleep(0.3)');
+  await limitToOneLane(kinds[0]);
+  const answers = await Promise.all(kinds.flatMap(({ book }) => ids.slice(0, 3).map(book)));
+  expect(new Set(answers)).toEqual(new Set([0]));
 });
 
 it("a read of a locked table holds up no other name's", async () => {
