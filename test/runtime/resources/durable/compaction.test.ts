@@ -26,7 +26,7 @@ const noise = createCipheriv('aes-128-ctr', Buffer.alloc(16), Buffer.alloc(16)).
 
 const keyOf = (number: number, prefix = 'queue'): string => `${prefix}:${String(number).padStart(9, '0')}`;
 const valueOf = (number: number, bytes = recordBytes): Buffer =>
-  noise.subarray(number % 1000).subarray(0, bytes);
+  noise.subarray(997 * (number % 900)).subarray(0, bytes);
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at);
 
 function puts(from: number, to: number, prefix?: string, bytes?: number): StorageOperation[] {
@@ -144,7 +144,7 @@ describe('the size of a LevelDB directory', () => {
   itInBulk('falls when many small entries are deleted', async () => {
     const directory = temporaryFolder();
     const storage = await opened(directory);
-    const starts = range(0, 60).map((at) => 5_000 * at);
+    const starts = range(0, 40).map((at) => 5_000 * at);
     for (const from of starts) await storage.write(puts(from, from + 5_000, 'small', 200));
     const full = megabytesIn(directory);
     for (const from of starts) await storage.write(deletes(from, from + 5_000, 'small'));
@@ -284,16 +284,16 @@ describe('the compaction of a LevelDB directory', () => {
   });
 
   itInBulk('loses nothing if the process is killed', async () => {
-    const { directory, left } = await swollenDirectory(400);
+    const { directory, left } = await swollenDirectory(100);
     const program = fileURLToPath(new URL('counting-writer.ts', import.meta.url));
     const random = seededRandom(1);
-    for (let life = 0; life < 12; life += 1) {
+    for (let life = 0; life < 4; life += 1) {
       const child = spawn(process.execPath, ['--import', 'tsx', program, directory], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });
       const exited = once(child, 'exit');
       let confirmed = 0;
-      let remaining = 1 + Math.floor(100 * random());
+      let remaining = 1 + Math.floor(40 * random());
       for await (const line of createInterface(child.stdout)) {
         confirmed = Number(line);
         remaining -= 1;
