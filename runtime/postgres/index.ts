@@ -6,8 +6,7 @@
  * - connection/: database.ts loads `pg`. session.ts is one connection with its lease, and flight.ts one round trip.
  *   shared-sessions.ts has the connections that all names of a storage use.
  * - tables/: definitions.ts has their SQL and grants, and tables.ts creates them. The other files read and encode rows.
- * - committing/: statements.ts adds the host's SQL to a commit. commit-queue.ts groups commits, and decides who is at
- *   fault. shared-transaction.ts runs one group. writer.ts stores instances that way.
+ * - committing/ stores changes together with the host's SQL. Its README.md explains the terms.
  * - sharing/: instance-table.ts gives `node.instances` its table. member.ts balances the shards, with the locks that
  *   specs/handover models. requests.ts forwards requests to their owners, over the notifications of post.ts.
  * - copying/ fills the tables from a data directory.

@@ -16,11 +16,16 @@ export async function cancelStatement(other: Session, lane: Session): Promise<bo
  * Cancels the lane's commit if that is running deferred triggers or checks, and says why those take long. A wait for the
  * disk or a standby is left alone. Never rejects.
  */
-export async function cancelCommit(other: Session, lane: Session): Promise<'blocked' | 'slow' | undefined> {
-  const text = `select cardinality(pg_blocking_pids(pid)) > 0, pg_cancel_backend(pid) from pg_stat_activity
-    where pid = $1 and state = 'active' and query = 'commit'
+export async function cancelCommit(
+  other: Session,
+  lane: Session,
+  when: 'if blocked' | 'in any case',
+): Promise<'blocked' | 'slow' | undefined> {
+  const text = `select is_blocked, pg_cancel_backend(pid)
+    from pg_stat_activity, lateral (select cardinality(pg_blocking_pids(pid)) > 0 as is_blocked) locks
+    where pid = $1 and state = 'active' and query = 'commit' and (is_blocked or $2)
       and coalesce(wait_event, '') !~* '^(WAL|SyncRep|CommitDelay|Client)'`;
-  const [found] = await other.read(text, [lane.pid]).catch(() => []);
+  const [found] = await other.read(text, [lane.pid, when === 'in any case']).catch(() => []);
   if (found === undefined) return undefined;
   return found[0] === 't' ? 'blocked' : 'slow';
 }

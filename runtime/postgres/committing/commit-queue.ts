@@ -61,6 +61,7 @@ interface Entry<C> {
 /** These bound a transaction, and so the work that a rollback repeats. */
 export const mostBytes = 4_000_000;
 const mostWorks = 200;
+const largestGroup = 200;
 
 const firstPauseMilliseconds = 10;
 const longestPauseMilliseconds = 500;
@@ -112,7 +113,7 @@ export class CommitQueue<C extends Change> {
     const entry = {
       change,
       arrival: this.stalls.now,
-      mostChanges: mostWorks,
+      mostChanges: largestGroup,
       mayGuess: true,
       isIsolated: false,
       retry: undefined,
@@ -160,7 +161,7 @@ export class CommitQueue<C extends Change> {
   private nextGroup(): Entry<C>[] {
     const now = performance.now();
     const group: Entry<C>[] = [];
-    let mostChanges = this.triggers.areExpected ? 1 : mostWorks;
+    let mostChanges = this.triggers.areExpected ? 1 : largestGroup;
     let works = 0;
     let bytes = 0;
     for (const entry of this.entries) {
@@ -233,51 +234,71 @@ export class CommitQueue<C extends Change> {
       .catch((error: unknown) => changes.forEach(({ reject }) => reject(error)));
   }
 
-  private respondTo(trouble: Trouble, group: readonly Entry<C>[], isAlone: boolean, limit: number): void {
+  /** @param limit The time in milliseconds that each function had. */
+  private respondTo(trouble: Trouble, group: readonly Entry<C>[], wasAlone: boolean, limit: number): void {
     const { holder } = this;
     const { kind } = trouble;
-    const position = group.length === 1 ? 0 : trouble.position;
     if (holder.lost.failure !== undefined) {
       // An outage is the likelier cause, but a statement that crashes the server must not do so for ever.
       if (kind === 'cut') for (const { change } of group) this.noteCut(change, 'with all sessions', trouble);
       return;
     }
+    // These four concern the whole group.
+    switch (kind) {
+      case 'gate':
+        return this.gate.noteTimeout();
+      case 'unshareable':
+        return this.triggers.noteSeen();
+      case 'fenced':
+        if (group.every(({ change }) => change.tenure?.end === undefined))
+          holder.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
+        return;
+      case 'server':
+        if (group.length > 1 && sqlStateOf(trouble.cause) === outOfMemoryState) return this.halve(group);
+        return this.retryLater(group, trouble);
+      default:
+    }
     if (kind === 'overlap') this.gate.noteOverlap();
-    if (kind === 'gate') this.gate.noteTimeout();
-    else if (kind === 'unshareable') this.triggers.noteSeen();
-    else if (kind === 'fenced') {
-      if (group.every(({ change }) => change.tenure?.end === undefined))
-        holder.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
-    } else if (group.length > 1 && sqlStateOf(trouble.cause) === outOfMemoryState) this.halve(group);
-    else if (kind === 'server') this.retryLater(group, trouble);
-    else if (position !== undefined) {
-      // The changes before the culprit have worked, so they commit first.
-      for (const entry of group.slice(0, position)) entry.mostChanges = position;
-      this.blame(group[position] as Entry<C>, trouble, isAlone, limit);
-    } else this.halve(group);
+    const position = group.length === 1 ? 0 : trouble.position;
+    if (position === undefined) return this.halve(group);
+    // The changes before the culprit have worked, so they commit first.
+    for (const entry of group.slice(0, position)) entry.mostChanges = position;
+    const culprit = group[position] as Entry<C>;
+    switch (kind) {
+      case 'guess':
+        culprit.mayGuess = false;
+        return;
+      case 'overlap':
+      case 'locked':
+        return this.retryLater([culprit], trouble);
+      case 'fault':
+        return wasAlone ? this.park(culprit, trouble) : this.isolate(culprit);
+      case 'cut':
+        return this.respondToCut(culprit, trouble, wasAlone);
+      case 'slow':
+      case 'blocked':
+        return this.respondToTimeout(culprit, trouble, limit);
+    }
   }
 
-  /** @param limit The time in milliseconds that its function had. */
-  private blame(entry: Entry<C>, trouble: Trouble, wasAlone: boolean, limit: number): void {
-    const { change } = entry;
-    const { kind, message, cause } = trouble;
-    const park = (): void =>
-      this.reject([entry], new InstanceFault(`its transaction failed: ${message}`, { cause }));
-    if (kind === 'guess') entry.mayGuess = false;
-    else if (kind === 'slow' && limit === this.holder.database.timeoutMilliseconds) park();
-    else if (kind === 'slow' || kind === 'blocked') {
-      // The first change of the group may have had less time left than this one.
-      if (limit >= this.stalls.limitFor(entry.arrival)) this.giveUp([entry], trouble);
-    } else if (kind === 'overlap' || kind === 'locked' || (kind === 'cut' && change.works.length === 0))
-      this.retryLater([entry], trouble);
-    else if (wasAlone && kind === 'fault') park();
-    else {
-      if (wasAlone) {
-        this.noteCut(change, 'alone', trouble);
-        this.sendBack([entry]);
-      }
-      this.isolate(entry);
+  private respondToCut(culprit: Entry<C>, trouble: Trouble, wasAlone: boolean): void {
+    if (culprit.change.works.length === 0) return this.retryLater([culprit], trouble);
+    if (wasAlone) {
+      this.noteCut(culprit.change, 'alone', trouble);
+      this.sendBack([culprit]);
     }
+    this.isolate(culprit);
+  }
+
+  private respondToTimeout(culprit: Entry<C>, trouble: Trouble, limit: number): void {
+    const hadWholeLimit = limit === this.holder.database.timeoutMilliseconds;
+    if (trouble.kind === 'slow' && hadWholeLimit) return this.park(culprit, trouble);
+    // The limit was that of the group's first change. A culprit that has more time left is tried again.
+    if (limit >= this.stalls.limitFor(culprit.arrival)) this.giveUp([culprit], trouble);
+  }
+
+  private park(entry: Entry<C>, { message, cause }: Trouble): void {
+    this.reject([entry], new InstanceFault(`its transaction failed: ${message}`, { cause }));
   }
 
   private noteCut({ key, works }: C, how: 'alone' | 'with all sessions', { message }: Trouble): void {

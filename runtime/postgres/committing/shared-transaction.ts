@@ -90,7 +90,7 @@ export class SharedTransaction implements CallHome {
   private beganReadOnly = true;
   private failed: HostCall | undefined = undefined;
   private isFlying = false;
-  /** The call whose time is running. Undefined during our own statements. */
+  /** The call whose time is running. Undefined until the gate has been passed. */
   private timed: HostCall | undefined = undefined;
   private readonly timer: NodeJS.Timeout;
   private onWake = ignore;
@@ -344,14 +344,23 @@ export class SharedTransaction implements CallHome {
     const { session } = this;
     const { locking, limitMilliseconds } = this.terms;
     if (session === locking) return this.send();
-    // Finding the culprit in a shared commit takes several attempts. Only keys are checked there, so no handler notices.
-    const milliseconds = this.size > 1 ? session.database.timeoutMilliseconds / 10 : limitMilliseconds;
     let cancelling: ReturnType<typeof cancelCommit> = Promise.resolve(undefined);
-    const timer = setInterval(() => {
-      cancelling = cancelling.then((reason) => reason ?? cancelCommit(locking, session));
-    }, milliseconds);
+    const cancelEvery = (milliseconds: number, when: Parameters<typeof cancelCommit>[2]): NodeJS.Timeout =>
+      setInterval(() => {
+        cancelling = cancelling.then((reason) => reason ?? cancelCommit(locking, session, when));
+      }, milliseconds);
+    const { timeoutMilliseconds } = session.database;
+    // Finding the blocked change of a group takes several attempts, so each is short. A group checks only keys at its
+    // commit, so no handler of the host notices.
+    const timers =
+      this.size > 1
+        ? [
+            cancelEvery(timeoutMilliseconds / 10, 'if blocked'),
+            cancelEvery(timeoutMilliseconds, 'in any case'),
+          ]
+        : [cancelEvery(limitMilliseconds, 'in any case')];
     try {
-      await this.send().finally(() => clearInterval(timer));
+      await this.send().finally(() => timers.forEach(clearInterval));
     } catch (error) {
       const reason = await cancelling;
       throw reason === undefined ? error : this.lateness(reason, undefined);

@@ -22,7 +22,7 @@ export class SharedSessions {
   readonly listener: Session;
   readonly reader: Session;
   readonly lanes: LanePool;
-  /** These merge the requests of all names to the three sessions. */
+  /** Frequent requests go through these, and share their round trips. Rare ones take a turn of the session itself. */
   readonly writes: FlightMerger;
   readonly messages: FlightMerger;
   readonly reads: FlightMerger;

@@ -5,9 +5,11 @@ import type { LockHolder } from '../connection/lock-holder.ts';
 const takeoverMilliseconds = 1.1 * leaseMilliseconds;
 
 /**
- * The session locks of one name, as specs/handover models them. Only the session that holds a shard's lock writes its
- * rows, so PostgreSQL fences a replaced process. A row in `holders` stays behind if a session ends without giving up its
- * lock. That process may still trust its lease, so the next one waits.
+ * The session locks of one name, as specs/handover models them. A shard's rows are written by the session that holds its
+ * lock, or by a lane behind a `Fence`. So a replaced process cannot commit.
+ *
+ * A row in `holders` stays behind if a session ends without giving up its lock. That process may still trust its lease,
+ * so the next one waits.
  */
 export class Locks {
   private readonly holder: LockHolder;

@@ -52,6 +52,13 @@ export const postgresMutants: readonly CodeMutant[] = [
     caughtBy: [[hostSql, 'a deferred trigger sees the setting and the role of its own instance']],
   },
   {
+    name: 'postgres-busy-commit-cancelled',
+    promise: 'A commit that waits for no lock has the whole time limit.',
+    file: `${folder}/committing/backend.ts`,
+    edit: ["when === 'in any case'", 'true'],
+    caughtBy: [[hostSql, 'a shared commit is not cut short while it checks deferred constraints']],
+  },
+  {
     name: 'postgres-faults-add-up',
     promise: 'An instance whose statement fails does so alone.',
     file: `${folder}/committing/commit-queue.ts`,

@@ -192,3 +192,23 @@ it('healthy calls succeed among many whose statements fail, however long those t
   const outcomes = await Promise.allSettled(many.map((id) => ask(id, 'book')));
   expect(many.filter((_, index) => outcomes[index]?.status === 'rejected')).toEqual(many.filter(isBad));
 });
+
+it('a shared commit is not cut short while it checks deferred constraints', async () => {
+  let runs = 0;
+  const { database, stock, bookAll } = await openShop(
+    (table) =>
+      async (sql, { id }) => {
+        runs += 1;
+        // The passing duplicate makes the commit check the constraint again.
+        await sql.query(`insert into ${table} values ($1, 1)`, [id]);
+        await sql.query(`delete from ${table} where id = $1 and sold = 0`, [id]);
+      },
+    { timeoutMilliseconds: 8000 },
+  );
+  const slowly = `${database.at}.slowly`;
+  await database.sql(`create function ${slowly}(id text) returns text immutable language plpgsql as
+      'begin perform pg_sleep(0.03); return id; end';
+    alter table ${stock} add exclude (${slowly}(id) with =) initially deferred`);
+  await bookAll();
+  expect(runs).toBe(ids.length);
+});
