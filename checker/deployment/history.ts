@@ -80,7 +80,7 @@ export function* studyInputs(step: DeploymentStep, { positions }: Stage): Work<v
   for (const position of positions) {
     const before = departureAt(position);
     for (const { by, target } of position.moves)
-      if (typeof by === 'number') yield* step.inputs.study(before, by, () => departureAt(target).values);
+      if (typeof by === 'number') yield* step.inputs.study(before, by, () => departureAt(target));
     yield;
   }
 }

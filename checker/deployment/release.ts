@@ -1,4 +1,5 @@
 /** One program in a chain of deployments: the model of its spec, and what its host passes to it. */
+import { specDigest } from '../../compiler/internals.ts';
 import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../model/executable-model.ts';
@@ -42,6 +43,11 @@ export class Release {
 
   get name(): string {
     return this.model.lowered.source.name;
+  }
+
+  /** Changes with the archetypes and the definitions that they use, but not with comments, layout or properties. */
+  get digest(): string {
+    return specDigest(this.model.lowered.bound.spec);
   }
 
   /** The same program, with another model of its spec. */

@@ -5,18 +5,14 @@
  * has recorded must change with it, or a repeated call would look like another request under the same key. And a call of
  * `Retry` holds a copy of the input, which `migrate` must convert along with the variables that it was made from.
  *
- * Both need the new form of an input. We get it by migrating the state before the step that made the input, and taking
- * that step in the new spec. The form counts only if the new spec also gives it by itself, so that a wrong `migrate`
- * cannot vouch for its own result.
+ * Both need the new form of an input. We get it by migrating the state before the step that made the input, and running
+ * the new spec from there. A wrong `migrate` could vouch for its own result in this way, so the verdict names a form
+ * that the new spec never gives by itself.
  */
 import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
-import type { StoredCall } from '../../runtime/kernel/index.ts';
 import {
   defaultInitValue,
-  domain,
-  elements,
   exceptPath,
-  fieldOf,
   isRecord,
   makeRecordFromObject,
   makeTupleFrom,
@@ -28,37 +24,28 @@ import type { ModelStep } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import type { Frames } from '../model/machine/frames.ts';
 import { WrongMigration, failureOf } from './failures.ts';
+import { changeOfCopy, changesBetween, contradicts, isByMigrate } from './input-fields.ts';
+import type { NewForms } from './input-fields.ts';
 import { OwnInputs } from './own-inputs.ts';
-import { DeploymentProblem, fieldsOf, inputOf } from './processes.ts';
+import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Process, Task } from './processes.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
+import { isSame, placeOf, retryIn, textsOf, usesBetween } from './task-uses.ts';
+import type { Use } from './task-uses.ts';
 
-/** An input that a step gives to a task, or to a call of `Retry` for that task. */
-interface Use {
-  readonly kind: 'task' | 'call';
-  readonly task: Task;
-  readonly input: Value;
-}
-
-/** The inputs that the new spec gives in the place of an earlier one. */
-interface NewForms {
-  readonly inputs: readonly Value[];
-  /** True if it would give others from the state before `migrate`. */
-  readonly isByMigrate: boolean;
-}
+/** New steps before a call may loop. If the call is not found within this many states, the verdict says so. */
+const mostStatesAhead = 200;
 
 export class TaskInputs {
-  /** One sentence for each task whose converted input the new spec does not confirm. */
-  readonly unconfirmed = new Map<string, string>();
-  /** One sentence for each task whose `Retry` keeps an input that the new spec would not pass. */
-  readonly kept = new Map<string, string>();
   private readonly step: DeploymentStep;
   private readonly own: OwnInputs;
   /** By `keyOf` an earlier input of a task. */
   private readonly conversions = new Map<string, Value>();
   /** By `keyOf` an earlier input of `Retry`. */
-  private readonly expectations = new Map<string, NewForms>();
+  private readonly expectations = new Map<string, readonly NewForms[]>();
   private readonly studied = new Set<string>();
+  /** By claim, its first example. */
+  private readonly assumed = new Map<string, string>();
 
   constructor(step: DeploymentStep) {
     this.step = step;
@@ -69,34 +56,44 @@ export class TaskInputs {
     return this.step.pairs.some(([from]) => from.isDurable && from.hasTasks);
   }
 
+  /** The sentences for the verdict, on the inputs that may or may not be right. */
+  get caveats(): readonly string[] {
+    return [...this.assumed].map(([claim, example]) => `It assumes that ${claim}: ${example}`);
+  }
+
   /** Learns from the step with this number, which leads the earlier model from `before` to `after`. */
-  *study(before: Departure, number: number, after: () => SlotValues): Work<void> {
-    const { earlier, pairs, environment } = this.step;
+  *study(before: Departure, number: number, after: () => Departure): Work<void> {
+    const { earlier, later, pairs, environment } = this.step;
     const taken = earlier.model.steps[number] as ModelStep;
     const [from, to] = pairs.find(([each]) => each.number === taken.process) ?? [];
     if (from === undefined || to === undefined || !from.isDurable || !from.hasTasks) return;
     if (taken.fault !== undefined) return;
-    for (const use of usesBetween(from, before.values, after())) {
+    const next = after();
+    for (const use of usesBetween(from, before.values, next.values)) {
       const slot = environment.slotAfter(use.task.slot);
       if (slot === undefined) continue;
-      const key = keyOf(slot, use.task.indices, use.input);
+      const place = placeOf({ ...use.task, slot });
+      const tasks = [...to.tasksIn(later.initial[0] as SlotValues)];
+      const [name, task] = tasks.find(([, each]) => placeOf(each) === place) ?? [];
+      if (name === undefined || task === undefined) continue;
+      const key = keyOf(task, use.input);
       const situation = `${use.kind} ${key} ${textOf(from.framesIn(before.values))}`;
       if (this.studied.has(situation)) continue;
-      const forms = this.newForms(before, from, to, { ...use, task: { ...use.task, slot } });
+      const forms = this.newForms(before, next, from, to, { ...use, task });
       if (forms === undefined) continue;
       this.studied.add(situation);
-      if (use.kind === 'call') yield* this.expect(key, slot, use, forms);
-      else if (forms.isByMigrate) yield* this.adopt(key, to, slot, use, forms);
+      if (use.kind === 'call') this.expect(key, forms);
+      else yield* this.adopt(name, task, use, forms);
     }
   }
 
   /** Gives the recorded inputs in a state of the new model their new form. */
   convert(state: Value[]): void {
     if (this.conversions.size === 0) return;
-    this.changeTasks(state, ({ slot, indices }, fields) => {
+    this.changeTasks(state, (task, fields) => {
       const converted = (record: Record<string, Value>): Record<string, Value> => {
         const { input } = record;
-        const form = input === undefined ? undefined : this.conversions.get(keyOf(slot, indices, input));
+        const form = input === undefined ? undefined : this.conversions.get(keyOf(task, input));
         return form === undefined ? record : { ...record, input: form };
       };
       if (fields['effects'] === undefined) return converted(fields);
@@ -109,73 +106,111 @@ export class TaskInputs {
 
   /** Throws WrongMigration if a call of `Retry` resumes with an input that contradicts the state around it. */
   requireConverted({ values }: Departure, resumed: Resumed): void {
-    if (this.expectations.size === 0) return;
+    if (this.step.isRollback) return;
     for (const [from, to] of this.step.pairs) {
       const fitting = resumed.get(to);
-      const before = retryIn(from.framesIn(values))?.variables['input'];
-      const call = fitting && retryIn(fitting.state);
-      const name = call?.references['work'] ?? '';
-      const task = to.bindings.find((binding) => binding.name === name);
-      if (fitting === undefined || before === undefined || call === undefined || task === undefined) continue;
-      const forms = this.expectations.get(keyOf(task.slot, [], before));
-      const input = call.variables['input'] as Value;
-      if (forms === undefined || forms.inputs.some((each) => isSame(each, input))) continue;
-      const [expected] = forms.inputs as [Value];
-      const difference = `has the input ${toTlaString(input)}, where the new spec would pass ${toTlaString(expected)}`;
-      // After a new price, for example, a repeated call must keep the old one.
-      const mayBeMeant =
-        isSame(input, before) &&
-        !forms.isByMigrate &&
-        (!fitting.isMigrated || hasSameFields(input, expected));
-      if (!mayBeMeant)
-        throw new WrongMigration(
-          to,
-          `After migrate, its call of Retry for ${name} ${difference}.\nConvert that input in stored.calls along with the variables.`,
-        );
-      if (!this.kept.has(name))
-        this.kept.set(
-          name,
-          `It assumes that the task ${name} takes old inputs: a call of Retry ${difference}`,
-        );
+      if (fitting !== undefined) this.judgeRetry(to, from.framesIn(values), fitting);
     }
   }
 
-  private *expect(key: string, slot: number, { input }: Use, forms: NewForms): Work<void> {
-    for (const form of forms.inputs) if (!isSame(form, input) && !(yield* this.own.has(slot, form))) return;
-    const known = this.expectations.get(key);
-    this.expectations.set(key, {
-      inputs: [...(known?.inputs ?? []), ...forms.inputs],
-      isByMigrate: forms.isByMigrate || known?.isByMigrate === true,
-    });
-  }
-
-  private *adopt(key: string, to: Process, slot: number, use: Use, { inputs }: NewForms): Work<void> {
-    const [form] = inputs as [Value];
-    if (inputs.length > 1 || isSame(form, use.input) || this.conversions.has(key)) return;
-    const [name, task] =
-      [...to.tasksIn(this.step.later.initial[0] as SlotValues)].find(([, each]) => each.slot === slot) ?? [];
-    // Under another key, the provider sees another request.
-    if (name === undefined || task === undefined || keyIn(use.input, use.task) !== keyIn(form, task)) return;
-    if (yield* this.own.has(slot, form)) this.conversions.set(key, form);
-    else if (!this.unconfirmed.has(name))
-      this.unconfirmed.set(
+  private judgeRetry(process: Process, frames: Frames, { state, isMigrated }: FittingState): void {
+    const call = retryIn(state);
+    if (call === undefined) return;
+    const name = call.references['work'] ?? '';
+    const input = call.variables['input'] as Value;
+    const stored = retryIn(frames)?.variables['input'];
+    const isKept = stored !== undefined && isSame(input, stored);
+    const task = process.tasksIn(this.step.later.initial[0] as SlotValues).get(name);
+    const all = task && stored !== undefined ? this.expectations.get(keyOf(task, stored)) : undefined;
+    const hasInput = `has the input ${toTlaString(input)}`;
+    if (all === undefined || stored === undefined) {
+      this.assume(
         name,
-        `migrate turns the input ${toTlaString(use.input)} of the task ${name} into ${toTlaString(form)}, which the new spec never gives by itself. If that is right, let its model start with such values too`,
+        isKept,
+        `a call of Retry ${hasInput}, and no call of the new spec was found to compare it with`,
       );
+      return;
+    }
+    const expected = all.flatMap(({ inputs }) => inputs);
+    if (expected.some((each) => isSame(each, input))) {
+      // The model may have taken the value from a request, or by way of a variable that migrate has forgotten too.
+      const change = isKept ? changeOfCopy(input, changesBetween(frames, state)) : undefined;
+      if (change !== undefined)
+        this.assume(
+          name,
+          isKept,
+          `a call of Retry ${hasInput}, although migrate changes ${change.path} from ${change.from} to ${change.to}`,
+        );
+      return;
+    }
+    const difference = `${hasInput}, where the new spec would pass ${toTlaString(expected[0] as Value)}`;
+    if (isMigrated && contradicts(input, stored, all))
+      throw new WrongMigration(
+        process,
+        `After migrate, its call of Retry for ${name} ${difference}.\nConvert that input in stored.calls and the variables alike.`,
+      );
+    this.assume(name, isKept, `a call of Retry ${difference}`);
   }
 
-  /** Undefined if the new spec makes no such use in its next step. `use` has the task's slot in the new model. */
-  private newForms(departure: Departure, from: Process, to: Process, use: Use): NewForms | undefined {
+  private assume(name: string, isKept: boolean, example: string): void {
+    const claim = isKept
+      ? `the task ${name} takes old inputs`
+      : `migrate converts the inputs of the task ${name} correctly`;
+    if (!this.assumed.has(claim)) this.assumed.set(claim, example);
+  }
+
+  private expect(key: string, forms: NewForms): void {
+    const textOfForms = ({ inputs, withoutMigrate, changes }: NewForms): string =>
+      JSON.stringify([textsOf(inputs), textsOf(withoutMigrate), changes]);
+    const known = this.expectations.get(key) ?? [];
+    if (!known.map(textOfForms).includes(textOfForms(forms))) this.expectations.set(key, [...known, forms]);
+  }
+
+  /** `task` is the one of the new model, and `use` is of the earlier one. */
+  private *adopt(name: string, task: Task, use: Use, forms: NewForms): Work<void> {
+    const { inputs } = forms;
+    for (const form of inputs) {
+      if (yield* this.own.has(task.slot, form)) continue;
+      const isKept = isSame(form, use.input);
+      const fate = isKept ? 'stays' : `becomes ${toTlaString(form)}`;
+      this.assume(
+        name,
+        isKept,
+        `the input ${toTlaString(use.input)} ${fate}, which the new spec never gives by itself`,
+      );
+    }
+    const [form] = inputs as [Value];
+    const key = keyOf(task, use.input);
+    if (inputs.length > 1 || isSame(form, use.input) || this.conversions.has(key)) return;
+    // Under another key, the provider sees another request.
+    if (keyIn(use.input, use.task) !== keyIn(form, task)) return;
+    if (isByMigrate(use.input, forms)) this.conversions.set(key, form);
+  }
+
+  /** Undefined if the new spec makes no such use. `use` has the task of the new model. */
+  private newForms(
+    before: Departure,
+    after: Departure,
+    from: Process,
+    to: Process,
+    use: Use,
+  ): NewForms | undefined {
     const { step } = this;
+    const ends = otherLabelsOf(from, from.labelIn(before.values));
     try {
-      const resumed = step.resumed(departure);
-      const inputs = this.inputsAfter(step.converted(departure, resumed), to, use);
-      const fitting = resumed.get(to);
+      const resumed = step.resumed(before);
+      const inputs = this.nextInputs(step.converted(before, resumed), to, use, ends);
       if (inputs.length === 0) return undefined;
-      if (fitting?.isMigrated !== true) return { inputs, isByMigrate: false };
-      const asStored = new Map(resumed).set(to, withValuesOf(from.framesIn(departure.values), fitting));
-      const others = this.inputsAfter(step.converted(departure, asStored), to, use);
-      return { inputs, isByMigrate: textsOf(inputs) !== textsOf(others) };
+      const migrated = step.resumed(after).get(to);
+      const changes = migrated ? changesBetween(from.framesIn(after.values), migrated.state) : [];
+      const fitting = resumed.get(to);
+      if (fitting?.isMigrated !== true) return { inputs, withoutMigrate: inputs, changes };
+      const asStored = new Map(resumed).set(to, withValuesOf(from.framesIn(before.values), fitting));
+      return {
+        inputs,
+        withoutMigrate: this.nextInputs(step.converted(before, asStored), to, use, ends),
+        changes,
+      };
     } catch (thrown) {
       // The deployment from this state reports it.
       if (!(thrown instanceof DeploymentProblem)) failureOf(thrown);
@@ -183,19 +218,33 @@ export class TaskInputs {
     }
   }
 
-  /** The distinct inputs of the uses like this one that the process can make in one step. */
-  private inputsAfter(values: Value[], process: Process, { kind, task }: Use): readonly Value[] {
+  /**
+   * The distinct inputs of the process's next use like this one. A release may have put new steps before it. The search
+   * ends at the labels in `ends`, since a use beyond them is another one.
+   */
+  private nextInputs(
+    start: Value[],
+    process: Process,
+    { kind, task }: Use,
+    ends: ReadonlySet<string>,
+  ): readonly Value[] {
+    const { later } = this.step;
     // The recorded effects would refuse the very input that we look for.
-    this.changeTasks(values, (_, fields) =>
+    this.changeTasks(start, (_, fields) =>
       fields['effects'] === undefined ? fields : { ...fields, effects: makeTupleFrom([]) },
     );
-    const inputs = process
-      .successorsIn(values)
-      .flatMap((next) => usesBetween(process, values, next))
-      .filter((use) => use.kind === kind && use.task.slot === task.slot)
-      .filter((use) => textsOf(use.task.indices) === textsOf(task.indices))
-      .map(({ input }) => [toTlaString(input), input] as const);
-    return [...new Map(inputs).values()];
+    const inputs = new Map<string, Value>();
+    const reached = new Map<string, SlotValues>([['start', start]]);
+    for (const values of reached.values())
+      for (const next of process.successorsIn(values)) {
+        const use = usesBetween(process, values, next).find(
+          (each) => each.kind === kind && placeOf(each.task) === placeOf(task),
+        );
+        if (use !== undefined) inputs.set(toTlaString(use.input), use.input);
+        else if (!ends.has(process.labelIn(next)) && reached.size < mostStatesAhead)
+          reached.set(later.keyOf(later.model.stateOf(next)), next);
+      }
+    return [...inputs.values()];
   }
 
   /** Changes each task of the new model once, even if processes share it. */
@@ -212,34 +261,23 @@ export class TaskInputs {
   }
 }
 
-/** The uses that one step of the process has made. */
-function usesBetween(process: Process, before: SlotValues, after: SlotValues): readonly Use[] {
-  const earlier = process.tasksIn(before);
-  const tasks = process.tasksIn(after);
-  const uses: Use[] = [];
-  for (const [name, task] of tasks) {
-    const input = inputOf(task.value);
-    const previous = inputOf(earlier.get(name)?.value);
-    if (input !== undefined && (previous === undefined || !isSame(previous, input)))
-      uses.push({ kind: 'task', task, input });
-  }
-  const call = retryIn(process.framesIn(after));
-  const task = tasks.get(call?.references['work'] ?? '');
-  if (call?.label === 'retryStart' && task !== undefined)
-    uses.push({ kind: 'call', task, input: call.variables['input'] as Value });
-  return uses;
+/** The labels of the process's archetype, except this one. */
+function otherLabelsOf({ declaration }: Process, own: string): ReadonlySet<string> {
+  return new Set(declaration.body.sections.map(({ label }) => label).filter((label) => label !== own));
 }
 
-/** `Retry` calls nothing, so it can only be the innermost call. */
-function retryIn({ calls }: Frames): StoredCall<Value> | undefined {
-  const call = calls.at(-1);
-  return call?.procedure === 'Retry' && 'input' in call.variables ? call : undefined;
-}
-
-/** The migrated state at its new labels, but with the values that were stored. A new variable has none. */
+/** The migrated state at its new labels, but with the values that were stored. */
 function withValuesOf(stored: Frames, fitting: FittingState): FittingState {
-  const restored = (own: Frames['variables'], earlier: Frames['variables'] = {}): Frames['variables'] =>
-    Object.fromEntries(Object.keys(own).map((name) => [name, earlier[name] ?? defaultInitValue]));
+  const restored = (own: Frames['variables'], earlier: Frames['variables'] = {}): Frames['variables'] => {
+    // If a variable has gone, a new one may hold its converted value.
+    const mayBeRenamed = Object.keys(earlier).some((name) => !(name in own));
+    return Object.fromEntries(
+      Object.entries(own).map(([name, value]) => [
+        name,
+        earlier[name] ?? (mayBeRenamed ? defaultInitValue : value),
+      ]),
+    );
+  };
   const { state } = fitting;
   const calls = state.calls.map((call, level) => ({
     ...call,
@@ -255,26 +293,8 @@ function keyIn(input: Value, { value }: Task): string | undefined {
   return key === undefined ? undefined : toTlaString(key);
 }
 
-function hasSameFields(one: Value, other: Value): boolean {
-  if (!isRecord(one) || !isRecord(other)) return typeof one === typeof other;
-  const fields = elements(domain(one));
-  return (
-    isSame(domain(one), domain(other)) &&
-    fields.every((field) => hasSameFields(fieldOf(one, field as string), fieldOf(other, field as string)))
-  );
-}
-
-/** Unlike `sameValue`, it takes values that TLA+ cannot compare. */
-function isSame(one: Value, other: Value): boolean {
-  return toTlaString(one) === toTlaString(other);
-}
-
-function keyOf(slot: number, indices: readonly Value[], input: Value): string {
-  return `${slot} ${textsOf(indices)} ${toTlaString(input)}`;
-}
-
-function textsOf(values: readonly Value[]): string {
-  return values.map((value) => toTlaString(value)).join();
+function keyOf(task: Task, input: Value): string {
+  return `${placeOf(task)} ${toTlaString(input)}`;
 }
 
 function textOf({ label, variables, calls }: Frames): string {

@@ -90,8 +90,8 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
   const { sharedConfig, sharedModules } = deployment;
   const isVersioned = arrivals.lastStep.pairs.some(([from]) => from.isDurable);
   return [
-    ...(isVersioned ? versionCaveats(chain) : []),
-    ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => [...inputs.kept.values()])),
+    ...(isVersioned ? [...otherSpecCaveats(chain), ...versionCaveats(chain)] : []),
+    ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => inputs.caveats)),
     ...sentence(
       sharedConfig === undefined ? [] : [sharedConfig],
       (name) => `It assumes that the constants of ${name} have not changed. If one has, give --from-config`,
@@ -101,6 +101,14 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
       (names) =>
         `It assumes that the text of ${names} has not changed. If it has, keep the earlier files in their own folder`,
     ),
+  ];
+}
+
+/** A model has no callers and no providers, so it cannot show that these misread the other spec. */
+function otherSpecCaveats({ replaced, later }: Chain): readonly string[] {
+  if (replaced.version !== later.version || replaced.digest === later.digest) return [];
+  return [
+    `The specs differ, but both have version ${later.version}, so nodes will warn. It assumes that requests, replies and results keep their meaning. Raise version to ${later.version + 1}`,
   ];
 }
 
@@ -133,7 +141,6 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
         doubts.map((doubt) => `A node would resume a process, and warn: ${doubt}`),
       ),
     ),
-    ...new Set([...steps.values()].flatMap(({ inputs }) => [...inputs.unconfirmed.values()])),
     ...sentence(
       [...unjudged],
       (names) => `Some states before the deployment were left out of ${names}, which has no value there`,

@@ -13,6 +13,8 @@ const order = (body: string): string => `archetype A(ref charge, ref clock, amou
   process (P = "a") == instance A(${keyed}, NewClock(1), 5) mapping @1 via Task mapping @2 via Clock;`;
 const withRetry = order(`pay: call Retry(ref charge, ref clock, ${input}, 2, 1, ref r); paid: skip;`);
 const withLoop = order(`pay: charge := ${input}; wait: r := charge; if (~r.ok) { goto pay; }`);
+const inOneStep = withRetry.replace('pay:', 'pay: amount := 5;');
+const withFee = withRetry.replace('|-> amount', '|-> amount, fee |-> 1');
 const inCents = [', 5)', ', 500)'] as const;
 
 const same: Conversion = (fields) => fields;
@@ -20,13 +22,8 @@ const times =
   (factor: number): Conversion =>
   (fields) => ({ ...fields, amount: factor * Number(fields['amount']) });
 
-function migrating(
-  folder: string,
-  ofVariables: Conversion,
-  ofInput: Conversion,
-  ...invariants: readonly string[]
-): Promise<CheckReport> {
-  const migrate = (stored: StoredState): StoredState => ({
+function migration(ofVariables: Conversion, ofInput: Conversion): (stored: StoredState) => StoredState {
+  return (stored) => ({
     ...stored,
     variables: ofVariables(stored.variables),
     calls: stored.calls.map((call) => ({
@@ -34,6 +31,15 @@ function migrating(
       variables: { ...call.variables, input: ofInput(call.variables['input'] as Fields) },
     })),
   });
+}
+
+function migrating(
+  folder: string,
+  ofVariables: Conversion,
+  ofInput: Conversion,
+  ...invariants: readonly string[]
+): Promise<CheckReport> {
+  const migrate = migration(ofVariables, ofInput);
   return checkIn(folder, { deadlock: false, invariants }, { fromVersion: 1, version: 2, migrate });
 }
 
@@ -55,10 +61,80 @@ describe("the migration of a task's input", () => {
     expect(report.message).toMatch(/call of Retry for charge has the input .*would pass \[amount \|-> 500,/);
   });
 
-  it('fails a wrong factor that migrate applies everywhere', async () => {
-    const { message, notes } = await migrating(folderWith(withRetry, inCents), times(10), times(10));
-    expect(message).toContain('the same key, but different inputs');
-    expect(notes.join()).toContain('which the new spec never gives by itself');
+  it('names a converted input that the new spec never gives by itself', async () => {
+    const { message } = await migrating(folderWith(withRetry, inCents), times(10), times(10));
+    expect(message).toContain('It assumes that migrate converts the inputs of the task charge correctly');
+    expect(message).toMatch(/becomes \[amount \|-> 50, .*which the new spec never gives by itself/);
+  });
+
+  it('fails a wrong factor if an invariant states the amount', async () => {
+    const right = '\\A i \\in DOMAIN Effects(charge) : Effects(charge)[i].input.amount = 500';
+    const report = await migrating(folderWith(withRetry, inCents), times(10), times(10), right);
+    expect(report.result).toBe('invariant');
+  });
+
+  it.each([
+    ['the model lacks the converted amount', withRetry, []],
+    ['the step of the call sets the variable', inOneStep, [[':= 5', ':= 500']]],
+    ['the price changes too', withRetry, [inCents, ['|-> amount', '|-> amount + 1']]],
+    ['another field changes too', withFee, [inCents, ['fee |-> 1', 'fee |-> 2']]],
+  ] as const)('tells a right migrate from a forgetful one if %s', async (_, spec, edits) => {
+    const folder = folderWith(spec, ...edits);
+    expect((await migrating(folder, times(100), times(100))).result).toBe('ok');
+    expect((await migrating(folder, times(100), same)).message).toContain('from a wrong state');
+  });
+
+  it('finds the call behind a new step', async () => {
+    const folder = folderWith(withRetry, inCents, ['pay:', 'vet: skip; log: skip; pay:']);
+    const checked = (ofInput: Conversion): Promise<CheckReport> => {
+      const migrate = (stored: StoredState): StoredState => ({
+        ...migration(times(100), ofInput)(stored),
+        label: stored.label === 'pay' ? 'vet' : stored.label,
+      });
+      return checkIn(folder, { deadlock: false }, { fromVersion: 1, version: 2, migrate });
+    };
+    expect((await checked(times(100))).message).toBe('Nothing wrong was found across the deployment');
+    expect((await checked(same)).message).toContain('from a wrong state');
+  });
+
+  it('says so if the new spec has no call to compare an input with', async () => {
+    const refund = 'call Retry(ref charge, ref clock, [key |-> "refund"], 1, 1, ref r);';
+    const spec = withRetry.replace('paid: skip;', `paid: ${refund} last: goto pay;`);
+    const folder = folderWith(spec, ['pay: call', 'pay: goto paid; late: call'], ['goto pay;', 'goto late;']);
+    expect(await migrating(folder, same, same)).toMatchObject({
+      result: 'ok',
+      message: expect.stringContaining('no call of the new spec was found to compare it with'),
+    });
+  });
+
+  it('lets migrate convert an earlier price that the spec had as a literal, and says so', async () => {
+    const folder = folderWith(withRetry.replace('|-> amount', '|-> 5'), ['|-> 5', '|-> 700']);
+    expect(await migrating(folder, same, times(100))).toMatchObject({
+      result: 'ok',
+      message: expect.stringContaining('It assumes that migrate converts the inputs of the task charge'),
+    });
+  });
+
+  it('names an input that keeps a value which migrate changes in a variable', async () => {
+    const { message } = await migrating(folderWith(inOneStep), times(100), same);
+    expect(message).toContain('although migrate changes amount from 5 to 500');
+  });
+
+  it('names an old input if migrate converts nothing', async () => {
+    const { message } = await migrating(folderWith(withRetry, inCents), same, same);
+    expect(message).toMatch(/takes old inputs: the input \[amount \|-> 5, .* stays/);
+  });
+
+  itInBulk('passes the migrate that drops a field, and fails the one that keeps it', async () => {
+    const folder = folderWith(withFee, [', fee |-> 1', '']);
+    expect((await migrating(folder, same, ({ fee: _, ...others }) => others)).result).toBe('ok');
+    expect((await migrating(folder, same, same)).result).toBe('error');
+  });
+
+  itInBulk('converts the effects of a loop whose first step sets the variable', async () => {
+    const spec = order(`pay: amount := 5; charge := ${input};
+      wait: r := charge; again: if (~r.ok) { charge := ${input}; goto wait; }`);
+    expect((await migrating(folderWith(spec, [':= 5', ':= 500']), times(100), same)).result).toBe('ok');
   });
 
   it('passes the right migrate of a spec that repeats the task itself', async () => {
@@ -83,6 +159,7 @@ describe("the migration of a task's input", () => {
     const folder = folderWith(withRetry, ['|-> amount', '|-> amount, unit |-> "EUR"']);
     expect((await migrating(folder, same, (fields) => ({ ...fields, unit: 'EUR' }))).result).toBe('ok');
     expect((await migrating(folder, same, same)).result).toBe('error');
+    expect((await migrating(folder, same, (fields) => ({ ...fields, unit: 'USD' }))).result).toBe('error');
   });
 
   itInBulk('follows a renamed variable into the input', async () => {

@@ -90,6 +90,14 @@ describe('the versions in the check of a deployment', () => {
     expect((await checkIn(folder, options, raised)).result).toBe('ok');
   });
 
+  it('says in its verdict that two specs share a version, unless only a comment differs', async () => {
+    const changed = folderWith(steps, ['n + 1', '1 + n']);
+    const caveat = 'The specs differ, but both have version 1';
+    expect(await checkIn(changed)).toMatchObject({ result: 'ok', message: expect.stringContaining(caveat) });
+    expect((await checkIn(changed, {}, raised)).message).not.toContain('The specs differ');
+    expect((await checkIn(folderWith(steps, ['b:', '\\* Count.\n b:']))).message).not.toContain(caveat);
+  });
+
   it('passes a release that mends a violation of the earlier spec', async () => {
     const folder = folderWith(steps.replace('await n = 2', 'await n = 3'), ['n = 3', 'n = 2']);
     expect(await checkIn(folder)).toMatchObject({

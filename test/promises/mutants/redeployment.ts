@@ -154,18 +154,93 @@ export const redeploymentMutants: readonly CodeMutant[] = [
   },
   {
     name: 'migrate-vouches-for-itself',
-    promise: 'A converted input counts only if the new spec gives it by itself.',
+    promise: 'The verdict names an input that the new spec never gives by itself.',
     file: 'checker/deployment/task-inputs.ts',
-    edit: ['if (yield* this.own.has(slot, form)) this', 'if (true) this'],
-    caughtBy: [['cli/deployment-inputs.test.ts', 'fails a wrong factor that migrate applies everywhere']],
+    edit: ['if (yield* this.own.has(task.slot, form)) continue;', 'continue;'],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'names a converted input that the new spec never gives by itself'],
+    ],
   },
   {
     name: 'changed-request-excused',
     promise: 'Only migrate may change the input under a key.',
     file: 'checker/deployment/task-inputs.ts',
-    edit: ['else if (forms.isByMigrate)', 'else'],
+    edit: ['if (isByMigrate(use.input, forms)) this', 'this'],
     caughtBy: [
       ['cli/deployment-inputs.test.ts', 'still fails a new spec that repeats a key with another input'],
+    ],
+  },
+  {
+    name: 'call-behind-new-step-unchecked',
+    promise: 'The input inside Retry is checked although a new step precedes the call.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['const mostStatesAhead = 200;', 'const mostStatesAhead = 1;'],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'finds the call behind a new step']],
+  },
+  {
+    name: 'later-call-taken-for-the-same',
+    promise: 'An input is not compared with that of a later call.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['!ends.has(process.labelIn(next)) && ', ''],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'says so if the new spec has no call to compare an input with'],
+    ],
+  },
+  {
+    name: 'uncompared-input-in-silence',
+    promise: 'The verdict names an input that could not be compared.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: [
+      'if (call === undefined) return;',
+      'if (call === undefined || this.expectations.size < 2) return;',
+    ],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'says so if the new spec has no call to compare an input with'],
+    ],
+  },
+  {
+    name: 'copied-value-in-silence',
+    promise: 'The verdict names an input that keeps a value which migrate changes elsewhere.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['if (change !== undefined)', 'if (false)'],
+    caughtBy: [
+      [
+        'cli/deployment-inputs.test.ts',
+        'names an input that keeps a value which migrate changes in a variable',
+      ],
+    ],
+  },
+  {
+    name: 'variable-of-same-step-unchecked',
+    promise: 'An input must follow a variable that the step of the call has set.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ['from === earlier && expected.includes(to)', 'false'],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'tells a right migrate from a forgetful one if %s']],
+  },
+  {
+    name: 'earlier-price-refused',
+    promise: 'A right migrate may keep an earlier price in a new unit.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ["causes.includes('both') && text === earlier.get(path)", "causes.includes('both')"],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'tells a right migrate from a forgetful one if %s']],
+  },
+  {
+    name: 'new-price-excuses-old-unit',
+    promise: 'A new price does not excuse an input that migrate has forgotten.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ['text === earlier.get(path)', 'false'],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'tells a right migrate from a forgetful one if %s']],
+  },
+  {
+    name: 'other-spec-passes-in-silence',
+    promise: 'The verdict says that two specs share a version.',
+    file: 'checker/report/deployment-report.ts',
+    edit: ['replaced.digest === later.digest', 'true'],
+    caughtBy: [
+      [
+        'cli/deployment-versions.test.ts',
+        'says in its verdict that two specs share a version, unless only a comment differs',
+      ],
     ],
   },
   {

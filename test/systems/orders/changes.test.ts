@@ -42,11 +42,20 @@ const setting = (values: (stored: StoredState) => StoredState['variables']): Dur
   version: 2,
   migrate: (stored) => ({ ...stored, variables: { ...stored.variables, ...values(stored) } }),
 });
-const millsPerCent = (factor: number): DurableStateOptions =>
-  setting(({ variables }) => {
-    const { item, cents } = variables['order'] as Command['order'];
-    return { order: { item, mills: cents * factor } };
-  });
+/** The tasks still take cents. A wrong factor reaches their inputs too, so that only an invariant can show it. */
+const millsPerCent = (factor: number): DurableStateOptions => ({
+  version: 2,
+  migrate(stored) {
+    const { item, cents } = stored.variables['order'] as Command['order'];
+    const mills = cents * factor;
+    const input = { key: stored.self, order: { item, cents: Math.floor(mills / 10) } };
+    return {
+      ...stored,
+      variables: { ...stored.variables, order: { item, mills } },
+      calls: stored.calls.map((call) => ({ ...call, variables: { ...call.variables, input } })),
+    };
+  },
+});
 const moving = (from: string, label: string): DurableStateOptions => ({
   version: 2,
   migrate: (stored) => (stored.label === from ? { ...stored, label } : stored),
