@@ -5,6 +5,7 @@ import type { Level } from 'level';
 import { rule } from '../../option-faults.ts';
 import { checkResourceOptions } from '../options.ts';
 import { Compactor } from './compaction/compactor.ts';
+import { openIterator } from './level-iterator.ts';
 import { DirectoryGuard } from './directory-guard.ts';
 import type { StoredEntry } from './durable-record.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
@@ -59,6 +60,8 @@ export class LevelStorage implements IdentifiedStorage {
   private readonly syncMark: SyncMarkWriter;
   private readonly compactor: Compactor;
   private readonly scans = new Set<Promise<unknown>>();
+  /** The gets in progress. Each has a snapshot, which must overlap at most one write. level-iterator.ts says why. */
+  private readonly gets = new Set<Promise<unknown>>();
   private readonly signal = new FailureSignal<ResourceError>();
   /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
   private last: Promise<void> = Promise.resolve();
@@ -114,7 +117,7 @@ export class LevelStorage implements IdentifiedStorage {
       // Damage must fail only the keys that it affects.
       return await values.then(
         (all) => all[position],
-        () => this.database.get(dataPrefix + key),
+        () => whileIn(this.gets, this.database.get(dataPrefix + key)),
       );
     } catch (error) {
       throw databaseFailure(this.directory, 'read', error);
@@ -145,22 +148,20 @@ export class LevelStorage implements IdentifiedStorage {
     const keys: string[] = [];
     const values = new Promise((resolve) => process.nextTick(resolve)).then(() => {
       this.wanted = undefined;
-      return this.database.getMany(keys);
+      return whileIn(this.gets, this.database.getMany(keys));
     });
     return { keys, values };
   }
 
   private scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
-    const scan = this.scanNow(prefix, values, range).finally(() => this.scans.delete(scan));
-    this.scans.add(scan);
-    return scan;
+    return whileIn(this.scans, this.scanNow(prefix, values, range));
   }
 
   private async scanNow(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
     const bounds = range ?? { gte: wanted, lt: endOf(wanted) };
-    const iterator = this.database.iterator({ ...bounds, values, ...largeChunks });
+    const iterator = await openIterator<string>(this.database, { ...bounds, values, ...largeChunks });
     try {
       for (;;) {
         const chunk = await iterator.nextv(operationsPerTurn);
@@ -203,6 +204,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private async writeNow(write: () => Promise<void>): Promise<void> {
+    if (this.gets.size > 0) await Promise.allSettled(this.gets);
     if (this.signal.failure !== undefined) throw this.signal.failure;
     let isInPlace: boolean;
     try {
@@ -340,4 +342,11 @@ async function prepareDirectory(directory: string): Promise<void> {
       { cause: error },
     );
   }
+}
+
+/** Keeps a promise in a set until it settles. */
+function whileIn<T>(pending: Set<Promise<unknown>>, work: Promise<T>): Promise<T> {
+  const tracked = work.finally(() => pending.delete(tracked));
+  pending.add(tracked);
+  return tracked;
 }

@@ -118,6 +118,30 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'scan-keeps-snapshot',
+    promise: 'A read gives the last value that was written.',
+    file: 'runtime/resources/durable/level-iterator.ts',
+    edit: ['{ ...options, snapshot }', 'options'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/stale-reads.test.ts',
+        'an open scan sees its own moment, but makes no compaction keep several versions of a key',
+      ],
+    ],
+  },
+  {
+    name: 'write-overtakes-get',
+    promise: 'A read gives the last value that was written.',
+    file: 'runtime/resources/durable/level-storage.ts',
+    edit: ['if (this.gets.size > 0) await Promise.allSettled(this.gets);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/durable/stale-reads.test.ts',
+        'a write waits for the gets that are in progress, and so for their snapshots',
+      ],
+    ],
+  },
+  {
     name: 'deepest-tables-stay',
     promise: "A directory's size follows its data.",
     file: 'runtime/resources/durable/compaction/compactor.ts',

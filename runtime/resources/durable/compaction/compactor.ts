@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import type { StorageOperation } from '../../../kernel/environment.ts';
 import { dataPrefix } from '../level-identity.ts';
 import type { Database } from '../level-identity.ts';
+import { openIterator } from '../level-iterator.ts';
 import { entryBytes, LiveBytes } from './live-bytes.ts';
 import { piecesOf, unusedKeysIn } from './pieces.ts';
 import type { Piece } from './pieces.ts';
@@ -144,7 +145,7 @@ export class Compactor {
   private async read({ start, end }: Piece): Promise<number> {
     const overtaken = (this.overtaken = new Set<string>());
     const options = { ...binaryKeys, gte: start, lt: end, highWaterMarkBytes: 2 ** 20 };
-    const iterator = this.database.iterator<Buffer, Uint8Array>(options);
+    const iterator = await openIterator<Buffer>(this.database, options);
     let pieceBytes = 0;
     try {
       for (;;) {
