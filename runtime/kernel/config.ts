@@ -35,6 +35,8 @@ export interface ContextSettings {
   durableState: StateHome | undefined;
   chooser: Chooser | undefined;
   tracing: TracingOptions | undefined;
+  /** See `unrecorded`. */
+  isUnrecorded?: boolean | undefined;
   /** See `withAssumptions`. */
   isStrict?: boolean | undefined;
   waived?: readonly string[] | undefined;
@@ -102,6 +104,11 @@ export function withChooser(chooser: Chooser): MPCalContextConfig {
     settings.chooser = chooser;
   };
 }
+
+/** For a context that is only created to see whether it can be, and never runs. */
+export const unrecorded: MPCalContextConfig = (settings) => {
+  settings.isUnrecorded = true;
+};
 
 /** Records the context for `mpcal-ts trace`. By default, a context records only if MPCAL_TRACE_DIR names a folder. */
 export function withTracing(options: TracingOptions): MPCalContextConfig {

@@ -42,7 +42,7 @@ export function newMPCalContext(
   const settings = settingsOf(configs, archetype);
   settings.scheduler ??= nesting?.scheduler;
   settings.observer = nesting?.observer;
-  const tracing = tracingOf(settings);
+  const tracing = settings.isUnrecorded === true ? undefined : tracingOf(settings);
   return tracing === undefined
     ? new MPCalContext(id, archetype, settings)
     : new RecordedContext(id, archetype, settings, tracing);

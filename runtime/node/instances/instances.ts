@@ -171,12 +171,14 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     const versions = new Versions(name, program, warn, options.convert);
     // A table may call its host before it is open.
     let instances: Instances | undefined = undefined;
+    let beginTrials: (share: Share) => void = () => {};
+    const sharing = new Promise<Share>((resolve) => (beginTrials = resolve));
     const host: InstanceHost = {
       scheduler,
       version,
       spec: program.archetype.module.digest,
       program: program.digest,
-      obstacleTo: (row) => versions.obstacleTo(row),
+      obstacleTo: async (row) => (await sharing).obstacleTo(row),
       takesShare: options.share !== false,
       serve: async (...request) => instances?.serve(...request),
       gained: () => instances?.share.gained(),
@@ -196,7 +198,9 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       versions,
     ));
     share.gained();
-    if (!isShared)
+    // A trial calls `params`, which may use the result of `node.instances`.
+    if (isShared) scheduler.environment.clock.setTimer(0, () => beginTrials(share));
+    else
       store.onFailure((failure) => {
         warn(failure);
         opened.close(failure).catch(warn);

@@ -211,26 +211,18 @@ export class Program {
     return { params: result as Bound['params'], created, shared, endpoints };
   }
 
-  /** The state from which an instance would resume. Throws the reason why it could not. Nothing runs or is stored. */
+  /**
+   * The state of an instance that has ended, in the form of our version. Throws a StoredStateError. It needs no `params`,
+   * which a process without a share may lack.
+   */
   fit(state: Value): FittingState {
     const { archetype, version, options } = this;
-    const self = fieldOf(state, 'self') as InstanceId;
-    return this.inHostContext(() => {
-      const { params, created } = this.bind(self);
-      try {
-        const missing = archetype.requiredRefParams.map(shortName).filter((name) => !(name in params));
-        if (missing.length > 0)
-          throw new ContextConfigError(`${archetype.name}: params does not bind ${missing.join(', ')}`);
-        const resources = new Map(Object.entries(params));
-        const resumer = resumerOf(archetype, { ...this.scope, self }, resources, {
-          version,
-          isInstance: true,
-        });
-        return fittingState(state, resumer, options.migrate);
-      } finally {
-        discard(created);
-      }
-    });
+    const iface = { ...this.scope, self: fieldOf(state, 'self') };
+    const resumer = resumerOf(archetype, iface, new Map(), { version, isInstance: true });
+    // Any parameter may be a task, or the same resource as another.
+    const anything = {};
+    const resources = new Map(archetype.requiredRefParams.map((name) => [shortName(name), anything]));
+    return fittingState(state, { ...resumer, resources, tasks: { named: () => anything } }, options.migrate);
   }
 
   /** The schemas of an endpoint, even if no instance has been in memory. */

@@ -1,11 +1,12 @@
 /** The instances that are in memory: how they come, and how they leave. */
+import { unrecorded } from '../../kernel/config.ts';
 import { isOfOtherSpec, otherSpecWarning } from '../../kernel/durable-state/other-spec.ts';
 import { specOf } from '../../kernel/durable-state/stored-state.ts';
 import { errorOf, reasonOf } from '../../kernel/errors.ts';
 import { DeadlockError, StoredStateError } from '../../kernel/index.ts';
 import type { Resource, Scheduler } from '../../kernel/index.ts';
 import { Alarm } from '../../resources/channels/alarm.ts';
-import { ResourceError } from '../../resources/errors.ts';
+import { hasCode, ResourceError } from '../../resources/errors.ts';
 import type { ClockResource } from '../../resources/index.ts';
 import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -180,8 +181,20 @@ export class Residents implements RecordHome, StayHome {
       if (thrown instanceof StoredStateError && (await this.mayItsSpecReturn(record)))
         return this.setAside(record, this.refusalOfSpec(record, thrown));
       await this.park(record, self, errorOf(thrown), unfit);
-      this.table.noteUnfit?.();
+      this.table.noteUnfit?.(record.id, this.obstacleOf(record.id, thrown));
       return errorOf(thrown);
+    }
+  }
+
+  /** Prepares the very stay that `resume` would, and closes it before it has run. */
+  async obstacleTo(row: InstanceRow): Promise<Error | undefined> {
+    const record = new InstanceRecord(row.id, this, this.table.storeFor(row.id), row);
+    try {
+      await new Stay(fieldOf(record.value, 'self') as InstanceId, {}, record, this, unrecorded).close();
+      return undefined;
+    } catch (cause) {
+      // No program can run a damaged row, and its owner reports it.
+      return hasCode(cause, 'STORAGE_CORRUPT') ? undefined : this.obstacleOf(row.id, cause);
     }
   }
 
@@ -194,6 +207,11 @@ export class Residents implements RecordHome, StayHome {
     this.resting.delete(stay);
     if (this.resting.size === 0) this.alarm.disarm();
     return (stay.leaving ??= this.end(stay, why, closed));
+  }
+
+  private obstacleOf(id: string, cause: unknown): ResourceError {
+    const message = `it cannot run ${this.titleOf(id)}: ${reasonOf(cause)}`;
+    return new ResourceError('INSTANCE_VERSION', message, { cause });
   }
 
   private warnOnce(problem: Problem, warning: Error): void {
@@ -217,7 +235,7 @@ export class Residents implements RecordHome, StayHome {
     if (!hasEnded(standing))
       record.update({ status, time, error: storableError(refusal.message), program: unfit });
     await record.synced();
-    if (record.standing?.program === unfit) this.table.noteUnfit?.();
+    if (record.standing?.program === unfit) this.table.noteUnfit?.(record.id, refusal);
     return refusal;
   }
 

@@ -102,6 +102,11 @@ export class Share {
     }
   }
 
+  /** See `InstanceHost.obstacleTo`. */
+  obstacleTo(row: InstanceRow): Promise<Error | undefined> {
+    return this.options.program.inHostContext(() => this.residents.obstacleTo(row));
+  }
+
   /** Looks through the whole share again. */
   gained(): void {
     this.residents.gainedAt = this.options.clock.now();

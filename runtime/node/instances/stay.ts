@@ -1,5 +1,5 @@
 import { Interruptible, withDurability, withScheduler } from '../../kernel/index.ts';
-import type { MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
+import type { MPCalContext, MPCalContextConfig, Resource, Scheduler } from '../../kernel/index.ts';
 import type { Supervisor } from '../../kernel/resource.ts';
 import { FrameVariable } from '../../kernel/variable-resource.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
@@ -56,7 +56,13 @@ export class Stay implements Supervisor {
   private onTried: (() => void) | undefined = undefined;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
-  constructor(self: InstanceId, input: Record<string, Value>, record: InstanceRecord, home: StayHome) {
+  constructor(
+    self: InstanceId,
+    input: Record<string, Value>,
+    record: InstanceRecord,
+    home: StayHome,
+    ...configs: MPCalContextConfig[]
+  ) {
     const { program } = home;
     const { version = 1, migrate } = program.options;
     this.self = self;
@@ -82,6 +88,7 @@ export class Stay implements Supervisor {
         withScheduler(home.scheduler),
         withDurability(record.store),
         withStateHome({ version, ...(migrate && { migrate }), variable: record, instance }),
+        ...configs,
       );
     } catch (error) {
       discard(this.bound.created);

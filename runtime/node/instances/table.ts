@@ -90,7 +90,7 @@ export interface InstanceTable extends InstanceReader {
     runsSpec: boolean,
   ): Promise<Uint8Array | undefined>;
   /** Says that this process has stored the `program` `unfit` for an instance. Another process may be able to run it. */
-  noteUnfit?(): void;
+  noteUnfit?(id: string, obstacle: Error): void;
   /** True if the spec with this digest may take the instances back from ours. Without it, none does. */
   mayReturn?(spec: string): Promise<boolean>;
   /** Without it, an instance that ends the process is not parked. */
@@ -120,8 +120,8 @@ export interface InstanceHost {
     signal: AbortSignal,
     version: number | undefined,
   ): Promise<Uint8Array | undefined>;
-  /** The reason why it could not resume an instance. Nothing runs or is stored. */
-  obstacleTo(row: InstanceRow): Error | undefined;
+  /** The reason why it could not resume an instance. Nothing runs or is stored. It waits until the table is open. */
+  obstacleTo(row: InstanceRow): Promise<Error | undefined>;
   /** The share has grown. */
   gained(): void;
   /**

@@ -1,7 +1,7 @@
 /** The border between versions of a program. Data crosses it only through a function of the host. */
 import { reasonOf, synchronous } from '../../kernel/errors.ts';
 import { closedFault, rule } from '../../option-faults.ts';
-import { hasCode, ResourceError } from '../../resources/errors.ts';
+import { ResourceError } from '../../resources/errors.ts';
 import {
   asInteger,
   emptyTuple,
@@ -141,19 +141,6 @@ export class Versions {
       if (!this.hasWarned) this.warn(new ResourceError('INSTANCE_VERSION', error, { cause }));
       this.hasWarned = true;
       return { ...stored, error };
-    }
-  }
-
-  /** See `InstanceHost.obstacleTo`. */
-  obstacleTo(row: InstanceRow): Error | undefined {
-    try {
-      this.program.fit(stateOf(row));
-      return undefined;
-    } catch (cause) {
-      // No program can run a damaged row, and its owner reports it.
-      if (hasCode(cause, 'STORAGE_CORRUPT')) return undefined;
-      const message = `it cannot run ${titleOf(this.name, row.id)}: ${reasonOf(cause)}`;
-      return new ResourceError('INSTANCE_VERSION', message, { cause });
     }
   }
 

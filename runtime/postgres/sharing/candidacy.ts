@@ -1,21 +1,34 @@
-/** One member's way between standing by and being active. succession.ts has the rules, and this file holds the trials. */
+/**
+ * A process's way between standing by and being active. succession.ts has the rules, and this file holds the trials. It
+ * outlives the process's members, so that a lost connection does not erase a verdict.
+ */
 import { errorOf } from '../../kernel/errors.ts';
 import type { InstanceHost } from '../../node/instances/table.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import type { Lineage } from './lineage.ts';
-import { isElder } from './roster.ts';
 import type { Peer, Standing } from './roster.ts';
-import { admissionOf, isOfEarlierRelease, ownersAmong } from './succession.ts';
+import { admissionOf, haveSameProgram, isOfEarlierRelease, ownersAmong } from './succession.ts';
 import type { TrialTerms, Verdict } from './trial.ts';
 
 export interface CandidacyHome {
   readonly name: string;
   readonly host: InstanceHost;
-  holdTrial(terms: TrialTerms, last: Verdict | undefined): Promise<Verdict>;
+  holdTrial(terms: TrialTerms, failure: Verdict | undefined): Promise<Verdict>;
+  /** A trial has ended. */
+  lookAgain(): void;
+}
+
+/** The view of one member. */
+export interface Situation {
+  readonly self: Peer;
+  readonly peers: readonly Peer[];
+  readonly lineage: Lineage;
+  /** The time for which owners that have vanished may still come back. */
+  readonly patienceMilliseconds: number;
 }
 
 interface Outcome extends Verdict {
-  /** The owners and the terms to which it applies. */
+  /** The member, the owners and the terms to which it applies. */
   readonly occasion: string;
   /** A failed trial is repeated from then on, since the owners set instances aside one by one. */
   readonly repeatAt: number;
@@ -24,93 +37,108 @@ interface Outcome extends Verdict {
 /** Between two trials lie at least this time, and ten times the length of the first. */
 const pauseMilliseconds = 1000;
 
-/** Ends a membership, so that the process joins again with this standing. It is no fault, and reaches no host. */
-export class Misjudged extends Error {
-  readonly standing: Standing;
-
-  constructor(standing: Standing) {
-    super('this process has joined again, because a process of an earlier release runs beside it');
-    this.standing = standing;
-  }
-}
-
 export class Candidacy {
-  /** Set during a trial. It resolves once `review` can use the verdict, and never rejects. */
-  trial: Promise<void> | undefined = undefined;
   private readonly home: CandidacyHome;
-  private readonly lineage: Lineage;
+  private isOnTrial = false;
   private outcome: Outcome | undefined = undefined;
-  private hasMetUnfit = false;
-  /** The members of earlier releases that may have seen this one before it last became active or stood by. */
-  private readonly misled = new Set<number>();
+  /** The instance that keeps this process from taking over. */
+  private failure: Verdict | undefined = undefined;
+  /** The last instance that a member of this process has owned, and could not run. */
+  private unfit: { readonly member: number; readonly verdict: Verdict } | undefined = undefined;
+  /** The owners that this process has stood by for, unless they have said goodbye. */
+  private awaited = new Set<number>();
+  /** The time since which a member has found none of them. */
+  private absence: { readonly member: number; readonly since: number } | undefined = undefined;
   private readonly reported = new Set<'other spec' | 'obstacle'>();
 
-  constructor(home: CandidacyHome, lineage: Lineage) {
+  constructor(home: CandidacyHome) {
     this.home = home;
-    this.lineage = lineage;
   }
 
-  /** This member has an instance that it cannot run. */
-  noteUnfit(): void {
-    this.hasMetUnfit = true;
+  /** True from the start of a trial until the process is active, unless a trial has failed. */
+  get isUndecided(): boolean {
+    return this.outcome?.hasPassed ?? this.isOnTrial;
+  }
+
+  noteUnfit(member: number, id: string, obstacle: Error): void {
+    this.unfit = { member, verdict: { hasPassed: false, obstacle, id } };
+  }
+
+  noteGoodbye(member: number): void {
+    this.awaited.delete(member);
   }
 
   /** Returns the standing that `self` should announce. It may begin a trial. */
-  review(self: Peer, peers: readonly Peer[]): Standing {
+  review(situation: Situation): Standing {
+    const { self, peers, lineage } = situation;
     this.warnOfOtherSpec(self, peers);
-    const owners = ownersAmong(peers, this.lineage);
-    const isTroubled = self.isTroubled || this.hasMetUnfit;
-    this.hasMetUnfit = false;
-    if (self.isActive) return { isActive: owners.includes(self), isTroubled };
-    const admission = admissionOf(self, peers, this.lineage);
+    const owners = ownersAmong(peers, lineage);
+    if (self.isActive) return this.reviewActive(self, owners);
+    if (owners.length > 0) this.standByFor(owners, self);
+    const admission = admissionOf(self, peers, lineage);
     if (admission === 'granted' || admission === 'refused') {
       this.outcome = undefined;
-      return { isActive: admission === 'granted', isTroubled };
+      const isActive = admission === 'granted' && !this.mayOwnersReturn(situation);
+      return { isActive, isTroubled: self.isTroubled };
     }
     const programs = new Set(owners.map(({ version, spec }) => `${version} ${spec}`));
-    const verdict = this.verdictOn(JSON.stringify([admission, ...[...programs].sort()]), admission);
-    if (verdict === undefined) return { isActive: false, isTroubled };
+    const occasion = JSON.stringify([self.number, admission, ...[...programs].sort()]);
+    const isAmongItsLike = owners.length > 0 && owners.every((owner) => haveSameProgram(owner, self));
+    const verdict = this.verdictOn(occasion, admission, isAmongItsLike ? undefined : this.failure);
+    if (verdict === undefined) return { isActive: false, isTroubled: self.isTroubled };
+    if (verdict.id !== undefined) this.failure = verdict;
     if (verdict.obstacle !== undefined && !admission.mustRescue) this.warnOfObstacle(verdict.obstacle);
+    if (verdict.hasPassed) this.unfit = undefined;
     return { isActive: verdict.hasPassed, isTroubled: !verdict.hasPassed };
   }
 
-  /** This member has just become active or stood by, and has since found these peers. */
-  noteChange(peers: readonly Peer[]): void {
-    for (const { number } of peers.filter(isOfEarlierRelease)) this.misled.add(number);
+  private reviewActive(self: Peer, owners: readonly Peer[]): Standing {
+    const unfit = this.unfit?.member === self.number ? this.unfit.verdict : undefined;
+    const isActive = owners.includes(self);
+    const isRescued = !isActive && !owners.some(({ version }) => Number(version) > Number(self.version));
+    // Otherwise a fault that no trial finds would pass the shards back and forth for ever.
+    this.failure = isRescued ? unfit : undefined;
+    this.outcome = undefined;
+    this.awaited.clear();
+    return { isActive, isTroubled: self.isTroubled || unfit !== undefined };
   }
 
-  /**
-   * An earlier release decides only once whether a member takes a share. True if one would therefore keep this member's
-   * shards, or leave shards to it that it will not take.
-   */
-  isMisjudged(self: Peer, peers: readonly Peer[]): boolean {
-    const misled = peers.filter(({ number }) => this.misled.has(number));
-    if (self.isActive) return misled.length > 0;
-    // An elder takes a goodbye at any time, and release 0.3.0 leaves nothing to a lower version.
-    const isOutranked = peers.some(
-      ({ isActive, version }) => isActive && Number(version) > Number(self.version),
-    );
-    return !misled.every(isElder) && !isOutranked && self.shards.length === 0;
+  /** Nobody awaits a higher version, which can take its instances back, or an equal program without a reason. */
+  private standByFor(owners: readonly Peer[], self: Peer): void {
+    const isAwaited = (owner: Peer): boolean =>
+      haveSameProgram(owner, self) ? self.isTroubled : !(Number(owner.version) > Number(self.version));
+    this.awaited = new Set(owners.filter(isAwaited).map(({ number }) => number));
+    this.absence = undefined;
   }
 
-  /** Undefined until a trial has ended. One that was passed counts only once, since the instances go on changing. */
-  private verdictOn(occasion: string, terms: TrialTerms): Verdict | undefined {
+  /** Owners that vanish without a goodbye may only have lost their connection, as all do when the server restarts. */
+  private mayOwnersReturn({ self, patienceMilliseconds }: Situation): boolean {
+    if (this.awaited.size === 0) return false;
+    if (this.absence?.member !== self.number)
+      this.absence = { member: self.number, since: performance.now() };
+    return performance.now() < this.absence.since + patienceMilliseconds;
+  }
+
+  /** Undefined until a trial has ended. */
+  private verdictOn(occasion: string, terms: TrialTerms, failure: Verdict | undefined): Verdict | undefined {
     const outcome = this.outcome?.occasion === occasion ? this.outcome : undefined;
-    if (outcome?.hasPassed === true) this.outcome = undefined;
-    else if (performance.now() >= (outcome?.repeatAt ?? 0))
-      this.trial ??= this.hold(occasion, terms, outcome);
+    this.outcome = outcome;
+    const isDue = outcome === undefined || (!outcome.hasPassed && performance.now() >= outcome.repeatAt);
+    if (isDue && !this.isOnTrial) void this.hold(occasion, terms, failure);
     return outcome;
   }
 
-  private async hold(occasion: string, terms: TrialTerms, last: Verdict | undefined): Promise<void> {
+  private async hold(occasion: string, terms: TrialTerms, failure: Verdict | undefined): Promise<void> {
     const startedAt = performance.now();
+    this.isOnTrial = true;
     const verdict = await this.home
-      .holdTrial(terms, last)
+      .holdTrial(terms, failure)
       .catch((error: unknown) => ({ hasPassed: false, obstacle: errorOf(error) }));
     const now = performance.now();
     const repeatAt = now + Math.max(pauseMilliseconds, 10 * (now - startedAt));
     this.outcome = { ...verdict, occasion, repeatAt };
-    this.trial = undefined;
+    this.isOnTrial = false;
+    this.home.lookAgain();
   }
 
   private warnOfOtherSpec(self: Peer, peers: readonly Peer[]): void {

@@ -14,8 +14,10 @@ import type { InstanceTable, TimedId } from '../../node/instances/table.ts';
 import { onAbort } from '../../abort.ts';
 import { closedError, ResourceError } from '../../resources/errors.ts';
 import { blackBoxOf } from './black-box.ts';
-import { Misjudged } from './candidacy.ts';
+import { Candidacy } from './candidacy.ts';
+import type { CandidacyHome } from './candidacy.ts';
 import type { Database } from '../connection/database.ts';
+import { Misjudged } from './first-impressions.ts';
 import { Member } from './member.ts';
 import type { MemberHome } from './member.ts';
 import { specKeyOf, standingBy } from './roster.ts';
@@ -87,12 +89,13 @@ export class StayStorage implements Storage {
 }
 
 /** The instances of one name. It outlives its sessions: after losing one, it joins again as a new member. */
-export class PostgresTable implements InstanceTable, MemberHome {
+export class PostgresTable implements InstanceTable, MemberHome, CandidacyHome {
   readonly source: SessionSource;
   readonly database: Database;
   readonly name: string;
   readonly host: InstanceHost;
   readonly specs: SpecHistory;
+  readonly candidacy: Candidacy = new Candidacy(this);
   firstStanding = standingBy;
   private member: Member | undefined = undefined;
   private rows!: RowReader;
@@ -117,10 +120,6 @@ export class PostgresTable implements InstanceTable, MemberHome {
   static async open(source: SessionSource, name: string, host: InstanceHost): Promise<PostgresTable> {
     const table = new PostgresTable(source, name, host);
     await table.join();
-    // Until its trial is over, a new version could only refuse requests.
-    await table.member?.tried();
-    // The next change is the first look of the member that has joined again.
-    if (table.outage instanceof Misjudged) await table.change(0, undefined);
     return table;
   }
 
@@ -174,6 +173,8 @@ export class PostgresTable implements InstanceTable, MemberHome {
       const reply = await this.member?.ask(id, request, signal, runsSpec);
       if (reply !== undefined || this.owns(id)) return reply;
       if (performance.now() - started > this.database.timeoutMilliseconds) waited = 0;
+      // A trial of many instances takes long, and this process may own the instance after it.
+      if (this.member !== undefined && this.candidacy.isUndecided) waited = 0;
       if (runsSpec && waited >= this.database.timeoutMilliseconds) this.requireVersionAt(id);
     }
     return undefined;
@@ -186,16 +187,20 @@ export class PostgresTable implements InstanceTable, MemberHome {
     return this.closing;
   }
 
-  noteUnfit(): void {
-    this.member?.noteUnfit();
+  noteUnfit(id: string, obstacle: Error): void {
+    this.member?.noteUnfit(id, obstacle);
   }
 
   mayReturn(spec: string): Promise<boolean> {
     return this.specs.mayReturn(specKeyOf(spec), this.number);
   }
 
-  holdTrial(terms: TrialTerms, last: Verdict | undefined): Promise<Verdict> {
-    return holdTrial(this.rows, this.host, terms, last);
+  holdTrial(terms: TrialTerms, failure: Verdict | undefined): Promise<Verdict> {
+    return holdTrial(this.rows, this.host, terms, failure);
+  }
+
+  lookAgain(): void {
+    void this.member?.look();
   }
 
   mayTake(): boolean {

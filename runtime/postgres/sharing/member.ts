@@ -6,10 +6,10 @@ import { ResourceError } from '../../resources/errors.ts';
 import type { Database, Warn } from '../connection/database.ts';
 import { LockHolder } from '../connection/lock-holder.ts';
 import type { SessionSource, SessionUse, SharedSessions } from '../connection/shared-sessions.ts';
-import { Candidacy, Misjudged } from './candidacy.ts';
-import type { CandidacyHome } from './candidacy.ts';
+import type { Candidacy } from './candidacy.ts';
 import { abstention, Elders } from './elders.ts';
 import { Evictor } from './evictor.ts';
+import { FirstImpressions, Misjudged } from './first-impressions.ts';
 import { Lineage } from './lineage.ts';
 import { Locks } from './locks.ts';
 import { everyone, Post } from './post.ts';
@@ -34,10 +34,13 @@ import type { Tenure } from '../shards.ts';
 import { instanceTableOf, lockClassOf, numberOf } from '../tables/tables.ts';
 import { Writer } from '../committing/writer.ts';
 
-export interface MemberHome extends CandidacyHome {
+export interface MemberHome {
   readonly source: SessionSource;
   readonly database: Database;
+  readonly name: string;
+  readonly host: InstanceHost;
   readonly specs: SpecHistory;
+  readonly candidacy: Candidacy;
   /** That of the next member. */
   readonly firstStanding: Standing;
   /** False while stays of an earlier session are still in memory. */
@@ -75,7 +78,7 @@ export class Member {
   private readonly requests: Requests;
   private readonly use: SessionUse;
   private readonly lineage: Lineage;
-  private readonly candidacy: Candidacy;
+  private readonly impressions = new FirstImpressions();
   private readonly elders: Elders;
   private readonly evictor: Evictor;
   /** As of the last look. */
@@ -120,7 +123,6 @@ export class Member {
       refused: (error) => holder.lose(error, 'has refused a notification'),
     });
     this.lineage = new Lineage(sessions.reader, number, host.version);
-    this.candidacy = new Candidacy(home, this.lineage);
     this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
       host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
     );
@@ -158,14 +160,10 @@ export class Member {
     if (this.isOwner) this.post.send(everyone, 'look');
   }
 
-  /** Resolves once a trial that is under way has had its effect. Never rejects. */
-  async tried(): Promise<void> {
-    await this.candidacy.trial?.then(() => this.look());
-  }
-
   /** See `InstanceTable.noteUnfit`. */
-  noteUnfit(): void {
-    this.candidacy.noteUnfit();
+  noteUnfit(id: string, obstacle: Error): void {
+    this.home.candidacy.noteUnfit(this.self, id, obstacle);
+    if (!this.roster.some(({ number, isTroubled }) => number === this.self && isTroubled)) void this.look();
   }
 
   get ownShards(): number[] {
@@ -187,7 +185,7 @@ export class Member {
     const canAsk =
       holder !== undefined &&
       this.canReach(holder) &&
-      (!runsSpec || (this.understands(holder) && !this.succeeds(holder)));
+      (!runsSpec || (this.understands(holder) && !this.mayRelieve(holder)));
     return canAsk ? this.requests.ask(holder.number, id, request, signal) : Promise.resolve(undefined);
   }
 
@@ -269,7 +267,12 @@ export class Member {
     return version === undefined ? this.lineage.eldersVersion === own : version >= own;
   }
 
-  /** True if this member's program is about to get the shards of `holder`, which may be unable to serve a request. */
+  /** True if `holder` may be unable to serve a request, and this member's program may soon get its shards. */
+  private mayRelieve(holder: Peer): boolean {
+    if (this.succeeds(holder)) return true;
+    return this.home.candidacy.isUndecided && this.owners.some(({ isTroubled }) => isTroubled);
+  }
+
   private succeeds(holder: Peer): boolean {
     return this.isOwner && !this.owners.some(({ number }) => number === holder.number);
   }
@@ -315,21 +318,22 @@ export class Member {
 
   /** Announces this member's standing, and reads everyone's again, until it is the right one. */
   private async settleStanding(): Promise<void> {
-    const { candidacy } = this;
+    const { impressions, lineage } = this;
+    const patienceMilliseconds = this.sessions.locking.silenceMilliseconds;
     while (this.isAtWork) {
-      if (this.peers.some(isElder)) await this.lineage.refresh();
+      if (this.peers.some(isElder)) await lineage.refresh();
       const { peers } = this;
       const self = peers.find(({ number }) => number === this.self);
       if (self?.takesShare !== true) return;
-      const standing = candidacy.review(self, peers);
+      const standing = this.home.candidacy.review({ self, peers, lineage, patienceMilliseconds });
       if (standing.isActive === self.isActive && standing.isTroubled === self.isTroubled) {
-        if (candidacy.isMisjudged(self, peers)) this.holder.lost.fail(new Misjudged(standing));
+        if (impressions.areWrong(self, peers)) this.holder.lost.fail(new Misjudged(standing));
         return;
       }
       await changeStanding(this.holder, this.lockClass, self, standing);
       this.post.send(everyone, 'look');
       await this.looks.next();
-      if (standing.isActive !== self.isActive) candidacy.noteChange(this.peers);
+      if (standing.isActive !== self.isActive) impressions.noteChange(this.peers);
     }
   }
 
@@ -413,6 +417,7 @@ export class Member {
     if (words[0] === 'goodbye') {
       if (words.join(' ') === abstention) return;
       this.departed.add(from);
+      this.home.candidacy.noteGoodbye(from);
       this.requests.forget(from);
     }
     if (words[0] === 'goodbye' || words[0] === 'look') void this.look();

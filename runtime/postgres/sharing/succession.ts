@@ -30,12 +30,13 @@ export function admissionOf(
   if (active.length === 0) return admissionWithoutOwners(self, peers, lineage);
   const afterTrial = { ...self, isTroubled: false };
   if (!bestAmong([...active, afterTrial], lineage).includes(afterTrial)) return 'refused';
-  if (!self.isTroubled && active.every((peer) => haveSameProgram(peer, self))) return 'granted';
+  if (!self.isTroubled && active.every((peer) => haveSameProgram(peer, self)))
+    return { isBrief: true, excusesUnfit: true, mustRescue: false };
   const owners = bestAmong(active, lineage);
   // An earlier release does not say so when it parks an instance.
   const excusesUnfit = owners.some((owner) => owner.isTroubled || isOfEarlierRelease(owner));
   const mustRescue = owners.some((owner) => isRivalOf(self, owner));
-  return mustRescue && !excusesUnfit ? 'refused' : { excusesUnfit, mustRescue };
+  return mustRescue && !excusesUnfit ? 'refused' : { isBrief: false, excusesUnfit, mustRescue };
 }
 
 /** The best program is tried first. If all have failed, the best of those takes over: somebody must. */
@@ -47,7 +48,7 @@ function admissionWithoutOwners(
   const willing = peers.filter(({ takesShare }) => takesShare);
   if (!bestAmong(willing, lineage).includes(self)) return 'refused';
   if (self.isTroubled || willing.every((peer) => haveSameProgram(peer, self))) return 'granted';
-  return { excusesUnfit: true, mustRescue: false };
+  return { isBrief: false, excusesUnfit: true, mustRescue: false };
 }
 
 /** A program without trouble comes first, then the higher version, and then the spec that has more shards. */
@@ -63,7 +64,7 @@ function bestAmong(members: readonly Peer[], lineage: Lineage): Peer[] {
   return newest.filter((member) => isOfEarlierRelease(member) || member.spec === first?.spec);
 }
 
-function haveSameProgram(a: Peer, b: Peer): boolean {
+export function haveSameProgram(a: Peer, b: Peer): boolean {
   return a.version === b.version && a.spec === b.spec;
 }
 

@@ -2,12 +2,15 @@
  * Once a process has migrated an instance, the old program cannot take it back. So a process that is about to take over
  * first resumes the instances as a dry run, while their owners go on serving them. It writes nothing.
  */
+import { StoredStateError } from '../../kernel/index.ts';
 import { unfit } from '../../node/instances/record.ts';
 import type { InstanceHost, InstanceRow } from '../../node/instances/table.ts';
 import type { RowReader } from '../tables/rows.ts';
 
 /** An *unfit* instance is one that its last owner could not resume. */
 export interface TrialTerms {
+  /** The owners have the same program, so only `params` can differ. One instance shows that. */
+  readonly isBrief: boolean;
   /** The present owners cannot run the unfit instances either, so those are no obstacle. */
   readonly excusesUnfit: boolean;
   /** The process has no reason to take over unless it can run one of those. */
@@ -25,36 +28,39 @@ export interface Verdict {
 const pageSize = 256;
 
 /**
- * Tries the instances that are running or waiting, apart from those that this very program has left waiting.
- * @param last The verdict of the last trial against the same owners.
+ * Tries the instances that are running or waiting, of which one stands for all that this very program has left waiting.
+ * @param last The failure of an earlier trial.
  */
 export async function holdTrial(
   rows: RowReader,
   host: InstanceHost,
-  { excusesUnfit, mustRescue }: TrialTerms,
+  { isBrief, excusesUnfit, mustRescue }: TrialTerms,
   last: Verdict | undefined,
 ): Promise<Verdict> {
   // Even if that instance has moved on, the owners may bring another into the same state at any moment.
   if (last?.id !== undefined && !(excusesUnfit && (await rows.get(last.id))?.program === unfit)) return last;
+  const [first] = await rows.toResume('fit', '', '', 1);
+  const sample = first === undefined ? undefined : await rows.get(first);
+  const fault = sample && (await host.obstacleTo(sample));
+  // A state that does not fit says nothing of `params`, and the owners may be about to set it aside.
+  if (fault !== undefined && !(fault.cause instanceof StoredStateError))
+    return { hasPassed: false, obstacle: fault, id: first as string };
+  if (isBrief) return { hasPassed: true };
   const groups: readonly Group[] = excusesUnfit ? ['fit'] : ['fit', 'unfit'];
   for (const group of groups)
-    for await (const row of rowsOf(group, rows, host)) {
-      const obstacle = host.obstacleTo(row);
+    for await (const row of rowsOf(group, rows, host.program)) {
+      const obstacle = await host.obstacleTo(row);
       if (obstacle !== undefined) return { hasPassed: false, obstacle, id: row.id };
     }
   if (!mustRescue) return { hasPassed: true };
-  for await (const row of rowsOf('unfit', rows, host))
-    if (host.obstacleTo(row) === undefined) return { hasPassed: true };
+  for await (const row of rowsOf('unfit', rows, host.program))
+    if ((await host.obstacleTo(row)) === undefined) return { hasPassed: true };
   return { hasPassed: false };
 }
 
 type Group = Parameters<RowReader['toResume']>[0];
 
-async function* rowsOf(
-  group: Group,
-  rows: RowReader,
-  { program }: InstanceHost,
-): AsyncGenerator<InstanceRow> {
+async function* rowsOf(group: Group, rows: RowReader, program: string): AsyncGenerator<InstanceRow> {
   for (let after: string | undefined = ''; after !== undefined;) {
     const ids: string[] = await rows.toResume(group, program, after, pageSize);
     for (const row of await Promise.all(ids.map((id) => rows.get(id)))) if (row !== undefined) yield row;

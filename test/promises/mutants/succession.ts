@@ -50,13 +50,31 @@ export const successionMutants: readonly CodeMutant[] = [
     name: 'unfit-not-announced',
     promise: 'A program gets its instances back from one that cannot run them.',
     file: 'runtime/postgres/sharing/candidacy.ts',
-    edit: ['this.hasMetUnfit = true;', ''],
+    edit: ['self.isTroubled || unfit !== undefined', 'self.isTroubled'],
+    caughtBy: [[succession, 'an old process that restarts alone parks nothing, and may share with its like']],
+  },
+  {
+    name: 'failed-owner-tries-again',
+    promise: 'A process never takes an instance that it cannot run from a process that can.',
+    file: 'runtime/postgres/sharing/candidacy.ts',
+    edit: ['isRescued ? unfit : undefined', 'undefined'],
+    caughtBy: [[succession, 'that fails only as an owner gives the instances back once, and for good']],
+  },
+  {
+    name: 'owners-not-awaited',
+    promise: 'A process never takes an instance that it cannot run from a process that can.',
+    file: 'runtime/postgres/sharing/candidacy.ts',
+    edit: ['this.awaited.size === 0', 'true'],
     caughtBy: [
-      [
-        succession,
-        'parks the instances when it is alone, and gives them back to an older process that can run them',
-      ],
+      [succession, 'that has failed waits for the older process when both have lost their connections'],
     ],
+  },
+  {
+    name: 'params-not-tried',
+    promise: 'A process never takes an instance that it cannot run from a process that can.',
+    file: 'runtime/postgres/sharing/trial.ts',
+    edit: ['fault !== undefined &&', 'fault === null &&'],
+    caughtBy: [[succession, 'a process of the same program gets no share if its params is wrong']],
   },
   {
     name: 'later-spec-parked',
@@ -87,7 +105,7 @@ export const successionMutants: readonly CodeMutant[] = [
   {
     name: 'earlier-release-misled',
     promise: 'Processes of 0.3.0 share the instances with ours.',
-    file: 'runtime/postgres/sharing/candidacy.ts',
+    file: 'runtime/postgres/sharing/first-impressions.ts',
     edit: ['return misled.length > 0', 'return false'],
     caughtBy: [
       [
@@ -99,7 +117,7 @@ export const successionMutants: readonly CodeMutant[] = [
   {
     name: 'earlier-release-leaves-quota',
     promise: 'Every shard has an owner beside processes of 0.3.0.',
-    file: 'runtime/postgres/sharing/candidacy.ts',
+    file: 'runtime/postgres/sharing/first-impressions.ts',
     edit: ['!misled.every(isElder)', 'false'],
     caughtBy: [[succession, 'every shard has an owner after a rollback, although a process now stands by']],
   },

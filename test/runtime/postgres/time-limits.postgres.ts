@@ -45,8 +45,8 @@ it.each(['present', '0.2.0'] as const)(
     owner.kill('SIGSTOP');
     script.add('a', 'x'.repeat(2_000_000)).catch(() => {});
     const next = await open(present, place, 1);
+    await eventually(() => next.add('a').catch(String)).toBe(6);
     await eventually(() => sharesIn(database)).toEqual([0, 64]);
-    expect(await next.add('a')).toBe(6);
   },
 );
 

@@ -16,7 +16,7 @@ export async function openBills(
   release: Release,
   { url, ...place }: Place,
   version: number,
-  options: object = {},
+  options: object | ((node: rt.SystemNode) => object) = {},
 ) {
   const [warnings, failures]: [Error[], unknown[]] = [[], []];
   const environment = { ...release.nodeEnvironment(), warn: (warning: Error) => void warnings.push(warning) };
@@ -31,7 +31,7 @@ export async function openBills(
     },
     params: () => ({ api: node.endpoint() }),
     onFailure: (id) => failures.push(id),
-    ...options,
+    ...(typeof options === 'function' ? (options(node) as object) : options),
   });
   return {
     ...{ node, bills, warnings, failures },

@@ -1,8 +1,12 @@
 /** A process never takes an instance that it cannot run from a process that can, whatever their versions say. */
-import { afterAll, describe, expect, it } from 'vitest';
-import type { StoredState } from '../../../../runtime/index.ts';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { StoredState, SystemNode } from '../../../../runtime/index.ts';
+import { Share } from '../../../../runtime/node/instances/share.ts';
+import { Candidacy } from '../../../../runtime/postgres/sharing/candidacy.ts';
+import type { Situation } from '../../../../runtime/postgres/sharing/candidacy.ts';
 import { startPostgres } from '../../../postgres-server.ts';
 import { eventually } from '../accounts.ts';
+import { startRelay } from '../relay.ts';
 import { loadElder, open, present, reviewing } from './releases.ts';
 import { forAll, ids, refused, siteOn } from './site.ts';
 
@@ -108,13 +112,18 @@ describe('a higher version', () => {
       { migrate: (stored: object) => ({ ...stored, variables: {} }) },
       'no value',
     ],
-    ['it lacks a binding', { params: () => ({}) }, 'does not bind api'],
+    ['it lacks a binding', { params: () => ({}) }, 'api'],
+    [
+      'it has a binding too many',
+      (node: SystemNode) => ({ params: () => ({ api: node.endpoint(), mail: node.clock }) }),
+      'mail',
+    ],
   ])('leaves all instances to the older process if %s', async (_, options, cause) => {
     const { place, shares } = site();
     const old = await open(present, place, 1);
     await forAll(old.start);
     const broken = await open(present, place, 2, options);
-    expect(broken.warnings).toMatchObject([warningOf(cause)]);
+    await eventually(() => broken.warnings).toMatchObject([warningOf(cause)]);
     expect(await forAll(old.add)).toEqual([6]);
     await shares(0, 64);
     const mended = await open(present, place, 2);
@@ -127,9 +136,52 @@ describe('a higher version', () => {
     await Promise.all([forAll(old.start), old.start('odd')]);
     const options = { migrate: failingFor('odd') };
     const newer = await open(present, { ...place, timeoutMilliseconds: 2500 }, 2, options);
+    await eventually(() => newer.warnings).toHaveLength(1);
     await old.add('odd', 'end');
     expect([await forAll(newer.add), await forAll(old.add)]).toEqual([refused, [6]]);
     expect(await forAll((await open(present, place, 2, options)).add)).toEqual([7]);
+  });
+
+  it('that has failed waits for the older process when both have lost their connections', async () => {
+    const { database, place, shares } = site();
+    const relay = await startRelay(database.url);
+    onTestFinished(() => relay.close());
+    const old = await open(present, { ...place, url: relay.url }, 1);
+    await forAll(old.start);
+    const patient = { ...place, silenceMilliseconds: 60_000 };
+    const broken = await open(present, patient, 2, { migrate: failingFor(last) });
+    await eventually(() => broken.warnings).toHaveLength(1);
+    const reviews = vi.spyOn(Candidacy.prototype, 'review');
+    onTestFinished(() => reviews.mockRestore());
+    relay.hold();
+    await database.terminate();
+    const isAlone = ([{ self, peers }]: [Situation]): boolean => peers.length === 1 && !self.isTroubled;
+    await eventually(() => reviews.mock.calls.filter(isAlone).length).toBeGreaterThan(2);
+    await shares(0);
+    relay.mend();
+    await shares(0, 64);
+    expect([await forAll(old.add), broken.failures]).toEqual([[6], []]);
+  });
+
+  it('that fails only as an owner gives the instances back once, and for good', async () => {
+    const { place } = site();
+    const old = await open(present, place, 1);
+    await old.start('a');
+    const trials = vi.spyOn(Share.prototype, 'obstacleTo').mockResolvedValue(undefined);
+    onTestFinished(() => trials.mockRestore());
+    const broken = await open(present, place, 2, unmigrated);
+    await eventually(() => broken.warnings).toMatchObject([warningOf('leaves the instances')]);
+    await eventually(() => old.bills.counts()).toMatchObject({ waiting: 1 });
+    expect([await old.add('a'), broken.failures]).toEqual([6, ['a']]);
+  });
+
+  it('calls params only once node.instances has resolved', async () => {
+    const { place } = site();
+    await forAll((await open(present, place, 1)).start);
+    const newer: Process = await open(present, place, 2, () => ({
+      params: () => ({ api: newer.node.endpoint() }),
+    }));
+    expect([await forAll(newer.add), newer.warnings]).toEqual([[6], []]);
   });
 
   it('is not held up by an instance that the older process cannot run either', async () => {
@@ -162,7 +214,7 @@ describe('a higher version', () => {
     const newer = await open(reviewing, place, 2);
     await leaveInReview(newer);
     const rollback = await open(present, place, 3);
-    expect(rollback.warnings).toMatchObject([warningOf('it is at the label review')]);
+    await eventually(() => rollback.warnings).toMatchObject([warningOf('it is at the label review')]);
     expect([await forAll(newer.add), rollback.failures]).toEqual([[6], []]);
   });
 
@@ -171,9 +223,29 @@ describe('a higher version', () => {
     const owner = await open(present, place, 1);
     await forAll(owner.start);
     const [spare, broken] = [await open(reviewing, place, 1), await open(present, place, 2, unmigrated)];
+    await eventually(() => broken.warnings).toHaveLength(1);
     await owner.node.close();
     expect([await forAll(spare.add), broken.failures]).toEqual([[6], []]);
   });
+});
+
+it('a process of the same program gets no share if its params is wrong', async () => {
+  const { place, shares } = site();
+  const healthy = await open(present, place, 1);
+  await forAll(healthy.start);
+  const broken = await open(present, place, 1, { params: () => ({}) });
+  await eventually(() => broken.warnings).toMatchObject([warningOf('api')]);
+  await shares(0, 64);
+  expect([await forAll(healthy.add), broken.failures]).toEqual([[6], []]);
+});
+
+it('a process without a share migrates a result, although it binds nothing', async () => {
+  const { place } = site();
+  const old = await open(present, place, 1);
+  await old.start('a');
+  await old.add('a', 'end');
+  const { bills } = await open(present, place, 2, { share: false, params: undefined });
+  expect(await bills.wait('a')).toMatchObject({ version: 2, variables: { amount: 600 }, error: undefined });
 });
 
 describe('beside release 0.3.0', () => {
@@ -196,7 +268,8 @@ describe('beside release 0.3.0', () => {
     const old = await open(await loadElder('0.3.0'), place, 1);
     await forAll(old.start);
     const broken = await open(present, place, 2, unmigrated);
-    expect([await forAll(old.add), broken.warnings]).toMatchObject([[6], [warningOf('migrate')]]);
+    await eventually(() => broken.warnings).toMatchObject([warningOf('migrate')]);
+    expect(await forAll(old.add)).toEqual([6]);
     const mended = await open(present, place, 2);
     expect([await forAll(mended.add), await forAll(old.add)]).toEqual([[7], refused]);
     await Promise.all([mended.node.close(), broken.node.close()]);

@@ -10,7 +10,7 @@ import { admissionOf } from '../../../../runtime/postgres/sharing/succession.ts'
 import { holdTrial } from '../../../../runtime/postgres/sharing/trial.ts';
 import type { RowReader } from '../../../../runtime/postgres/tables/rows.ts';
 
-const terms = { excusesUnfit: true, mustRescue: false };
+const terms = { isBrief: false, excusesUnfit: true, mustRescue: false };
 
 function admissionsOf(...members: Partial<Peer>[]): unknown[] {
   const usual = {
