@@ -73,6 +73,8 @@ function causeOf(path: string, stored: Value, forms: NewForms): 'spec' | 'migrat
   const earlier = leavesOf(stored).get(path);
   const expected = textsAt(path, forms.inputs);
   if (forms.changes.some(({ from, to }) => from === earlier && expected.includes(to))) return 'migrate';
+  // The step cannot be taken without a renamed variable, so we do not know whether its formula has changed.
+  if (forms.withoutMigrate.length === 0) return 'both';
   const asStored = textsAt(path, forms.withoutMigrate);
   if (expected.every((text) => asStored.includes(text))) return 'spec';
   const known = asStored.filter((text) => text !== toTlaString(defaultInitValue));

@@ -201,11 +201,18 @@ export class TaskInputs {
       const resumed = step.resumed(before);
       const inputs = this.nextInputs(step.converted(before, resumed), to, use, ends);
       if (inputs.length === 0) return undefined;
-      const migrated = step.resumed(after).get(to);
-      const changes = migrated ? changesBetween(from.framesIn(after.values), migrated.state) : [];
+      const storedAfter = from.framesIn(after.values);
+      const migratedAfter = step.resumed(after).get(to)?.state ?? storedAfter;
+      const changes = changesBetween(storedAfter, migratedAfter);
       const fitting = resumed.get(to);
       if (fitting?.isMigrated !== true) return { inputs, withoutMigrate: inputs, changes };
-      const asStored = new Map(resumed).set(to, withValuesOf(from.framesIn(before.values), fitting));
+      const stored = from.framesIn(before.values);
+      const variables = { ...stored.variables };
+      // A migrate may give a new price only to those who have not yet been charged. That says nothing about the others.
+      for (const [name, value] of Object.entries(stored.variables))
+        if (hasValue(storedAfter, name, value) && hasValue(migratedAfter, name, value))
+          variables[name] = fitting.state.variables[name] ?? value;
+      const asStored = new Map(resumed).set(to, withValuesOf({ ...stored, variables }, fitting));
       return {
         inputs,
         withoutMigrate: this.nextInputs(step.converted(before, asStored), to, use, ends),
@@ -264,6 +271,11 @@ export class TaskInputs {
 /** The labels of the process's archetype, except this one. */
 function otherLabelsOf({ declaration }: Process, own: string): ReadonlySet<string> {
   return new Set(declaration.body.sections.map(({ label }) => label).filter((label) => label !== own));
+}
+
+function hasValue({ variables }: Frames, name: string, value: Value): boolean {
+  const own = variables[name];
+  return own !== undefined && isSame(own, value);
 }
 
 /** The migrated state at its new labels, but with the values that were stored. */

@@ -18,6 +18,7 @@ const withFee = withRetry.replace('|-> amount', '|-> amount, fee |-> 1');
 const inCents = [', 5)', ', 500)'] as const;
 
 const same: Conversion = (fields) => fields;
+const renamed: Conversion = ({ amount, ...others }) => ({ ...others, cents: 100 * Number(amount) });
 const times =
   (factor: number): Conversion =>
   (fields) => ({ ...fields, amount: factor * Number(fields['amount']) });
@@ -115,6 +116,29 @@ describe("the migration of a task's input", () => {
     });
   });
 
+  it('lets migrate change a price only before the call, and says so', async () => {
+    const migrate = (stored: StoredState): StoredState =>
+      stored.label === 'pay' ? { ...stored, variables: { ...stored.variables, amount: 6 } } : stored;
+    const folder = folderWith(withRetry, [', 5)', ', 6)']);
+    expect(await checkIn(folder, { deadlock: false }, { fromVersion: 1, version: 2, migrate })).toMatchObject(
+      {
+        result: 'ok',
+        message: expect.stringContaining('It assumes that the task charge takes old inputs'),
+      },
+    );
+  });
+
+  it('tells a right migrate from a forgetful one if a renamed variable gets a new formula', async () => {
+    const folder = folderWith(
+      withRetry,
+      inCents,
+      ['clock, amount', 'clock, cents'],
+      ['|-> amount', '|-> cents + 1'],
+    );
+    expect((await migrating(folder, renamed, times(100))).result).toBe('ok');
+    expect((await migrating(folder, renamed, same)).message).toContain('from a wrong state');
+  });
+
   it('names an input that keeps a value which migrate changes in a variable', async () => {
     const { message } = await migrating(folderWith(inOneStep), times(100), same);
     expect(message).toContain('although migrate changes amount from 5 to 500');
@@ -163,7 +187,6 @@ describe("the migration of a task's input", () => {
   });
 
   itInBulk('follows a renamed variable into the input', async () => {
-    const renamed: Conversion = ({ amount, ...others }) => ({ ...others, cents: 100 * Number(amount) });
     for (const spec of [withRetry, withLoop])
       expect((await migrating(folderWith(spec, inCents, ['amount', 'cents']), renamed, renamed)).result).toBe(
         'ok',

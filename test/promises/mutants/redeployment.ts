@@ -232,6 +232,27 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/deployment-inputs.test.ts', 'tells a right migrate from a forgetful one if %s']],
   },
   {
+    name: 'repricing-refused',
+    promise: 'A migrate may change a variable only before the call.',
+    file: 'checker/deployment/task-inputs.ts',
+    edit: ['variables[name] = fitting.state.variables[name] ?? value;', 'variables[name] = value;'],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'lets migrate change a price only before the call, and says so'],
+    ],
+  },
+  {
+    name: 'renamed-variable-fixes-price',
+    promise: 'A right migrate passes although a renamed variable has a new formula.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ["if (forms.withoutMigrate.length === 0) return 'both';", ''],
+    caughtBy: [
+      [
+        'cli/deployment-inputs.test.ts',
+        'tells a right migrate from a forgetful one if a renamed variable gets a new formula',
+      ],
+    ],
+  },
+  {
     name: 'other-spec-passes-in-silence',
     promise: 'The verdict says that two specs share a version.',
     file: 'checker/report/deployment-report.ts',
