@@ -53,7 +53,7 @@ Less(n) == IF n = 0 THEN 0 ELSE n - 1
     MayTry(m) == IF active = {} THEN m \in Best(sessions) ELSE
       \A o \in Owners : IsTroubled(o, active) \/ VersionOf(o) < VersionOf(m) \/ ProgramOf(o) = ProgramOf(m)
     NeedsNoTrial(m) ==
-      IF m \in troubled THEN active = {} ELSE \A o \in (IF active = {} THEN sessions ELSE active) : ProgramOf(o) = ProgramOf(m)
+      IF m \in troubled THEN active = {} ELSE \A o \in sessions : ProgramOf(o) = ProgramOf(m)
     \* A row that the owners have set aside is no reason to wait. Without a higher version, it is the only reason to take over.
     Passes(m) ==
       LET isSetAside == \E o \in Owners : IsTroubled(o, active) /\ ~CanRun(o, row)

@@ -23,8 +23,10 @@ export interface Situation {
   readonly self: Peer;
   readonly peers: readonly Peer[];
   readonly lineage: Lineage;
-  /** The time for which owners that have vanished may still come back. */
-  readonly patienceMilliseconds: number;
+  /** The time for which it awaits owners that have vanished. */
+  readonly silenceMilliseconds: number;
+  /** The same after a failed trial, when taking over would park instances. */
+  readonly timeoutMilliseconds: number;
 }
 
 interface Outcome extends Verdict {
@@ -112,11 +114,12 @@ export class Candidacy {
   }
 
   /** Owners that vanish without a goodbye may only have lost their connection, as all do when the server restarts. */
-  private mayOwnersReturn({ self, patienceMilliseconds }: Situation): boolean {
+  private mayOwnersReturn({ self, silenceMilliseconds, timeoutMilliseconds }: Situation): boolean {
     if (this.awaited.size === 0) return false;
     if (this.absence?.member !== self.number)
       this.absence = { member: self.number, since: performance.now() };
-    return performance.now() < this.absence.since + patienceMilliseconds;
+    const patience = Math.max(silenceMilliseconds, this.failure === undefined ? 0 : timeoutMilliseconds);
+    return performance.now() < this.absence.since + patience;
   }
 
   /** Undefined until a trial has ended. */

@@ -319,13 +319,15 @@ export class Member {
   /** Announces this member's standing, and reads everyone's again, until it is the right one. */
   private async settleStanding(): Promise<void> {
     const { impressions, lineage } = this;
-    const patienceMilliseconds = this.sessions.locking.silenceMilliseconds;
+    const { silenceMilliseconds } = this.sessions.locking;
+    const { candidacy, database } = this.home;
+    const { timeoutMilliseconds } = database;
     while (this.isAtWork) {
       if (this.peers.some(isElder)) await lineage.refresh();
       const { peers } = this;
       const self = peers.find(({ number }) => number === this.self);
       if (self?.takesShare !== true) return;
-      const standing = this.home.candidacy.review({ self, peers, lineage, patienceMilliseconds });
+      const standing = candidacy.review({ self, peers, lineage, silenceMilliseconds, timeoutMilliseconds });
       if (standing.isActive === self.isActive && standing.isTroubled === self.isTroubled) {
         if (impressions.areWrong(self, peers)) this.holder.lost.fail(new Misjudged(standing));
         return;

@@ -30,7 +30,7 @@ export function admissionOf(
   if (active.length === 0) return admissionWithoutOwners(self, peers, lineage);
   const afterTrial = { ...self, isTroubled: false };
   if (!bestAmong([...active, afterTrial], lineage).includes(afterTrial)) return 'refused';
-  if (!self.isTroubled && active.every((peer) => haveSameProgram(peer, self)))
+  if (!self.isTroubled && isOnlyProgram(self, peers))
     return { isBrief: true, excusesUnfit: true, mustRescue: false };
   const owners = bestAmong(active, lineage);
   // An earlier release does not say so when it parks an instance.
@@ -47,7 +47,7 @@ function admissionWithoutOwners(
 ): ReturnType<typeof admissionOf> {
   const willing = peers.filter(({ takesShare }) => takesShare);
   if (!bestAmong(willing, lineage).includes(self)) return 'refused';
-  if (self.isTroubled || willing.every((peer) => haveSameProgram(peer, self))) return 'granted';
+  if (self.isTroubled || isOnlyProgram(self, peers)) return 'granted';
   return { isBrief: false, excusesUnfit: true, mustRescue: false };
 }
 
@@ -62,6 +62,11 @@ function bestAmong(members: readonly Peer[], lineage: Lineage): Peer[] {
     .filter((member) => !isOfEarlierRelease(member))
     .sort((a, b) => shardsOf(b) - shardsOf(a) || Number(b.spec) - Number(a.spec));
   return newest.filter((member) => isOfEarlierRelease(member) || member.spec === first?.spec);
+}
+
+/** While another program is there, instances may still need a `migrate`, which can differ within one program. */
+function isOnlyProgram(self: Peer, peers: readonly Peer[]): boolean {
+  return peers.every((peer) => !peer.takesShare || haveSameProgram(peer, self));
 }
 
 export function haveSameProgram(a: Peer, b: Peer): boolean {

@@ -9,7 +9,7 @@ import type { RowReader } from '../tables/rows.ts';
 
 /** An *unfit* instance is one that its last owner could not resume. */
 export interface TrialTerms {
-  /** The owners have the same program, so only `params` can differ. One instance shows that. */
+  /** No other program is there, so the trial only tests `params`. One instance shows that. */
   readonly isBrief: boolean;
   /** The present owners cannot run the unfit instances either, so those are no obstacle. */
   readonly excusesUnfit: boolean;

@@ -22,7 +22,7 @@ export const successionMutants: readonly CodeMutant[] = [
     name: 'trial-skipped-without-owners',
     promise: 'A process never takes an instance that it cannot run from a process that can.',
     file: 'runtime/postgres/sharing/succession.ts',
-    edit: ['self.isTroubled || willing.every((peer) => haveSameProgram(peer, self))', 'true'],
+    edit: ['self.isTroubled || isOnlyProgram(self, peers)', 'true'],
     caughtBy: [
       [
         rules,

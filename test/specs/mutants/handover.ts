@@ -148,7 +148,7 @@ export const handoverMutants: readonly SpecMutant[] = [
     name: 'one_version_one_spec',
     defect: 'a member needs no trial beside another spec of its version',
     edits: [
-      ['ELSE active) : ProgramOf(o) = ProgramOf(m)', 'ELSE active) : VersionOf(o) = VersionOf(m)'],
+      ['in sessions : ProgramOf(o) = ProgramOf(m)', 'in sessions : VersionOf(o) = VersionOf(m)'],
       [
         '\\/ VersionOf(o) < VersionOf(m) \\/ ProgramOf(o) = ProgramOf(m)\n    Needs',
         '\\/ VersionOf(o) <= VersionOf(m)\n    Needs',

@@ -148,7 +148,7 @@ describe('a higher version', () => {
     onTestFinished(() => relay.close());
     const old = await open(present, { ...place, url: relay.url }, 1);
     await forAll(old.start);
-    const patient = { ...place, silenceMilliseconds: 60_000 };
+    const patient = { ...place, timeoutMilliseconds: 60_000 };
     const broken = await open(present, patient, 2, { migrate: failingFor(last) });
     await eventually(() => broken.warnings).toHaveLength(1);
     const reviews = vi.spyOn(Candidacy.prototype, 'review');

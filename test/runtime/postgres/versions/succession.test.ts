@@ -34,6 +34,12 @@ it('programs that start together are tried from the highest version down, and th
   expect(admissionsOf(failed, { version: 2, ...failed })).toEqual(['refused', 'granted']);
 });
 
+it('a process that joins its own program is tried in full while an older one is there', () => {
+  const owner = { version: 2, isActive: true };
+  expect(admissionsOf({ version: 2 }, owner)[0]).toMatchObject({ isBrief: true });
+  expect(admissionsOf({ version: 2 }, owner, { version: 1 })[0]).toMatchObject({ isBrief: false });
+});
+
 it('a failed trial stands until the owners have set its obstacle aside', async () => {
   const passesIf = async (row: object | undefined): Promise<boolean> => {
     const rows = { get: () => Promise.resolve(row), toResume: () => Promise.resolve([]) };
