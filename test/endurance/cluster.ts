@@ -13,7 +13,7 @@ export interface Cluster {
   readonly store: RaftkvsStore;
   /** Opens another connection, which the caller closes. */
   connect(options?: ConnectOptions): Promise<RaftkvsStore>;
-  /** Makes a turnover of some work. It also replaces the whole history, and waits until each server has applied all. */
+  /** Makes a turnover of some work. It also replaces all that a server remembers, and waits until each has applied all. */
   turnoverOf(work: () => Promise<void>): () => Promise<void>;
 }
 
@@ -22,6 +22,9 @@ const server = fileURLToPath(new URL('../../dist/systems/raftkvs/server.js', imp
 /** The smallest that a server allows. Small changes would take many turnovers to fill it, so a few large ones do. */
 const historyBytes = 8e6;
 const fillerBytes = 1e6;
+/** A leader remembers its latest keys for watches, up to 8 MiB. Nine of these replace them all. */
+const longKey = 'filler'.padEnd(fillerBytes, '.');
+const longKeysToForget = 9;
 const snapshotEntries = 16;
 
 /** The seed chooses the number of servers. Their logs are short, so that each turnover has snapshots. */
@@ -57,6 +60,7 @@ export async function startCluster(site: Site, options: Partial<LocalClusterOpti
   const turnoverOf = (work: () => Promise<void>) => async (): Promise<void> => {
     // An overwrite weighs both its values.
     await repeat(historyBytes / fillerBytes / 2 + 1, 1, () => store.put('filler', site.noise(fillerBytes)));
+    await repeat(longKeysToForget, 1, () => store.put(longKey, ''));
     await work();
     // Large entries in the log, or an old history in the snapshot, would make the heap swing and hide small leaks.
     await repeat(2 * snapshotEntries, 1, () => store.put('small', ''));
