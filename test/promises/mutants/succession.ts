@@ -110,7 +110,7 @@ export const successionMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         succession,
-        'a process of the same version shares the instances, in either order and without a warning',
+        'a second spec leaves no shard without an owner, and gets its share once the first has gone',
       ],
     ],
   },

@@ -277,14 +277,17 @@ describe('beside release 0.3.0', () => {
     expect([await forAll(old.start, 'late'), old.failures, broken.failures]).toEqual([[true], [], []]);
   });
 
-  it('every shard has an owner although a second spec stands by', async () => {
+  it('a second spec leaves no shard without an owner, and gets its share once the first has gone', async () => {
     const { place, shares } = site();
     await open(await loadElder('0.3.0'), place, 1);
-    await open(present, place, 1);
+    const first = await open(present, place, 1);
     await shares(32, 32);
     const other = await open(reviewing, place, 1);
     await shares(0, 32, 32);
     expect(await forAll(other.start)).toEqual([true]);
+    await first.node.close();
+    await shares(32, 32);
+    expect(await forAll(other.add)).toEqual([6]);
   });
 
   it('every shard has an owner after a rollback, although a process now stands by', async () => {
