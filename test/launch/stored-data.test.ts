@@ -31,54 +31,52 @@ function unpacked(): string {
   return folder;
 }
 
-describe('mpcal-ts run on a folder of 0.3.0', () => {
-  const constants = 'constants: { Clerks: [north, south] }';
-  const durable = `${constants}\narchetypes: { AClerk: { durable: true } }`;
+const constants = 'constants: { Clerks: [north, south] }';
+const durable = `${constants}\narchetypes: { AClerk: { durable: true } }`;
 
-  function run(folder: string, settings: string, calls: readonly object[]) {
-    writeFileSync(join(folder, 'depot.yaml'), settings);
-    const args = [join(root, 'dist/cli/main.js'), 'run', 'depot.tla', '--settings', 'depot.yaml'];
-    const input = calls.map((call) => `${JSON.stringify(call)}\n`).join('');
-    return spawnSync(process.execPath, args, {
-      cwd: folder,
-      input,
-      encoding: 'utf8',
-      timeout: hangMilliseconds,
-    });
-  }
-
-  /** Each has the sizes of `stock`, `seen` and `orders`, and the stock at both ends of the range. */
-  function repliesTo(folder: string, calls: readonly object[]): unknown[] {
-    const { status, stdout, stderr } = run(folder, durable, calls);
-    expect(status, stderr).toBe(0);
-    const lines = stdout.trim().split('\n');
-    const answers = lines.map((line) => JSON.parse(line) as { id: number; reply: unknown });
-    return answers.sort((a, b) => a.id - b.id).map(({ reply }) => reply);
-  }
-
-  const look = (clerk: string, from: number, to: number) => ({ to: clerk, call: { op: 'look', from, to } });
-
-  itInBulk('resumes the archetypes and their variables, and stores further changes', () => {
-    const folder = unpacked();
-    const a = 'a'.repeat(300);
-    const b = 'b'.repeat(300);
-    const fill = { to: 'north', call: { op: 'fill', from: 3990, to: 4020, text: 'd' } };
-    expect(
-      repliesTo(folder, [look('north', 11, 4010), look('north', 500, 511), look('south', 5, 9), fill]),
-    ).toEqual([
-      [4000, 4021, 600, a, b],
-      [4000, 4021, 600, 'c', a],
-      [5, 5, 200, 'small', 'small'],
-      [4010, 4052, 800, 'd', 'd'],
-    ]);
-    expect(repliesTo(folder, [look('north', 3989, 4020)])).toEqual([[4010, 4052, 800, b, 'd']]);
+function run(folder: string, settings: string, calls: readonly object[]) {
+  writeFileSync(join(folder, 'depot.yaml'), settings);
+  const args = [join(root, 'dist/cli/main.js'), 'run', 'depot.tla', '--settings', 'depot.yaml'];
+  const input = calls.map((call) => `${JSON.stringify(call)}\n`).join('');
+  return spawnSync(process.execPath, args, {
+    cwd: folder,
+    input,
+    encoding: 'utf8',
+    timeout: hangMilliseconds,
   });
+}
 
-  itInBulk('is refused if it would leave a durable archetype behind', () => {
-    const { status, stderr } = run(unpacked(), constants, []);
-    expect(stderr).toContain('would not resume the durable archetype AClerk("north")');
-    expect(status).toBe(1);
-  });
+/** Each has the sizes of `stock`, `seen` and `orders`, and the stock at both ends of the range. */
+function repliesTo(folder: string, calls: readonly object[]): unknown[] {
+  const { status, stdout, stderr } = run(folder, durable, calls);
+  expect(status, stderr).toBe(0);
+  const lines = stdout.trim().split('\n');
+  const answers = lines.map((line) => JSON.parse(line) as { id: number; reply: unknown });
+  return answers.sort((a, b) => a.id - b.id).map(({ reply }) => reply);
+}
+
+const look = (clerk: string, from: number, to: number) => ({ to: clerk, call: { op: 'look', from, to } });
+
+itInBulk('mpcal-ts run resumes a folder of 0.3.0, and stores further changes', () => {
+  const folder = unpacked();
+  const a = 'a'.repeat(300);
+  const b = 'b'.repeat(300);
+  const fill = { to: 'north', call: { op: 'fill', from: 3990, to: 4020, text: 'd' } };
+  expect(
+    repliesTo(folder, [look('north', 11, 4010), look('north', 500, 511), look('south', 5, 9), fill]),
+  ).toEqual([
+    [4000, 4021, 600, a, b],
+    [4000, 4021, 600, 'c', a],
+    [5, 5, 200, 'small', 'small'],
+    [4010, 4052, 800, 'd', 'd'],
+  ]);
+  expect(repliesTo(folder, [look('north', 3989, 4020)])).toEqual([[4010, 4052, 800, b, 'd']]);
+});
+
+itInBulk('mpcal-ts run refuses to leave a durable archetype of 0.3.0 behind', () => {
+  const { status, stderr } = run(unpacked(), constants, []);
+  expect(stderr).toContain('would not resume the durable archetype AClerk("north")');
+  expect(status).toBe(1);
 });
 
 describe('a large persistent variable of 0.3.0', () => {
