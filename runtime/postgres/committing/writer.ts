@@ -57,6 +57,8 @@ export class Writer {
   private readonly queue: Pending[] = [];
   /** For each id with a write under way, the writes that wait for it. */
   private readonly followers = new Map<string, Write[]>();
+  /** Any shard of this process can take its counts. Keeping to one keeps the table small. */
+  private counting: Tenure | undefined = undefined;
   private isDue = false;
 
   constructor({ sessions, holder, badge, name, number, warn }: WriterHome) {
@@ -169,7 +171,9 @@ export class Writer {
       ...packed(rows.map(({ state }) => state)),
     ];
     if (counts.size === 0) return [this.texts.upsert, values];
-    const counter = (writes[0] as Write).tenure.shard + (session === 'lane' ? shardCount : 0);
+    if (this.counting === undefined || this.counting.end !== undefined)
+      this.counting = (writes[0] as Write).tenure;
+    const counter = this.counting.shard + (session === 'lane' ? shardCount : 0);
     const changes = [counter, [...counts.keys()], [...counts.values()]];
     if (kept.length === writes.length) return [this.texts.counting, [...values, ...changes]];
     const deleted = writes.flatMap(({ id, before, after }) =>
