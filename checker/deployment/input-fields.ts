@@ -21,7 +21,7 @@ export interface Change {
   readonly to: string;
 }
 
-/** What the new spec does in the place of a step that made an input. */
+/** The new spec's counterpart of a step that made an input. */
 export interface NewForms {
   /** Its inputs from the migrated state. There is at least one. */
   readonly inputs: readonly Value[];

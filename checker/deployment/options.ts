@@ -3,7 +3,7 @@ import type { Source } from '../../compiler/internals.ts';
 import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
 import type { BuiltModel } from '../model/index.ts';
 
-/** What the host of an earlier program has passed to it. Give one of the two. */
+/** The options that the host gave an earlier program. Give one of the two. */
 export interface EarlierOptions {
   /** Its `version`. With neither field, the check tries the new version and the one below. */
   readonly fromVersion?: number | undefined;

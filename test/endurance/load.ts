@@ -1,4 +1,4 @@
-/** What the subjects share: the sizes of their data, and the way to run many operations. */
+/** Helpers for all subjects: the sizes of their data, and the way to run many operations. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Site } from './subject.ts';
 

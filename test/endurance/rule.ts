@@ -22,7 +22,7 @@ const resolutions: Readonly<Record<Measure, number>> = {
   rows: 2,
 };
 
-/** How far the last quarter of the readings lies above the second. It is negative if they overlap. */
+/** The rise from the second quarter of the readings to the last. It is negative if they overlap. */
 export function riseOf(readings: readonly number[]): number {
   const quarter = Math.floor(readings.length / 4);
   if (quarter === 0) throw new RangeError(`${readings.length} readings are too few to judge.`);

@@ -1,7 +1,7 @@
 /** The contract between the harness and a subject, which is a file in `subjects/` that exports `start`. */
 import type { Measure } from './rule.ts';
 
-/** What the harness provides. */
+/** The harness gives this to each subject. */
 export interface Site {
   /** An empty directory for all data. Its size is measured. */
   readonly directory: string;
@@ -21,7 +21,7 @@ export interface DesignedGrowth {
   /** The beginning of a series' place, such as `server.js`. */
   readonly place: string;
   readonly perTurnover: number;
-  /** What grows, and the page that says so. */
+  /** Names the part that grows, and the page that says so. */
   readonly cause: string;
 }
 

@@ -16,7 +16,7 @@ export class Misjudged extends Error {
   }
 }
 
-/** What the members of earlier releases believe of one member. */
+/** One member, as the members of earlier releases see it. */
 export class FirstImpressions {
   /** Those that may have seen it before it last became active or stood by. */
   private readonly misled = new Set<number>();

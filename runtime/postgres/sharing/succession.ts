@@ -20,7 +20,7 @@ export function ownersAmong(peers: readonly Peer[], lineage: Lineage): Peer[] {
   return bestAmong(active, lineage);
 }
 
-/** What a member that stands by must do to become active: go on waiting, nothing at all, or pass a trial. */
+/** Decides whether a member that stands by may become active: not yet, at once, or after a trial. */
 export function admissionOf(
   self: Peer,
   peers: readonly Peer[],
