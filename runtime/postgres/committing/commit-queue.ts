@@ -78,7 +78,7 @@ export class CommitQueue<C extends Change> {
   private readonly gate = new Gate();
   private readonly stalls: StallClock;
   /** In the order of their arrival, or of their last retry. An entry stays here while its transaction runs. */
-  private entries: Entry<C>[] = [];
+  private readonly entries = new Set<Entry<C>>();
   /** True from the moment that a transaction is due until it has ended. */
   private isBusy = false;
   /** Starts the next transaction, if all entries are pausing. */
@@ -91,7 +91,7 @@ export class CommitQueue<C extends Change> {
     this.stalls = new StallClock(home.holder.database.timeoutMilliseconds);
     this.holder.lost.onFailure((error) => {
       clearTimeout(this.alarm);
-      this.reject(this.entries, error);
+      this.reject([...this.entries], error);
     });
   }
 
@@ -118,14 +118,14 @@ export class CommitQueue<C extends Change> {
       isIsolated: false,
       retry: undefined,
     };
-    this.entries.push(entry);
+    this.entries.add(entry);
     if (change.works.length > 0 && database.cuts.has(change.key)) this.isolate(entry);
     this.startSoon();
   }
 
   /** Waits for the end of the current slice, whose further changes then share the transaction. */
   private startSoon(): void {
-    if (this.isBusy || this.entries.length === 0) return;
+    if (this.isBusy || this.entries.size === 0) return;
     this.isBusy = true;
     clearTimeout(this.alarm);
     setImmediate(() => void this.run());
@@ -143,7 +143,8 @@ export class CommitQueue<C extends Change> {
     lanes.giveBack(lane, this.stalls.now - stalledBefore);
     this.isBusy = false;
     if (group.length > 0) return this.startSoon();
-    const dueAt = this.entries.reduce((first, { retry }) => Math.min(first, retry?.dueAt ?? 0), Infinity);
+    let dueAt = Infinity;
+    for (const { retry } of this.entries) dueAt = Math.min(dueAt, retry?.dueAt ?? 0);
     if (dueAt < Infinity)
       this.alarm = setTimeout(() => this.startSoon(), Math.max(1, dueAt - performance.now()));
   }
@@ -240,7 +241,10 @@ export class CommitQueue<C extends Change> {
     const { kind } = trouble;
     if (holder.lost.failure !== undefined) {
       // An outage is the likelier cause, but a statement that crashes the server must not do so for ever.
-      if (kind === 'cut') for (const { change } of group) this.noteCut(change, 'with all sessions', trouble);
+      if (kind !== 'cut') return;
+      for (const { change } of group)
+        if (change.works.length > 0)
+          holder.database.cuts.note(change.key, 'with all sessions', trouble.message);
       return;
     }
     // These four concern the whole group.
@@ -284,7 +288,7 @@ export class CommitQueue<C extends Change> {
   private respondToCut(culprit: Entry<C>, trouble: Trouble, wasAlone: boolean): void {
     if (culprit.change.works.length === 0) return this.retryLater([culprit], trouble);
     if (wasAlone) {
-      this.noteCut(culprit.change, 'alone', trouble);
+      this.holder.database.cuts.note(culprit.change.key, 'alone', trouble.message);
       this.sendBack([culprit]);
     }
     this.isolate(culprit);
@@ -299,10 +303,6 @@ export class CommitQueue<C extends Change> {
 
   private park(entry: Entry<C>, { message, cause }: Trouble): void {
     this.reject([entry], new InstanceFault(`its transaction failed: ${message}`, { cause }));
-  }
-
-  private noteCut({ key, works }: C, how: 'alone' | 'with all sessions', { message }: Trouble): void {
-    if (works.length > 0) this.holder.database.cuts.note(key, how, message);
   }
 
   private isolate(entry: Entry<C>): void {
@@ -340,7 +340,7 @@ export class CommitQueue<C extends Change> {
   /** A few changes that each take a while to fail would otherwise always come before the others. */
   private sendBack(entries: readonly Entry<C>[]): void {
     this.remove(entries);
-    this.entries.push(...entries);
+    for (const entry of entries) this.entries.add(entry);
   }
 
   /** @param proven These entries have just worked, and commit next. */
@@ -349,7 +349,7 @@ export class CommitQueue<C extends Change> {
     const isQuick = milliseconds < this.holder.database.timeoutMilliseconds / 20;
     if (isQuick && (trouble.kind === 'fault' || trouble.kind === 'guess')) return;
     this.stalls.advance(milliseconds);
-    const overdue = this.entries.filter(
+    const overdue = [...this.entries].filter(
       (entry) => this.stalls.isOverdue(entry.arrival) && !proven.includes(entry),
     );
     this.giveUp(overdue, trouble);
@@ -374,9 +374,7 @@ export class CommitQueue<C extends Change> {
     for (const { change } of entries) change.reject(error);
   }
 
-  /** Replaces the array, so a loop over the old one goes on undisturbed. */
   private remove(entries: readonly Entry<C>[]): void {
-    const removed = new Set(entries);
-    this.entries = this.entries.filter((entry) => !removed.has(entry));
+    for (const entry of entries) this.entries.delete(entry);
   }
 }
