@@ -10,7 +10,7 @@ import { crc32 } from 'node:zlib';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
 import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
-import { LevelStorage } from '../../resources/durable/level-storage.ts';
+import { directoryOf } from '../../resources/durable/directory-size.ts';
 import { blackBoxIn } from './crashes/thread.ts';
 import { patchBetween, patched } from './patch.ts';
 import { encodeRow, rowOf, splitHeader, withHeader } from './rows.ts';
@@ -210,9 +210,8 @@ export class EntryTable extends EntryReader implements InstanceTable {
     super(store.storage, name);
     this.store = store;
     this.name = name;
-    const { storage } = store;
-    if (storage instanceof LevelStorage)
-      this.blackBox = () => Promise.resolve(blackBoxIn(storage.directory, name));
+    const directory = directoryOf(store.storage);
+    if (directory !== undefined) this.blackBox = () => Promise.resolve(blackBoxIn(directory, name));
   }
 
   static async open(store: DurableStore, name: string): Promise<EntryTable> {
