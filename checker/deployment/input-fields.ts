@@ -5,14 +5,17 @@
  * that a field was made from, the field must follow. If the spec has changed, as with a new price, a repeated call rightly
  * keeps the old value, in whatever unit, and no model says what that is. One release may do both.
  */
-import { defaultInitValue, isRecord, toTlaString } from '../../runtime/tla/index.ts';
+import { defaultInitValue, isRecord, isTuple, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Frames } from '../model/machine/frames.ts';
 import { fieldsOf } from './processes.ts';
 import { textsOf } from './task-uses.ts';
 
-/** The texts of the values that are no records, by paths such as `.price.cents`. */
+/** The texts of the values inside records and sequences, by paths such as `.items[1].cents`. */
 type Leaves = ReadonlyMap<string, string>;
+
+/** Why a value differs between two releases: the spec computes it differently, `migrate` has converted its source, or both. */
+type Cause = 'spec' | 'migrate' | 'both';
 
 /** A change that `migrate` makes to a variable, or to a field of one. */
 export interface Change {
@@ -46,10 +49,22 @@ export function changeOfCopy(input: Value, changes: readonly Change[]): Change |
   return changes.find(({ from }) => values.has(from));
 }
 
-/** True if `migrate` is a reason for which the new spec passes something else than `stored`. */
-export function isByMigrate(stored: Value, forms: NewForms): boolean {
-  if (textsOf(forms.inputs) !== textsOf(forms.withoutMigrate)) return true;
-  return [...leavesOf(stored).keys()].some((path) => causeOf(path, stored, forms) !== 'spec');
+/**
+ * The reason why the new spec passes `form` instead of `stored`. It is 'spec' if any field differs for that reason alone,
+ * since converting the amount does not excuse another payee.
+ */
+export function causeOfForm(form: Value, stored: Value, forms: NewForms): Cause {
+  const earlier = leavesOf(stored);
+  const leaves = leavesOf(form);
+  const causes: Cause[] = [];
+  for (const [path, text] of leaves)
+    if (text !== earlier.get(path)) causes.push(causeOf(path, stored, forms));
+  // Beside a new field, a lost one counts as renamed.
+  if ([...leaves.keys()].every((path) => earlier.has(path)))
+    for (const path of earlier.keys())
+      if (!leaves.has(path)) causes.push(textsAt(path, forms.withoutMigrate).length > 0 ? 'migrate' : 'spec');
+  if (causes.includes('spec')) return 'spec';
+  return causes.includes('both') ? 'both' : 'migrate';
 }
 
 /** True if `migrate` cannot be right to turn `stored` into `input`. `all` has the forms of each step that makes `stored`. */
@@ -63,13 +78,26 @@ export function contradicts(input: Value, stored: Value, all: readonly NewForms[
     if (textsAt(path, expected).includes(text)) return false;
     // A new field has no earlier value to keep, unless it replaces another.
     if (!earlier.has(path) && !hasLostField) return true;
+    if (all.every((forms) => isUnaffected(path, stored, forms)) && !hasChangeTo(text, earlier.get(path), all))
+      return true;
     const causes = all.map((forms) => causeOf(path, stored, forms));
     return causes.includes('migrate') || (causes.includes('both') && text === earlier.get(path));
   });
 }
 
+/** True if the new spec passes the stored value of a field, so that nothing calls for another. */
+function isUnaffected(path: string, stored: Value, { inputs }: NewForms): boolean {
+  const earlier = leavesOf(stored).get(path);
+  return inputs.every((input) => leavesOf(input).get(path) === earlier);
+}
+
+/** True if `migrate` makes this change to some variable. A model may set that from the same small constant in both releases. */
+function hasChangeTo(text: string, earlier: string | undefined, all: readonly NewForms[]): boolean {
+  return all.some(({ changes }) => changes.some(({ from, to }) => from === earlier && to === text));
+}
+
 /** The reason for any difference between a field of `stored` and that of its new forms. */
-function causeOf(path: string, stored: Value, forms: NewForms): 'spec' | 'migrate' | 'both' {
+function causeOf(path: string, stored: Value, forms: NewForms): Cause {
   const earlier = leavesOf(stored).get(path);
   const expected = textsAt(path, forms.inputs);
   if (forms.changes.some(({ from, to }) => from === earlier && expected.includes(to))) return 'migrate';
@@ -106,6 +134,8 @@ function variablesIn({ variables, calls }: Frames): Leaves {
 }
 
 function leavesOf(value: Value, path = ''): Leaves {
+  if (isTuple(value) && value.length > 0)
+    return new Map([...value].flatMap((item, position) => [...leavesOf(item, `${path}[${position + 1}]`)]));
   if (!isRecord(value)) return new Map([[path, toTlaString(value)]]);
   const fields = Object.entries(fieldsOf(value));
   return new Map(fields.flatMap(([name, field]) => [...leavesOf(field, `${path}.${name}`)]));

@@ -24,7 +24,7 @@ import type { ModelStep } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import type { Frames } from '../model/machine/frames.ts';
 import { WrongMigration, failureOf } from './failures.ts';
-import { changeOfCopy, changesBetween, contradicts, isByMigrate } from './input-fields.ts';
+import { causeOfForm, changeOfCopy, changesBetween, contradicts } from './input-fields.ts';
 import type { NewForms } from './input-fields.ts';
 import { OwnInputs } from './own-inputs.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
@@ -182,9 +182,15 @@ export class TaskInputs {
     const [form] = inputs as [Value];
     const key = keyOf(task, use.input);
     if (inputs.length > 1 || isSame(form, use.input) || this.conversions.has(key)) return;
-    // Under another key, the provider sees another request.
-    if (keyIn(use.input, use.task) !== keyIn(form, task)) return;
-    if (isByMigrate(use.input, forms)) this.conversions.set(key, form);
+    const cause = causeOfForm(form, use.input, forms);
+    if (cause === 'spec') return;
+    const change = `the input ${toTlaString(use.input)} becomes ${toTlaString(form)}`;
+    if (keyIn(use.input, use.task) !== keyIn(form, task)) {
+      this.assume(name, false, `${change}, and under its new key it can take effect a second time`);
+      return;
+    }
+    this.conversions.set(key, form);
+    if (cause === 'both') this.assume(name, false, `${change}, partly by migrate and partly by the new spec`);
   }
 
   /** Undefined if the new spec makes no such use. `use` has the task of the new model. */

@@ -170,6 +170,40 @@ describe("the migration of a task's input", () => {
     expect(message).toContain('the same key, but different inputs');
   });
 
+  it('does not let a converted amount excuse another payee', async () => {
+    const spec = withLoop.replace('|-> amount', '|-> amount, to |-> "acme"');
+    const { message } = await migrating(folderWith(spec, inCents, ['"acme"', '"other"']), times(100), same);
+    expect(message).toContain('the same key, but different inputs');
+  });
+
+  it('says so if a repeated input changes by migrate and by a new formula', async () => {
+    const folder = folderWith(withLoop.replace('|-> amount', '|-> amount + 1'), inCents, ['+ 1', '+ 200']);
+    expect((await migrating(folder, times(100), same)).message).toContain('partly by the new spec');
+  });
+
+  it('fails a migrate that also multiplies a field that has not changed', async () => {
+    const withWrongFee: Conversion = (fields) => ({ ...times(100)(fields), fee: 100 });
+    const { message } = await migrating(folderWith(withFee, inCents), times(100), withWrongFee);
+    expect(message).toContain('from a wrong state');
+  });
+
+  it('passes a right migrate if both models set the variable to one small amount', async () => {
+    expect((await migrating(folderWith(inOneStep), times(100), times(100))).result).toBe('ok');
+  });
+
+  it('follows a variable into a sequence', async () => {
+    const folder = folderWith(inOneStep.replace('|-> amount', '|-> <<amount>>'), [':= 5', ':= 500']);
+    const converted: Conversion = (fields) => ({ ...fields, amount: [500] });
+    expect((await migrating(folder, times(100), converted)).result).toBe('ok');
+    expect((await migrating(folder, times(100), same)).message).toContain('from a wrong state');
+  });
+
+  it('says that an input can take effect again under a migrated key', async () => {
+    const folder = folderWith(withRetry, ['key |-> self', 'key |-> "b"']);
+    const { message } = await migrating(folder, same, (fields) => ({ ...fields, key: 'b' }));
+    expect(message).toContain('under its new key it can take effect a second time');
+  });
+
   it('lets Retry keep an earlier price, and says so in its verdict', async () => {
     expect(
       await migrating(folderWith(withRetry, ['|-> amount', '|-> amount + 1']), same, same),

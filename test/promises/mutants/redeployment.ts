@@ -165,9 +165,25 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     name: 'changed-request-excused',
     promise: 'Only migrate may change the input under a key.',
     file: 'checker/deployment/task-inputs.ts',
-    edit: ['if (isByMigrate(use.input, forms)) this', 'this'],
+    edit: ["if (cause === 'spec') return;", ''],
     caughtBy: [
       ['cli/deployment-inputs.test.ts', 'still fails a new spec that repeats a key with another input'],
+    ],
+  },
+  {
+    name: 'one-field-excuses-all',
+    promise: 'A converted field does not excuse another change under the same key.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ["if (causes.includes('spec')) return 'spec';", "if (!causes.includes('migrate')) return 'spec';"],
+    caughtBy: [['cli/deployment-inputs.test.ts', 'does not let a converted amount excuse another payee']],
+  },
+  {
+    name: 'garbled-field-passes',
+    promise: 'A migrate fails if it changes a field of an input for which nothing has changed.',
+    file: 'checker/deployment/input-fields.ts',
+    edit: ['all.every((forms) => isUnaffected(path, stored, forms))', 'false'],
+    caughtBy: [
+      ['cli/deployment-inputs.test.ts', 'fails a migrate that also multiplies a field that has not changed'],
     ],
   },
   {
