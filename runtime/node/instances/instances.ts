@@ -198,8 +198,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       versions,
     ));
     share.gained();
-    // A trial calls `params`, which may use the result of `node.instances`.
-    if (isShared) scheduler.environment.clock.setTimer(0, () => beginTrials(share));
+    // A trial calls `params`, which may use the result of `node.instances`. The node's clock may be one that stands still.
+    if (isShared) setImmediate(() => beginTrials(share));
     else
       store.onFailure((failure) => {
         warn(failure);

@@ -190,7 +190,9 @@ export class Residents implements RecordHome, StayHome {
   async obstacleTo(row: InstanceRow): Promise<Error | undefined> {
     const record = new InstanceRecord(row.id, this, this.table.storeFor(row.id), row);
     try {
-      await new Stay(fieldOf(record.value, 'self') as InstanceId, {}, record, this, unrecorded).close();
+      const stay = new Stay(fieldOf(record.value, 'self') as InstanceId, {}, record, this, unrecorded);
+      // A real stay warns of a resource that fails to close, and its instance goes on.
+      await stay.close().catch(() => undefined);
       return undefined;
     } catch (cause) {
       // No program can run a damaged row, and its owner reports it.

@@ -62,6 +62,11 @@ export class Candidacy {
     return this.outcome?.hasPassed ?? this.isOnTrial;
   }
 
+  /** The reason why the last trial has failed, if this process stands by for it. */
+  get obstacle(): Error | undefined {
+    return this.outcome?.obstacle;
+  }
+
   noteUnfit(member: number, id: string, obstacle: Error): void {
     this.unfit = { member, verdict: { hasPassed: false, obstacle, id } };
   }
@@ -153,14 +158,14 @@ export class Candidacy {
     if (!peers.some(hasOtherSpec)) return;
     this.warnOnce(
       'other spec',
-      `another process runs the instances of ${this.home.name} with another spec, under the same version ${self.version}. Only one spec gets a share, and it serves the requests of both. Raise version in the newer program, and give it a migrate.`,
+      `another process runs the instances of ${this.home.name} with another spec, under the same version ${self.version}. Only one spec gets a share, and it serves the requests of both. Before the older one leaves, raise version in the newer program, and give it a migrate.`,
     );
   }
 
   private warnOfObstacle(cause: Error): void {
     this.warnOnce(
       'obstacle',
-      `this process leaves the instances of ${this.home.name} to the other processes, for as long as those run. Mend its program, or its migrate: ${cause.message}`,
+      `this process leaves the instances of ${this.home.name} to the other processes, for as long as those run. Mend its program or its migrate, or stop the instance if no process can run it: ${cause.message}`,
       { cause },
     );
   }

@@ -214,7 +214,12 @@ export class PostgresTable implements InstanceTable, MemberHome, CandidacyHome {
   private requireVersionAt(id: string): void {
     const other = this.member?.otherVersionAt(id);
     if (other === undefined) return;
-    const message = `${titleOf(this.name, id)} belongs to a process of ${other}, but this program has version ${this.host.version}. The request has had no effect. Repeat it once that process has been replaced.`;
+    const { obstacle } = this.candidacy;
+    const remedy =
+      obstacle === undefined
+        ? 'Repeat it once that process has been replaced.'
+        : `Keep that process running, and mend this program or its migrate, because ${obstacle.message}`;
+    const message = `${titleOf(this.name, id)} belongs to a process of ${other}, but this program has version ${this.host.version}. The request has had no effect. ${remedy}`;
     throw new ResourceError('INSTANCE_VERSION', message);
   }
 

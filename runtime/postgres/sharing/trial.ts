@@ -9,7 +9,7 @@ import type { RowReader } from '../tables/rows.ts';
 
 /** An *unfit* instance is one that its last owner could not resume. */
 export interface TrialTerms {
-  /** No other program is there, so the trial only tests `params`. One instance shows that. */
+  /** No other program is there, so the trial only tests `params`, on a few instances. */
   readonly isBrief: boolean;
   /** The present owners cannot run the unfit instances either, so those are no obstacle. */
   readonly excusesUnfit: boolean;
@@ -26,9 +26,10 @@ export interface Verdict {
 }
 
 const pageSize = 256;
+const sampleSize = 16;
 
 /**
- * Tries the instances that are running or waiting, of which one stands for all that this very program has left waiting.
+ * Tries the instances that are running or waiting, of which a few stand for all that this very program has left waiting.
  * @param last The failure of an earlier trial.
  */
 export async function holdTrial(
@@ -37,14 +38,9 @@ export async function holdTrial(
   { isBrief, excusesUnfit, mustRescue }: TrialTerms,
   last: Verdict | undefined,
 ): Promise<Verdict> {
-  // Even if that instance has moved on, the owners may bring another into the same state at any moment.
-  if (last?.id !== undefined && !(excusesUnfit && (await rows.get(last.id))?.program === unfit)) return last;
-  const [first] = await rows.toResume('fit', '', '', 1);
-  const sample = first === undefined ? undefined : await rows.get(first);
-  const fault = sample && (await host.obstacleTo(sample));
-  // A state that does not fit says nothing of `params`, and the owners may be about to set it aside.
-  if (fault !== undefined && !(fault.cause instanceof StoredStateError))
-    return { hasPassed: false, obstacle: fault, id: first as string };
+  if (last?.id !== undefined && isStillObstacle(await rows.get(last.id), excusesUnfit)) return last;
+  const failure = await failureOfParams(rows, host);
+  if (failure !== undefined) return failure;
   if (isBrief) return { hasPassed: true };
   const groups: readonly Group[] = excusesUnfit ? ['fit'] : ['fit', 'unfit'];
   for (const group of groups)
@@ -56,6 +52,28 @@ export async function holdTrial(
   for await (const row of rowsOf('unfit', rows, host.program))
     if ((await host.obstacleTo(row)) === undefined) return { hasPassed: true };
   return { hasPassed: false };
+}
+
+/**
+ * Even if the instance has moved on, the owners may bring another into the same state at any moment. So only an operator
+ * clears the way, by stopping it, or the owners do, by failing to run it themselves.
+ */
+function isStillObstacle(row: InstanceRow | undefined, excusesUnfit: boolean): boolean {
+  return row?.status !== 'stopped' && !(excusesUnfit && row?.program === unfit);
+}
+
+/** Set if `params` fails for each of the first instances. A failure for one alone may be that instance's, in every process. */
+async function failureOfParams(rows: RowReader, host: InstanceHost): Promise<Verdict | undefined> {
+  let failure: Verdict | undefined;
+  for (const id of await rows.toResume('fit', '', '', sampleSize)) {
+    const row = await rows.get(id);
+    if (row === undefined) continue;
+    const obstacle = await host.obstacleTo(row);
+    if (obstacle === undefined) return undefined;
+    // A state that does not fit says nothing of `params`, and the owners may be about to set it aside.
+    if (!(obstacle.cause instanceof StoredStateError)) failure ??= { hasPassed: false, obstacle, id };
+  }
+  return failure;
 }
 
 type Group = Parameters<RowReader['toResume']>[0];

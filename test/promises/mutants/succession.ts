@@ -73,7 +73,7 @@ export const successionMutants: readonly CodeMutant[] = [
     name: 'params-not-tried',
     promise: 'A process never takes an instance that it cannot run from a process that can.',
     file: 'runtime/postgres/sharing/trial.ts',
-    edit: ['fault !== undefined &&', 'fault === null &&'],
+    edit: ['if (failure !== undefined) return failure;', ''],
     caughtBy: [[succession, 'a process of the same program gets no share if its params is wrong']],
   },
   {

@@ -1,9 +1,11 @@
 /** A process never takes an instance that it cannot run from a process that can, whatever their versions say. */
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Endpoint, nodeEnvironment } from '../../../../runtime/index.ts';
 import type { StoredState, SystemNode } from '../../../../runtime/index.ts';
 import { Share } from '../../../../runtime/node/instances/share.ts';
 import { Candidacy } from '../../../../runtime/postgres/sharing/candidacy.ts';
 import type { Situation } from '../../../../runtime/postgres/sharing/candidacy.ts';
+import { ManualClock } from '../../../../runtime/testing/manual-clock.ts';
 import { startPostgres } from '../../../postgres-server.ts';
 import { eventually } from '../accounts.ts';
 import { startRelay } from '../relay.ts';
@@ -142,6 +144,28 @@ describe('a higher version', () => {
     expect(await forAll((await open(present, place, 2, options)).add)).toEqual([7]);
   });
 
+  it('that has failed tells its callers why, and takes over once the obstacle is stopped', async () => {
+    const { impatient, shares } = site();
+    const old = await open(present, impatient, 1);
+    await Promise.all([forAll(old.start), old.start('odd')]);
+    const newer = await open(present, impatient, 2, { migrate: failingFor('odd') });
+    await expect(newer.start('late')).rejects.toThrow(/Keep that process running.*not this one/s);
+    await old.bills.stop('odd');
+    await eventually(() => forAll(newer.add)).toEqual([6]);
+    await shares(0, 64);
+  });
+
+  it('takes over although a resource fails to close, and its clock stands still', async () => {
+    const { place } = site();
+    await forAll((await open(present, place, 1)).start);
+    const closes = vi.spyOn(Endpoint.prototype, 'close').mockRejectedValueOnce(new Error('not connected'));
+    onTestFinished(() => closes.mockRestore());
+    const environment = { ...nodeEnvironment(), clock: new ManualClock() };
+    const newer = await open({ ...present, nodeEnvironment: () => environment }, place, 2);
+    expect([await forAll(newer.add), newer.warnings]).toEqual([[6], []]);
+    expect(closes).toHaveBeenCalled();
+  });
+
   it('that has failed waits for the older process when both have lost their connections', async () => {
     const { database, place, shares } = site();
     const relay = await startRelay(database.url);
@@ -237,6 +261,18 @@ it('a process of the same program gets no share if its params is wrong', async (
   await eventually(() => broken.warnings).toMatchObject([warningOf('api')]);
   await shares(0, 64);
   expect([await forAll(healthy.add), broken.failures]).toEqual([[6], []]);
+});
+
+it('a process of the same program gets its share although params fails for one instance', async () => {
+  const { place, shares } = site();
+  await forAll((await open(present, place, 1)).start);
+  await open(present, place, 1, (node) => ({
+    params: (id: string) => {
+      if (id === ids.toSorted()[0]) throw new Error('no such customer');
+      return { api: node.endpoint() };
+    },
+  }));
+  await shares(32, 32);
 });
 
 it('a process without a share migrates a result, although it binds nothing', async () => {
