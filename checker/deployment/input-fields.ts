@@ -9,7 +9,6 @@ import { defaultInitValue, isRecord, isTuple, toTlaString } from '../../runtime/
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Frames } from '../model/machine/frames.ts';
 import { fieldsOf } from './processes.ts';
-import { textsOf } from './task-uses.ts';
 
 /** The texts of the values inside records and sequences, by paths such as `.items[1].cents`. */
 type Leaves = ReadonlyMap<string, string>;

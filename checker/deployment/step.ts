@@ -192,7 +192,7 @@ function refusalOf(
   process: Process,
   error: StoredStateError,
   isTooNew: boolean,
-  { isRollback, later: { migrate } }: DeploymentStep,
+  { isRollback, fromVersion, later: { migrate } }: DeploymentStep,
 ): Refusal {
   const refusal = (source: string, ...remedy: readonly string[]): Refusal => {
     const heading = `${process.declaration.body.name} cannot resume from ${source}:`;
@@ -202,7 +202,7 @@ function refusalOf(
   if (isTooNew)
     return refusal(
       'its stored state',
-      'Run the newer program, or give this one a higher version and migrate.',
+      `Run the newer program, or give this one a version above ${fromVersion} and migrate.`,
     );
   if (migrate === undefined) return refusal('its stored state', 'Convert it with the option migrate.');
   if ('cause' in error) return refusal('its stored state', `migrate failed: ${reasonOf(error.cause)}`);

@@ -4,6 +4,7 @@ import { boundValue, shortName } from '../../runtime/kernel/binding.ts';
 import { StateKeeper } from '../../runtime/kernel/durable-state/keeper.ts';
 import type { StateHome } from '../../runtime/kernel/durable-state/keeper.ts';
 import { digestOfTypes } from '../../runtime/kernel/durable-state/migration.ts';
+import { pendingInputIn, refusalOfInput } from '../../runtime/kernel/durable-state/pending-input.ts';
 import { storedStateOf } from '../../runtime/kernel/durable-state/stored-state.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import { Interruptible, Resource, StoredStateError } from '../../runtime/kernel/index.ts';
@@ -91,27 +92,21 @@ function standInFor(archetype: MPCalArchetype, parameter: string): Resource {
   );
 }
 
-/**
- * `Retry` takes any input, so its stored call always fits. But it writes that input to its task again, and the instance
- * fails then if the task's type has changed.
- */
+/** A node tests the input with its task, and here the spec's annotation stands in for that. */
 function judgeInput(
   archetype: MPCalArchetype,
   iface: ArchetypeInterface,
-  { procedure, label, variables, references }: StoredCall<Plain | Value>,
-): { readonly refusal?: string; readonly doubt?: string } {
-  const { input, attempts } = variables;
-  const { work: task = '' } = references;
-  const isLastAttempt = label === 'retryResult' && attempts === 1;
-  if (procedure !== 'Retry' || input === undefined || isLastAttempt) return {};
-  const call = `its call of Retry for ${task}`;
-  const value = toValue(input as Plain, 'input');
+  calls: readonly StoredCall<Plain | Value>[],
+): { readonly refusal?: string | undefined; readonly doubt?: string } {
+  const pending = pendingInputIn(calls);
+  if (pending === undefined) return {};
+  const { task } = pending;
+  const input = toValue(pending.input as Plain, 'input');
   try {
-    const error = mappingOf(archetype, task)?.writes?.(iface).problemWith(value, 'input');
-    return error ? { refusal: `the input${error.path} of ${call} ${error.problem.replace(/\.$/, '')}` } : {};
+    return { refusal: refusalOfInput({ task, input }, mappingOf(archetype, task)?.writes?.(iface)) };
   } catch (error) {
     // The type reads a constant that nothing else here needs.
-    return { doubt: `the input of ${call} was not tested: ${reasonOf(error)}` };
+    return { doubt: `the input of its call of Retry for ${task} was not tested: ${reasonOf(error)}` };
   }
 }
 
@@ -177,8 +172,8 @@ function resumerOf(
     try {
       const keeper = new StateKeeper(home, archetype, iface, { refParams, frame: archetype.newFrame() });
       const { isMigrated, isOfOtherSpec } = keeper;
-      const call = (migrated ?? storedStateOf(value, (data) => data)).calls.at(-1);
-      const { refusal, doubt } = call === undefined ? {} : judgeInput(archetype, iface, call);
+      const { calls } = migrated ?? storedStateOf(value, (data) => data);
+      const { refusal, doubt } = judgeInput(archetype, iface, calls);
       if (refusal !== undefined)
         return { outcome: 'fail', reasons: [(isMigrated ? 'after migrate, ' : '') + refusal] };
       const doubts = [...keeper.doubts];

@@ -15,9 +15,11 @@ import type { Plain, Value } from '../../tla/index.ts';
 import type { Routine as RunningRoutine } from '../activations.ts';
 import type { MPCalModule } from '../archetype.ts';
 import { reasonOf, StoredStateError, synchronous } from '../errors.ts';
+import { pendingInputIn, refusalOfInput } from './pending-input.ts';
 import type { ReturnPoints, ReturnProblem } from './return-points.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
+import { Interruptible } from './tasks.ts';
 
 export interface DurableStateOptions {
   /** Raise it when the spec changes. A node warns if it resumes another spec's state under the same one. Default: 1. */
@@ -93,7 +95,7 @@ export function fittingState(
     throw new StoredStateError(
       `${name} cannot resume from its stored state:`,
       differences,
-      `${untouched} Run the newer program, or give this one a higher version and migrate.`,
+      `${untouched} Run the newer program, or give this one a version above ${state.version} and migrate.`,
     );
   if (migrate === undefined) {
     const remedy = `${untouched} Convert it with the option migrate, or run the program that stored it.`;
@@ -115,6 +117,12 @@ export function fittingState(
   }
   migrated = withSitesOf(state, migrated, resumer);
   const remaining = differencesOf(migrated, resumer);
+  // Once the state is stored under our version, a mended `migrate` would not be called for it.
+  const pending = pendingInputIn(migrated.calls);
+  const task = pending && resumer.tasks.named(pending.task);
+  const refusal =
+    pending && refusalOfInput(pending, task instanceof Interruptible ? task.inputType : undefined);
+  if (refusal !== undefined) remaining.push(refusal);
   if (remaining.length === 0)
     return {
       state: migrated,

@@ -2,6 +2,7 @@
  * Finds the tasks of a durable archetype by name: `pay` is a parameter, `pay["a"]` an element of a map, and `pay 0` the
  * first part of another resource. Earlier versions named the elements of maps by position too.
  */
+import type { Schema } from '../../schema/index.ts';
 import { emptyTuple, parseTlaValue, toTlaString } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { Resource } from '../resource.ts';
@@ -9,6 +10,8 @@ import type { Attempt } from '../resource.ts';
 
 /** A resource whose work outlasts a section. An archetype that resumes must learn that the work was cut off. */
 export abstract class Interruptible extends Resource {
+  /** Kernel only: the type of the values that it takes. */
+  declare readonly inputType?: Schema<unknown>;
   /** True from the commit that starts the work to the commit that takes its result. */
   abstract get isUnderWay(): boolean;
   /** Called before the first section, if the stored state says that work was under way. A read must then give a result. */

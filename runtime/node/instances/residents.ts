@@ -143,7 +143,7 @@ export class Residents implements RecordHome, StayHome {
     const stored = versionOf(record.value);
     const own = this.program.version;
     if (stored <= own) return undefined;
-    const message = `${this.titleOf(record.id)} has version ${stored}, but the program has version ${own}. Such instances wait for their program. Run the newer program, or give this one a higher version and migrate.`;
+    const message = `${this.titleOf(record.id)} has version ${stored}, but the program has version ${own}. Such instances wait for their program. Run the newer program, or give this one a version above ${stored} and migrate.`;
     const refusal = new ResourceError('INSTANCE_VERSION', message);
     this.warnOnce('newer', refusal);
     return refusal;

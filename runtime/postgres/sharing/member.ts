@@ -185,6 +185,7 @@ export class Member {
     const canAsk =
       holder !== undefined &&
       this.canReach(holder) &&
+      !this.mayRejoin &&
       (!runsSpec || (this.understands(holder) && !this.mayRelieve(holder)));
     return canAsk ? this.requests.ask(holder.number, id, request, signal) : Promise.resolve(undefined);
   }
@@ -250,6 +251,11 @@ export class Member {
   private get outdatedElders(): Peer[] {
     const { peers } = this;
     return ownersAmong(peers, this.lineage).some(isElder) ? [] : peers.filter(isElder);
+  }
+
+  /** A passed trial ends this membership if an earlier release has seen it, and open requests would then be in doubt. */
+  private get mayRejoin(): boolean {
+    return this.home.candidacy.isUndecided && this.peers.some(isOfEarlierRelease);
   }
 
   private canReach(peer: Peer): boolean {

@@ -78,7 +78,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   /** Node only: the context that wrote last. */
   caller: Attempt | undefined = undefined;
   private readonly work: TaskFunction<Input, Output>;
-  private readonly inputs: Schema<Input>;
+  override readonly inputType: Schema<Input>;
   private readonly outputs: Schema<Output> | undefined;
   private readonly environment: Environment;
   private readonly timeoutMilliseconds: number;
@@ -120,7 +120,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
       );
     checkResourceOptions('a task', options, optionRules, watchful);
     this.work = work;
-    this.inputs = input ?? (anyValue as Schema<Input>);
+    this.inputType = input ?? (anyValue as Schema<Input>);
     this.outputs = output;
     this.timeoutMilliseconds = timeoutMilliseconds;
     this.concurrency = concurrency;
@@ -209,7 +209,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (this.concurrency !== Infinity && this.waitsForRoom(attempt)) return false;
     this.caller = attempt;
     try {
-      this.written = { input: this.inputs.fromValue(value, 'the input of a task') };
+      this.written = { input: this.inputType.fromValue(value, 'the input of a task') };
     } catch (cause) {
       throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
     }

@@ -299,6 +299,20 @@ describe('beside release 0.3.0', () => {
     expect([await forAll(again.add), upgraded.warnings, again.warnings]).toEqual([[8], [], []]);
   });
 
+  it('a process that joins leaves none of its first requests in doubt', async () => {
+    const { place, shares } = site();
+    await forAll((await open(await loadElder('0.3.0'), place, 1)).start);
+    const upgraded = await open(present, place, 1);
+    const hasShare = { yet: false };
+    const sharing = shares(32, 32).then(() => (hasShare.yet = true));
+    const call = async (id: string): Promise<string> => {
+      while (!hasShare.yet) await upgraded.add(id);
+      return 'answered';
+    };
+    expect(await forAll(call)).toEqual(['answered']);
+    await sharing;
+  });
+
   it('a higher version takes over only if it can run the instances', async () => {
     const { place, shares } = site();
     const old = await open(await loadElder('0.3.0'), place, 1);
