@@ -122,13 +122,28 @@ function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): re
           `The earlier version was not given, so ${replaced.version} and ${later.version} were tried. Give --from-module or --from-version`,
           leftOut('a still older release'),
         ];
-  const known = [0, ...new Set(earlier.map(({ version }) => version))].sort((one, other) => one - other);
-  const missing = known.slice(1).flatMap((next, at) => {
-    const first = Math.max(1, (known[at] as number) + 1);
-    if (first >= next) return [];
-    return first === next - 1 ? `version ${first}` : `versions ${first} to ${next - 1}`;
-  });
-  return sentence(missing, (versions) => `${leftOut(versions)}. Add each earlier release with --from`);
+  const missing: string[] = [];
+  const unmigrating: string[] = [];
+  // A release migrates only what those before it in the chain have stored.
+  let highest = 0;
+  for (const { name, version, migrate } of earlier) {
+    const first = highest + 1;
+    if (first < version)
+      missing.push(first === version - 1 ? `version ${first}` : `versions ${first} to ${version - 1}`);
+    if (highest > 0 && version > highest && migrate === undefined) unmigrating.push(name);
+    highest = Math.max(highest, version);
+  }
+  return [
+    ...sentence(
+      missing,
+      (versions) => `${leftOut(versions)}. Add each earlier release with --from, the oldest first`,
+    ),
+    ...sentence(
+      unmigrating,
+      (names) =>
+        `No migrate was given for ${names}, so the states that it has migrated are left out. Give --from-module`,
+    ),
+  ];
 }
 
 export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals): readonly string[] {

@@ -81,6 +81,21 @@ describe('the check of a chain of releases', () => {
     );
   });
 
+  it('does not count a release that is out of order, or lacks its migrate, as covered', async () => {
+    const folder = releases('{"basic"}');
+    const withoutMigrate = { fromModule: undefined, fromVersion: 2, migrate: toBasic };
+    expect((await checkThird(folder, withoutMigrate)).message).toMatch(
+      /No migrate was given for earlier.s\.tla/,
+    );
+    const backwards = {
+      before: [{ from: join(folder, '2/s.tla'), fromModule: { version: 2, migrate: toLegacy } }],
+      from: join(folder, '1/s.tla'),
+      fromModule: { version: 1 },
+      migrate: toBasic,
+    };
+    expect((await checkThird(folder, backwards)).message).toMatch(/version 1 stored.*the oldest first/);
+  });
+
   it('judges a temporal property across all deployments', async () => {
     const skipping = (stored: StoredState): StoredState => ({ ...toBasic(stored), label: 'Done' });
     const options = { properties: ['pc[1] = "a" ~> pc[1] = "b"'] };

@@ -188,6 +188,8 @@ export class Residents implements RecordHome, StayHome {
 
   /** Prepares the very stay that `resume` would, and closes it before it has run. */
   async obstacleTo(row: InstanceRow): Promise<Error | undefined> {
+    // A trial may outlast the old owners. `params` must not run for an instance that lives here by now.
+    if (this.table.owns(row.id)) return undefined;
     const record = new InstanceRecord(row.id, this, this.table.storeFor(row.id), row);
     try {
       const stay = new Stay(fieldOf(record.value, 'self') as InstanceId, {}, record, this, unrecorded);
@@ -249,7 +251,7 @@ export class Residents implements RecordHome, StayHome {
   }
 
   private refusalOfSpec({ id }: InstanceRecord, cause: StoredStateError): ResourceError {
-    const message = `${this.titleOf(id)} was stored by another spec under the same version ${this.program.version}, and ${cause.differences.join('; ')}. Such instances wait for their program. Run it, or give this one a higher version and migrate.`;
+    const message = `${this.titleOf(id)} was stored by another spec under the same version ${this.program.version}, and ${cause.differences.join('; ')}. Such instances wait for their program. Run it in place of this one, or give this one a higher version and migrate.`;
     const refusal = new ResourceError('INSTANCE_VERSION', message, { cause });
     this.warnOnce('unfit spec', refusal);
     return refusal;

@@ -81,6 +81,8 @@ export class SharedTransaction implements CallHome {
   private lastWork: HostWork | undefined = undefined;
   /** It has the statements of several instances or archetypes. */
   private isMixed = false;
+  /** A function has said `set constraints`, which lasts until the commit and which nothing undoes. */
+  private hasSetConstraints = false;
   /** Undefined if statements have run since the server gave it. */
   private id: string | undefined = undefined;
   /** The values of `settings.overridden` that the last function has left. They are as current as `id`. */
@@ -161,6 +163,7 @@ export class SharedTransaction implements CallHome {
 
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean {
     if (call !== this.calls.at(-1)) return false;
+    this.hasSetConstraints ||= /\bset\s+constraints\b/iu.test(statement.text);
     this.steps.push({ statement, take, call });
     return true;
   }
@@ -241,10 +244,11 @@ export class SharedTransaction implements CallHome {
 
   private planTestForTriggers(): void {
     const { triggers } = this.terms;
+    const isUnshareable = this.hasSetConstraints ? 'true' : hasDeferredTriggers;
     if (this.size > 1) {
       const test = assertion(
-        `not ${hasDeferredTriggers}`,
-        'deferred triggers need transactions of their own',
+        `not ${isUnshareable}`,
+        'deferred triggers and set constraints need transactions of their own',
       );
       this.steps.push({
         statement: { text: `select ${test}` },
@@ -252,7 +256,7 @@ export class SharedTransaction implements CallHome {
       });
     } else if (triggers.areExpected) {
       this.steps.push({
-        statement: { text: `select ${hasDeferredTriggers}` },
+        statement: { text: `select ${isUnshareable}` },
         judge: () => 'server',
         take: ({ rows }) => {
           if (rows[0]?.[0] === 't') triggers.noteSeen();

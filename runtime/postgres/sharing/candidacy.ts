@@ -6,8 +6,9 @@ import { errorOf } from '../../kernel/errors.ts';
 import type { InstanceHost } from '../../node/instances/table.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import type { Lineage } from './lineage.ts';
+import { specKeyOf } from './roster.ts';
 import type { Peer, Standing } from './roster.ts';
-import { admissionOf, haveSameProgram, isOfEarlierRelease, ownersAmong } from './succession.ts';
+import { admissionOf, haveSameProgram, ownersAmong } from './succession.ts';
 import type { TrialTerms, Verdict } from './trial.ts';
 
 export interface CandidacyHome {
@@ -75,10 +76,21 @@ export class Candidacy {
     this.awaited.delete(member);
   }
 
+  /** A process without a share warns too, since another spec would serve its requests. */
+  warnOfOtherSpec(peers: readonly Peer[]): void {
+    const { name, host } = this.home;
+    const hasOtherSpec = ({ version, spec }: Peer): boolean =>
+      version === host.version && spec !== undefined && spec !== specKeyOf(host.spec);
+    if (!peers.some(hasOtherSpec)) return;
+    this.warnOnce(
+      'other spec',
+      `another process runs the instances of ${name} with another spec, under the same version ${host.version}. Only one spec gets a share, and it serves the requests of both. Before the older one leaves, raise version in the newer program, and give it a migrate.`,
+    );
+  }
+
   /** Returns the standing that `self` should announce. It may begin a trial. */
   review(situation: Situation): Standing {
     const { self, peers, lineage } = situation;
-    this.warnOfOtherSpec(self, peers);
     const owners = ownersAmong(peers, lineage);
     if (self.isActive) return this.reviewActive(self, owners);
     if (owners.length > 0) this.standByFor(owners, self);
@@ -94,7 +106,7 @@ export class Candidacy {
     const verdict = this.verdictOn(occasion, admission, isAmongItsLike ? undefined : this.failure);
     if (verdict === undefined) return { isActive: false, isTroubled: self.isTroubled };
     if (verdict.id !== undefined) this.failure = verdict;
-    if (verdict.obstacle !== undefined && !admission.mustRescue) this.warnOfObstacle(verdict.obstacle);
+    if (verdict.obstacle !== undefined) this.warnOfObstacle(verdict.obstacle);
     if (verdict.hasPassed) this.unfit = undefined;
     return { isActive: verdict.hasPassed, isTroubled: !verdict.hasPassed };
   }
@@ -147,19 +159,6 @@ export class Candidacy {
     this.outcome = { ...verdict, occasion, repeatAt };
     this.isOnTrial = false;
     this.home.lookAgain();
-  }
-
-  private warnOfOtherSpec(self: Peer, peers: readonly Peer[]): void {
-    const hasOtherSpec = (peer: Peer): boolean =>
-      peer.takesShare &&
-      !isOfEarlierRelease(peer) &&
-      peer.version === self.version &&
-      peer.spec !== self.spec;
-    if (!peers.some(hasOtherSpec)) return;
-    this.warnOnce(
-      'other spec',
-      `another process runs the instances of ${this.home.name} with another spec, under the same version ${self.version}. Only one spec gets a share, and it serves the requests of both. Before the older one leaves, raise version in the newer program, and give it a migrate.`,
-    );
   }
 
   private warnOfObstacle(cause: Error): void {

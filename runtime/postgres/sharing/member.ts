@@ -331,6 +331,7 @@ export class Member {
     while (this.isAtWork) {
       if (this.peers.some(isElder)) await lineage.refresh();
       const { peers } = this;
+      candidacy.warnOfOtherSpec(peers);
       const self = peers.find(({ number }) => number === this.self);
       if (self?.takesShare !== true) return;
       const standing = candidacy.review({ self, peers, lineage, silenceMilliseconds, timeoutMilliseconds });

@@ -236,4 +236,11 @@ export const postgresMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'set-constraints-shared',
+    promise: 'Each instance of a shared transaction starts afresh.',
+    file: `${folder}/committing/shared-transaction.ts`,
+    edit: ["this.hasSetConstraints ? 'true' : hasDeferredTriggers", 'hasDeferredTriggers'],
+    caughtBy: [[hostSql, 'set constraints does not reach the statements of another instance']],
+  },
 ];

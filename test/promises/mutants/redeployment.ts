@@ -135,7 +135,7 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     name: 'short-chain-in-silence',
     promise: 'The verdict names the versions that a chain leaves out.',
     file: 'checker/report/deployment-report.ts',
-    edit: ['if (first >= next) return [];', 'return [];'],
+    edit: ['if (first < version)', 'if (false)'],
     caughtBy: [['cli/deployment-chains.test.ts', 'says in its verdict which versions it has left out']],
   },
   {

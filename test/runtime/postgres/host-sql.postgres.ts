@@ -103,6 +103,20 @@ it("a deferred trigger runs after its instance's statements, and sees its new st
   expect(await auditOf(database)).toEqual(byId(() => '11 true'));
 });
 
+it('set constraints does not reach the statements of another instance', async () => {
+  const { database, stock, bookAll, sold } = await openShop((table) => async (sql, { id }) => {
+    await sql.query(`do $body$ begin
+      update ${table} set parent = 'none' where id = '${id}';
+      update ${table} set parent = id, sold = sold + 1 where id = '${id}';
+      exception when foreign_key_violation then null; end $body$`);
+    await sql.query('set constraints all immediate');
+  });
+  await database.sql(`alter table ${stock} add primary key (id);
+    alter table ${stock} add parent text references ${stock} initially deferred`);
+  await bookAll();
+  expect(await sold()).toBe(ids.length);
+});
+
 it('deferred triggers cost one rollback, and none if they belong to another table', async () => {
   let runs = 0;
   const transactions = new Set<unknown>();

@@ -56,6 +56,13 @@ describe('two specs under one version', () => {
     expect(next.warnings.slice(1)).toMatchObject([{ code: 'STORED_STATE_DIFFERS' }]);
   });
 
+  it('make a process without a share warn too', async () => {
+    const { place } = site();
+    await open(present, place, 1);
+    const script = await open(reviewing, place, 1, { share: false });
+    await eventually(() => script.warnings).toMatchObject([warningOf('another spec')]);
+  });
+
   it('an old process gets no instance while a new one runs, and keeps them waiting while none does', async () => {
     const { place, shares } = site();
     const [first, second] = [await open(reviewing, place, 1), await open(reviewing, place, 1)];
@@ -197,6 +204,21 @@ describe('a higher version', () => {
     await eventually(() => broken.warnings).toMatchObject([warningOf('leaves the instances')]);
     await eventually(() => old.bills.counts()).toMatchObject({ waiting: 1 });
     expect([await old.add('a'), broken.failures]).toEqual([6, ['a']]);
+  });
+
+  it('ends its trial of the instances that it has come to own', async () => {
+    const { place } = site();
+    const trials = vi.spyOn(Share.prototype, 'obstacleTo');
+    onTestFinished(() => trials.mockRestore());
+    const old = await open(present, place, 1);
+    await old.start('a');
+    const params = vi.fn(() => ({ api: newer.node.endpoint() }));
+    const newer: Process = await open(present, place, 2, { params });
+    await newer.add('a');
+    params.mockClear();
+    const [row] = trials.mock.lastCall as Parameters<Share['obstacleTo']>;
+    await (trials.mock.contexts.at(-1) as Share).obstacleTo(row);
+    expect(params).not.toHaveBeenCalled();
   });
 
   it('calls params only once node.instances has resolved', async () => {
