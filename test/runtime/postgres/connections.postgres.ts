@@ -174,7 +174,9 @@ it('two nodes that use one storage for the same name divide its shards', async (
   const database = testDatabase(server.url);
   const storage = await database.open();
   const first = await openKinds(storage, ['kind']);
-  const second = await openKinds(storage, ['kind']);
+  const opening = openKinds(storage, ['kind']);
+  await expect(opening).resolves.toHaveProperty('warnings', []);
+  const second = await opening;
   await eventually(() => sharesIn(database)).toEqual([32, 32]);
   expect([await first.kinds[0].book('a0'), await second.kinds[0].book('a0')]).toEqual([0, 1]);
 });
