@@ -55,6 +55,8 @@ export interface Mapping {
   readonly macro?: string;
   /** The macro is not from Resources, whatever its name. */
   readonly isOwnMacro?: boolean;
+  /** Set if `macro` comes from a `Claim`. It is the name of the spec's own macro, or '' if that has none. */
+  readonly claim?: string;
   /** The global variable. Without one, each process has its own. */
   readonly variable?: string;
   /** The number of indices. Default: 0. */
@@ -69,6 +71,26 @@ export interface Mapping {
   readonly obstacle?: string;
   /** The constants that the node reads to create it. */
   readonly constants?: readonly string[];
+}
+
+/** An entry of `macros` in the settings: the user's word that a built-in resource behaves as a part of the spec does. */
+export interface Claim {
+  /** A mapping macro of the user, a global variable, or a parameter such as `AClient.timeout`. */
+  readonly subject: string;
+  readonly model: BindableModel;
+  /** Its line in the settings. */
+  readonly place: string;
+}
+
+/** The claim that applies to a `ref` argument. The most specific one wins. */
+export function claimFor<Known extends Pick<Claim, 'subject'>>(
+  claims: readonly Known[],
+  parameter: string,
+  { variable, macro }: { readonly variable: string | undefined; readonly macro: string | undefined },
+): Known | undefined {
+  return [parameter, variable, macro]
+    .map((name) => claims.find(({ subject }) => subject === name))
+    .find((claim) => claim !== undefined);
 }
 
 /** A variable without a macro is a shared variable. */

@@ -207,6 +207,8 @@ export interface LoweredInstance {
   /** The mapping macro, if any, for each parameter of the archetype. */
   readonly mappings: readonly (string | undefined)[];
   readonly mappingSpans: readonly (Span | undefined)[];
+  /** For each parameter, the built-in macro whose resource a program uses instead. See claims.ts. Models ignore it. */
+  readonly claims?: readonly (string | undefined)[];
 }
 
 /** A top-level definition. */

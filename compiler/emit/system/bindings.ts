@@ -162,14 +162,15 @@ export class Bindings {
   private bound(one: MappedParameter): BoundParameter {
     const { instance, parameter, mapping } = one;
     const model = bindableModelOf(mapping);
-    if (model === undefined) return one;
+    if (model === undefined) return mapping.uses === '' ? { ...one, model: 'Placeholder' } : one;
     const traits = modelTraits[model];
-    const users = this.usersOf(one).filter(
-      (user) => user === one || !bystanders.includes(bindableModelOf(user.mapping)),
-    );
+    const isClaimed = mapping.claim !== undefined;
+    const users = this.usersOf(one).filter((user) => user === one || !isBystander(user));
+    // A macro of the user's models a CRDT as one replica for each process.
+    const mayHaveOwnElement = traits.indices === 'none' ? isClaimed : traits.indices !== 'one';
     const isOwnElement =
       parameter.arity > 0 &&
-      !['one', 'none'].includes(traits.indices) &&
+      mayHaveOwnElement &&
       model !== 'Replicated' &&
       users.every(
         (user) => user.parameter.arity > 0 && this.usesOf(user).every(({ keys }) => isOnlySelf(keys)),
@@ -180,7 +181,8 @@ export class Bindings {
       !isOwnElement &&
       users.some((user) => user.instance !== instance || instance.relation === '\\in') &&
       (!passive.includes(model) || users.some((user) => user.mapping.uses.includes('w')));
-    const hasState = traits.hasState === true && (model !== 'Dummy' || mapping.uses.includes('r'));
+    const needsNoState = model === 'Dummy' ? !mapping.uses.includes('r') : model === 'Crdt' && isClaimed;
+    const hasState = traits.hasState === true && !needsNoState;
     const whole = hasState ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
     const facts = { ...mapping, ...(isOwnElement && { isOwnElement }), ...(isShared && { isShared }) };
@@ -196,7 +198,8 @@ export class Bindings {
     const keys = this.usesOf(one).flatMap((use) => (isReader && use.isWrite ? [] : [use.keys]));
     const isKnown = (set: Core | undefined): set is Core =>
       set !== undefined && !(isReader && this.hasOtherReader(one, set));
-    const elements = (isReader || isShared) && keys.every(isKnown) ? keys : undefined;
+    const isKeyed = traits.indices === 'self' && parameter.arity > 0 && !isOwnElement;
+    const elements = (isReader || isShared || isKeyed) && keys.every(isKnown) ? keys : undefined;
     const [reads, writes] = (['reads', 'writes'] as const).map((role) =>
       model === 'Replicated' && parameter.arity > 0
         ? undefined
@@ -204,7 +207,7 @@ export class Bindings {
     );
     const schemas = expressionsOf([reads ?? [], writes ?? []].flat());
     const constants = constantNamesIn(
-      [initial ?? [], isReader ? (elements ?? []) : [], schemas].flat(),
+      [initial ?? [], isReader || isKeyed ? (elements ?? []) : [], schemas].flat(),
       this.spec,
     );
     return {
@@ -223,26 +226,33 @@ export class Bindings {
     model: BindableModel,
     users: readonly MappedParameter[],
   ): string | undefined {
-    const { variable, arity = 0, isOwnElement } = one.mapping;
+    const { variable, arity = 0, isOwnElement, claim } = one.mapping;
+    const hasKnownKeys = this.usesOf(one).every(({ keys }) => keys !== undefined);
     const { indices, isLocal, hasState } = modelTraits[model];
     if (indices === 'one' && arity !== 1) return `${model} needs exactly one index`;
-    if (indices === 'none' && arity > 0) return `each index would need a ${model} of its own`;
-    if (indices === 'self' && arity > (isOwnElement === true ? 1 : 0))
-      return 'it has another index than self';
+    if (indices === 'none' && arity > Number(isOwnElement === true))
+      return `each index would need a ${model} of its own`;
+    if (indices === 'self' && (arity > 1 || (arity === 1 && !hasKnownKeys)))
+      return 'its index depends on more than self, the constants and the value parameters';
     if (isMailbox(model) && variable === undefined) return 'its mailboxes are no global variable';
     if (model === 'MailboxLength' && !users.some(({ mapping }) => isMailbox(bindableModelOf(mapping))))
       return 'no parameter maps its variable via TcpMailbox or RelaxedMailbox';
-    if (model === 'MailboxLength') {
+    // Only the launcher reads claims, and it puts the process on the node that reads the mailbox.
+    if (model === 'MailboxLength' && !(claim !== undefined && hasKnownKeys)) {
       const own = users
         .filter((user) => user !== one && user.instance === one.instance)
         .flatMap((user) => this.readsOf(user));
       if (this.usesOf(one).some(({ keys }) => !isOnlySelf(keys) && !own.includes(keys && keyOf(keys))))
         return 'it counts a mailbox that the process does not read';
     }
-    if (bystanders.includes(model)) return undefined;
+    if (bystanders.includes(model) || (model === 'Dummy' && claim !== undefined)) return undefined;
     if (model === 'Endpoint' && users.length > 1 && users.some(({ mapping }) => mapping.uses === 'w'))
       return `one parameter reads the calls of ${variable}, and another answers them`;
-    if (startingEmpty.includes(model) && this.isFilled(this.computable.initially(one.argument)))
+    if (
+      claim === undefined &&
+      startingEmpty.includes(model) &&
+      this.isFilled(this.computable.initially(one.argument))
+    )
       return `its initial state is not that of ${resourceStates[model]?.[1].split(/\W/)[0]}`;
     const rivals = users.filter((user) => isOwnElement !== true || user.instance === one.instance);
     const other = rivals.find((user) => baseOf(user) !== baseOf(one))?.mapping;
@@ -252,6 +262,13 @@ export class Bindings {
       return `the process ${writer.declaration.name}, which is not compiled, changes ${variable}`;
     return undefined;
   }
+}
+
+/** A parameter that the archetype never touches needs no resource, so a macro of the user's is no obstacle there. */
+function isBystander({ mapping }: MappedParameter): boolean {
+  const model = bindableModelOf(mapping);
+  if (model === undefined) return mapping.uses === '';
+  return bystanders.includes(model) || (model === 'Dummy' && mapping.claim !== undefined);
 }
 
 function baseOf({ mapping }: MappedParameter): string | undefined {

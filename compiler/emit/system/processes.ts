@@ -27,8 +27,7 @@ export function mappedParameters(algorithm: LoweredAlgorithm): readonly MappedPa
       const macro = algorithm.mappingMacros.find(({ name }) => name === instance.mappings[position]);
       const mapping: Mapping = {
         place: placeOf(instance.mappingSpans[position] ?? given.span),
-        ...(macro && { macro: macro.name }),
-        ...(macro && !isOfLibrary(macro.span.source) && { isOwnMacro: true }),
+        ...macroFields(macro, instance.claims?.[position]),
         ...(given.kind === 'variable' && { variable: given.variable.name }),
         ...(parameter.arity > 0 && { arity: parameter.arity }),
         uses: `${reads.has(parameter) ? 'r' : ''}${writes.has(parameter) ? 'w' : ''}`,
@@ -38,4 +37,14 @@ export function mappedParameters(algorithm: LoweredAlgorithm): readonly MappedPa
       return [{ instance, parameter, argument, mapping }];
     }),
   );
+}
+
+function macroFields(
+  macro: LoweredAlgorithm['mappingMacros'][number] | undefined,
+  claimed: string | undefined,
+): Pick<Mapping, 'macro' | 'isOwnMacro' | 'claim'> {
+  const isOwnMacro = macro !== undefined && !isOfLibrary(macro.span.source);
+  if (claimed !== undefined) return { macro: claimed, claim: isOwnMacro ? macro.name : '' };
+  if (macro === undefined) return {};
+  return isOwnMacro ? { macro: macro.name, isOwnMacro } : { macro: macro.name };
 }

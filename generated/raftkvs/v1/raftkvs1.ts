@@ -174,6 +174,7 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    plog: { model: 'Placeholder' };
     commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
@@ -183,6 +184,7 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    appendEntriesCh: { model: 'Placeholder' };
   };
 }
 
@@ -239,6 +241,8 @@ export interface AServerAppendEntriesBindings<Data$ = Value> {
     leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leaderTimeout: { model: 'Placeholder' };
+    becomeLeaderCh: { model: 'Placeholder' };
   };
 }
 
@@ -283,9 +287,12 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
+    netLen: { model: 'Placeholder' };
+    fd: { model: 'Placeholder' };
     state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    plog: { model: 'Placeholder' };
     commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
@@ -295,6 +302,9 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
     leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leaderTimeout: { model: 'Placeholder' };
+    appendEntriesCh: { model: 'Placeholder' };
+    becomeLeaderCh: { model: 'Placeholder' };
   };
 }
 
@@ -337,9 +347,13 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
+    net: { model: 'Placeholder' };
+    netLen: { model: 'Placeholder' };
+    fd: { model: 'Placeholder' };
     state: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     currentTerm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     log: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    plog: { model: 'Placeholder' };
     commitIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     nextIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     matchIndex: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
@@ -349,6 +363,7 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     leader: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    leaderTimeout: { model: 'Placeholder' };
   };
 }
 

@@ -29,13 +29,23 @@ const values: Form = { '*': [(given) => given !== null, 'a value'] };
 const tls: Form = { ca: path, cert: path, key: path };
 const ids: Leaf = [(given) => Array.isArray(given) && given.length > 0, 'a list of ids'];
 const durable: Leaf = [(given) => typeof given === 'boolean' || isPlainObject(given), 'true or false'];
+const claim: Leaf = [
+  (given) => typeof (isPlainObject(given) ? given['via'] : given) === 'string',
+  'a built-in macro such as TcpMailbox, or that and its options: { via: Timer, milliseconds: 2s }',
+];
 const whole: Form = {
   constants: values,
   archetypes: { '*': { durable, params: values } },
   nodes: {
     '*': { processes: ids, address, listen: address, monitor: address, mailboxes: ids, tls, params: values },
   },
-  ...{ tls, data: path, module: path, waive: names, leaveOut: names },
+  macros: { '*': claim },
+  tls,
+  data: path,
+  module: path,
+  waive: names,
+  leaveOut: names,
+  keepModelValues: [(given) => typeof given === 'boolean', 'true or false'],
 };
 
 export class Settings {

@@ -11,6 +11,7 @@ import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { claimOptionsOf } from './claimed-state.ts';
 import { makers } from './makers.ts';
 import type { Maker, Order, Workshop } from './makers.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
@@ -86,7 +87,7 @@ export class Binder {
       const finish = (resource: Resource): void => {
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =
-          plan.mapping.isOwnElement === true ? newHashMap([[start.iface.self, resource]]) : resource;
+          plan.index === undefined ? resource : newHashMap([[plan.index, resource]]);
       };
       const create = (): Resource | Promise<Resource> => this.create(start, plan, binding, []);
       const { store } = this.node;
@@ -164,16 +165,15 @@ export class Binder {
     };
     const order: Order = {
       ...{ node: this.node, parameter, name, indices, ids, shared },
-      initial: mapping.initial
-        ? indices.reduce((whole, index) => applyFunction(whole, index), plan.initial)
-        : plan.initial,
+      initial: initialAt(plan, indices),
       reads: (mapping.reads?.(iface) ?? anyValue) as Schema<Plain>,
       writes: (mapping.writes?.(iface) ?? anyValue) as Schema<Plain>,
       isTyped: mapping.reads !== undefined,
       mailboxes: (common) => shared(common, () => this.newMailboxes(archetype.module, mapping, common)),
       alongside: (work) => void binding.work.push(work),
     };
-    return (makers[model] as Maker<object>).make(order, options);
+    const forMaker = Object.entries(options).filter(([key]) => !claimOptionsOf(model, mapping).includes(key));
+    return (makers[model] as Maker<object>).make(order, Object.fromEntries(forMaker));
   }
 
   /** Undefined if the resource belongs to one start. */
@@ -209,4 +209,11 @@ export class Binder {
       ? this.node.tcpMailboxes(undefined, options)
       : this.node.relaxedMailboxes(undefined, options);
   }
+}
+
+/** The initial state of the element at `indices`. With `isOwnElement`, the module has applied `self` already. */
+function initialAt({ initial, isUniform, index, mapping }: Plan, indices: readonly Value[]): Value {
+  if (isUniform) return initial;
+  const path = index === undefined || mapping.isOwnElement === true ? indices : [index, ...indices];
+  return path.reduce((whole, key) => applyFunction(whole, key), initial);
 }

@@ -14,6 +14,7 @@ import type { Resource } from '../../kernel/index.ts';
 import { closedFault, rule } from '../../option-faults.ts';
 import { asSet, defaultInitValue, fieldOf, makeSet, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { claimedState, claimOptionsOf, startsFilled } from './claimed-state.ts';
 import { makers } from './makers.ts';
 import { modelsOfInstances } from './types.ts';
 import type { Method } from './types.ts';
@@ -36,6 +37,10 @@ export interface Plan {
   readonly mapping: CompiledMapping;
   readonly options: Fields;
   readonly initial: Value;
+  /** True if `initial` is the state of each element, and not a function that has them all. */
+  readonly isUniform: boolean;
+  /** Set if the node creates just one element of the parameter, which has this index. */
+  readonly index: Value | undefined;
   readonly isStored: boolean;
   /** The mailboxes that the process reads, or the ids of all replicas. */
   readonly ids: readonly Value[];
@@ -71,15 +76,32 @@ export function planOf(start: Start): { readonly plans: Plan[]; readonly refusal
   const [plans, refusals]: [Plan[], Refusal[]] = [[], []];
   for (const parameter of openParameters(archetype, params)) {
     const outcome = agreedPlan(start, parameter, declarations);
-    if ('lack' in outcome)
-      refusals.push({ ...outcome, parameter, mapping: declarations[0]?.mappings[parameter] });
-    else plans.push(outcome);
+    const mapping = declarations[0]?.mappings[parameter];
+    if (!('lack' in outcome)) plans.push(outcome);
+    else if (mapping?.uses === '' && (outcome.lack !== 'setting' || params[parameter] === undefined))
+      plans.push(placeholderPlan(parameter, mapping));
+    else refusals.push({ ...outcome, parameter, mapping });
   }
   return { plans, refusals };
 }
 
 export function refusalText({ parameter, mapping, cause, remedy }: Refusal): string {
   return `reference parameter ${parameter} is not bound${mapping ? ` (${mapping.place})` : ''}: ${cause}. ${remedy}`;
+}
+
+/** For a parameter that the archetype never touches. */
+function placeholderPlan(parameter: string, { place, uses }: CompiledMapping): Plan {
+  return {
+    parameter,
+    model: 'Placeholder',
+    mapping: { place, uses },
+    options: {},
+    initial: defaultInitValue,
+    isUniform: true,
+    index: undefined,
+    isStored: false,
+    ids: [],
+  };
 }
 
 function needsResource(cause: string): Lack {
@@ -121,10 +143,10 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
   if (obstacle !== undefined) return needsResource(obstacle);
   if (start.method === 'instances' && (isShared === true || !modelsOfInstances.includes(model as never)))
     return needsResource(`its ${model} would outlive an instance's stay in memory`);
-  if (start.method === 'instances' && model === 'Endpoint' && mapping.isOwnElement === true)
+  if (start.method === 'instances' && model === 'Endpoint' && (mapping.arity ?? 0) > 0)
     return needsResource('instances can only be called through an endpoint without an index');
   const given = Object.hasOwn(start.params, parameter) ? start.params[parameter] : undefined;
-  const read = optionsIn(given, model, canReach(start, model, mapping));
+  const read = optionsIn(given, model, mapping, canReach(start, model, mapping));
   if (typeof read === 'string')
     return {
       lack: 'setting',
@@ -151,7 +173,18 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
   if (rival !== undefined)
     return needsResource(`${rival} is the same variable, and has a resource of the host's`);
   try {
-    const initial = mapping.initial?.(start.iface) ?? defaultInitValue;
+    const declared = mapping.initial?.(start.iface) ?? defaultInitValue;
+    const isClaimed = mapping.claim !== undefined;
+    if (
+      isClaimed &&
+      startsFilled(model, declared, (mapping.arity ?? 0) - Number(mapping.isOwnElement === true))
+    )
+      return needsResource(`it starts with contents, which a new ${model} would lack`);
+    const claimed = isClaimed ? claimedState(model, options, start.constants) : undefined;
+    const initial = claimed ?? declared;
+    const [index, ...further] = indicesOf(start, model, mapping);
+    if (further.length > 0)
+      return needsResource(`the process uses several elements, and each needs a ${model}`);
     const needsDisk =
       model.startsWith('Persistent') || (model === 'Crdt' && fieldOf(initial, 'durable') === true);
     const isStored = needsDisk || (model === 'Replicated' && start.hasStorage);
@@ -162,7 +195,10 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
         remedy: 'Give openNode the option directory or storage.',
       };
     const ids = idsOf(start, model, mapping, options);
-    if (ids !== undefined) return { parameter, model, mapping, options, initial, ids, isStored };
+    if (ids !== undefined) {
+      const isUniform = claimed !== undefined || mapping.initial === undefined;
+      return { parameter, model, mapping, options, initial, isUniform, index, ids, isStored };
+    }
     const remedy = 'List the ids of the mailboxes of this process in the option local.';
     return {
       lack: 'setting',
@@ -178,6 +214,14 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
   }
 }
 
+/** The first indices for which the node creates the one resource of a parameter, as for `disk[self]` or `plog[srvId]`. */
+function indicesOf(start: Start, model: BindableModel, mapping: CompiledMapping): readonly Value[] {
+  if (mapping.isOwnElement === true) return [start.iface.self];
+  if (modelTraits[model].indices !== 'self' || (mapping.arity ?? 0) === 0) return [];
+  const used = elementsOf(start, mapping) ?? [];
+  return used.length > 0 ? used : [start.iface.self];
+}
+
 /** The number of indices for which the node creates one resource each. */
 export function mapDepthOf(model: BindableModel, { arity = 0, isOwnElement }: CompiledMapping): number {
   return modelTraits[model].indices === 'each' ? arity - Number(isOwnElement === true) : 0;
@@ -190,10 +234,20 @@ function canReach({ method }: Start, model: BindableModel, mapping: CompiledMapp
 }
 
 /** The options, or else the remedy. */
-function optionsIn(given: unknown, model: BindableModel, isReachable: boolean): Fields | string {
+function optionsIn(
+  given: unknown,
+  model: BindableModel,
+  mapping: CompiledMapping,
+  isReachable: boolean,
+): Fields | string {
   if (given instanceof Promise) return 'Await the promise that you pass for it.';
   const { main: [main, fits, description] = [], options: others = [], isHostEnd } = makers[model];
-  const names = [main ?? [], others, modelTraits[model].isLocal === true ? 'onOneNode' : []].flat();
+  const names = [
+    main ?? [],
+    others,
+    claimOptionsOf(model, mapping),
+    modelTraits[model].isLocal === true ? 'onOneNode' : [],
+  ].flat();
   const isOptions =
     given === undefined ||
     (typeof given === 'object' &&

@@ -20,7 +20,8 @@ export function isNamedByProcess({ iface }: Pick<Start, 'iface'>, plan: Plan, no
 
 export function defaultName(start: Pick<Start, 'archetype' | 'iface'>, plan: Plan, node: Value): string {
   const suffix = isNamedByProcess(start, plan, node) ? `[${toTlaString(start.iface.self)}]` : '';
-  return stemOf(start, plan) + suffix;
+  const isKeyed = plan.index !== undefined && plan.mapping.isOwnElement !== true;
+  return stemOf(start, plan) + suffix + (isKeyed ? `[${toTlaString(plan.index)}]` : '');
 }
 
 /**

@@ -1,0 +1,39 @@
+/** Reads the parts of the settings that the checker and validation need too. They need no compiled module. */
+import type { ListedNode } from '../../../catalogue/placement.ts';
+import { modelTraits } from '../../../catalogue/resource-models.ts';
+import type { BindableModel, Claim } from '../../../catalogue/resource-models.ts';
+import { isPlainObject } from '../../tla/host/plain.ts';
+import { requireAmong } from '../refusal.ts';
+import type { Settings } from './settings.ts';
+
+export interface ClaimWithOptions extends Claim {
+  /** The default `params` of each parameter that it applies to. */
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+/** Throws a Refusal. */
+export function claimsIn(settings: Settings): readonly ClaimWithOptions[] {
+  return settings.entries('macros').map(([subject, { value, place }]) => {
+    const { via, ...options } = isPlainObject(value) ? value : { via: value };
+    requireAmong(
+      String(via),
+      Object.keys(modelTraits),
+      'built-in macro that a node has a resource for',
+      place,
+    );
+    return { subject, model: via as BindableModel, place, options };
+  });
+}
+
+export function listedNodesIn(settings: Settings): readonly ListedNode[] {
+  return settings.entries('nodes').map(([name, { place }]) => {
+    const listed = settings.get<readonly unknown[]>('nodes', name, 'processes');
+    return { name, processes: listed?.value.map(String), place: listed?.place ?? place };
+  });
+}
+
+/** The names of the durable archetypes. */
+export function durableIn(settings: Settings): readonly string[] {
+  const names = settings.entries('archetypes').map(([name]) => name);
+  return names.filter((name) => (settings.get('archetypes', name, 'durable')?.value ?? false) !== false);
+}

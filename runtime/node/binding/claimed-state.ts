@@ -1,0 +1,76 @@
+/**
+ * The initial value of a built-in macro tells the node how to create the resource, as `NewChannel(3)` does. Behind a
+ * claim stands a macro of the user's, whose variable has some other form. Options then give the same facts.
+ */
+import type { BindableModel, Mapping } from '../../../catalogue/resource-models.ts';
+import { asFunction, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const claimOptions: Readonly<Partial<Record<BindableModel, readonly string[]>>> = {
+  Channel: ['capacity'],
+  IntervalChannel: ['capacity', 'default'],
+  Crdt: ['type', 'durable'],
+  Dummy: ['value'],
+};
+
+const crdtTypes = ['counter', 'add wins', 'last writer wins'];
+
+/** The options that a claimed resource has besides those of its maker. */
+export function claimOptionsOf(model: BindableModel, { claim }: Mapping): readonly string[] {
+  return claim === undefined ? [] : (claimOptions[model] ?? []);
+}
+
+/**
+ * The state that the built-in macro would have for each element. Undefined if the variable's own value serves.
+ * Throws a TypeError for a wrong option.
+ */
+export function claimedState(model: BindableModel, options: Fields, constants: Fields): Value | undefined {
+  // A queue of the user's seldom has a bound, and one that the check did not have could block the program.
+  const {
+    capacity = Number.MAX_SAFE_INTEGER,
+    default: signal = true,
+    type,
+    durable = false,
+    value,
+  } = options;
+  switch (model) {
+    case 'Channel':
+    case 'IntervalChannel':
+      if (!Number.isSafeInteger(capacity) || (capacity as number) < 1)
+        throw new TypeError('its capacity must be a whole number, 1 or more');
+      return makeRecordFromObject({
+        capacity: capacity as number,
+        default: toValue(signal as Plain, 'default'),
+      });
+    case 'PersistentLog':
+      return makeRecordFromObject({ commands: commandsAmong(constants) });
+    case 'Crdt':
+      if (!crdtTypes.includes(type as string))
+        throw new TypeError(`it needs the option type, which is one of: ${crdtTypes.join(', ')}`);
+      return makeRecordFromObject({ type: type as string, durable: durable === true });
+    case 'Dummy':
+      return value === undefined ? undefined : toValue(value as Plain, 'value');
+    default:
+      return undefined;
+  }
+}
+
+/** PGo's specs name the commands of a log by these two constants. */
+function commandsAmong(constants: Fields): Value {
+  const commands: Record<string, Value> = {};
+  for (const [command, name] of Object.entries({ concat: 'LogConcat', pop: 'LogPop' }))
+    if (constants[name] !== undefined) commands[command] = toValue(constants[name] as Plain, name);
+  return makeRecordFromObject(commands);
+}
+
+/** True if a claimed queue or log starts with entries in the spec, which a new resource would lack. */
+export function startsFilled(model: BindableModel, initial: Value, arity: number): boolean {
+  if (!['Channel', 'IntervalChannel', 'PersistentLog'].includes(model)) return false;
+  if (arity === 0) return isTuple(initial) && initial.length > 0;
+  const elements = asFunction(initial);
+  for (let position = 0; position < elements.size; position += 1)
+    if (startsFilled(model, elements.valueAt(position), arity - 1)) return true;
+  return false;
+}
