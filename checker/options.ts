@@ -8,8 +8,9 @@ import type { ValidationOptions } from './conformance/index.ts';
 import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import type { PreparedModel, SpecTexts } from './prepare.ts';
+import { warnOfLateOptions } from './sibling-options.ts';
 import type { SimulateOptions } from './simulate-model.ts';
-import type { TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
+import type { Formulas, TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
 
 const { amount, callback, flag, required, text, texts } = rule;
 const configAliases = ['cfg', 'configuration', 'configFile', 'configPath', 'cfgFile', 'cfgPath'];
@@ -161,6 +162,11 @@ export const validationRules: Rules<ValidationOptions> = {
   unlogged: texts('retry'),
 };
 
+export const formulaRules: Rules<Formulas> = {
+  invariants: modelRules.invariants,
+  properties: modelRules.properties,
+};
+
 export const readerRules: Rules<Pick<ValidateTraceOptions, 'toSteps' | 'ignoredKeys' | 'stepKey'>> = {
   toSteps: callback,
   ignoredKeys: texts('level', 'ignoreKey'),
@@ -170,6 +176,7 @@ export const readerRules: Rules<Pick<ValidateTraceOptions, 'toSteps' | 'ignoredK
 export const traceRules: Rules<ValidateTraceOptions> = {
   ...specFileRules,
   ...validationRules,
+  ...formulaRules,
   logs: required({
     expected: 'a path or an array of paths',
     accepts: (value) => isNames([value].flat()),
@@ -244,4 +251,5 @@ export function checkRunOptions(
       refuse(`the model was prepared without these ${name}. Pass them to prepareModel.`);
   if (typeof given.restarts === 'number' && given.restarts !== (overrides.restarts?.most ?? 0))
     refuse('the model was prepared without these restarts. Pass them to prepareModel.');
+  warnOfLateOptions(owner, prepared, options);
 }

@@ -6,10 +6,12 @@ import { guarded } from '../runtime/option-faults.ts';
 import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import { findConfig } from './find-config.ts';
-import { traceRules, traceSpecRules, validationRules } from './options.ts';
+import { optionSpan } from './model/index.ts';
+import { formulaRules, traceRules, traceSpecRules, validationRules } from './options.ts';
 import { SpecProblem } from './prepare.ts';
+import { warnOfCheckOptions } from './sibling-options.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
-import type { Config } from './config/index.ts';
+import type { Config, ConfigName } from './config/index.ts';
 import {
   LogProblem,
   SpecCompiler,
@@ -31,29 +33,48 @@ export interface TraceSpec {
   readonly constants?: readonly string[];
 }
 
-const compilers = new WeakMap<TraceSpec, SpecCompiler>();
+/** Names or expressions that are added to the configuration, as for `check`. */
+export interface Formulas {
+  readonly invariants?: readonly string[] | undefined;
+  readonly properties?: readonly string[] | undefined;
+}
+
+const runRules = { ...validationRules, ...formulaRules };
+const runSpecRules = { ...traceSpecRules, ...formulaRules };
+
+const compilers = new WeakMap<TraceSpec, { readonly formulas: string; readonly compiler: SpecCompiler }>();
 
 /** Validates logs that are already in memory. Pass the same `texts` again to save compiling. Throws SpecProblem and LogProblem. */
 export function validateRun(
-  texts: TraceSpec,
+  texts: TraceSpec & Formulas,
   logs: readonly Log[],
-  options: ValidationOptions = {},
+  options: ValidationOptions & Formulas = {},
 ): ConformanceReport {
-  checkOptions('validateRun', texts, traceSpecRules, guarded);
-  checkOptions('validateRun', options, validationRules, guarded);
+  checkOptions('validateRun', texts, runSpecRules, guarded);
+  checkOptions('validateRun', options, runRules, guarded);
   if (!Array.isArray(logs as unknown) || logs.some((log) => typeof log !== 'object'))
     throw new CheckerError('OPTION_INVALID', 'validateRun: expected an array of logs. Pass readLogs(paths).');
+  warnOfCheckOptions('validateRun', texts, options);
+  const report = reportOn(texts, logs, options);
+  warnOfLenience('validateRun', report, { ...texts, ...options });
+  return report;
+}
+
+function reportOn(
+  texts: TraceSpec & Formulas,
+  logs: readonly Log[],
+  options: ValidationOptions & Formulas,
+): ConformanceReport {
   const { source, findModule, config, constants = [] } = texts;
   const recorded = recordedConstants(logs, configWith(config, constants));
-  const spec = { source, findModule, config: configWith(config, [...constants, ...recorded]) };
+  const configured = configWith(config, [...constants, ...recorded]);
+  const spec = { source, findModule, config: withFormulas(withFormulas(configured, texts), options) };
   try {
     // Without any event the kind of log is unknown, and only step logs work with every spec.
     const isEmpty = logs.every(({ events, starts }) => events.length + starts.length === 0);
     if (isStepRun(logs)) return valueOf(validateSteps(spec, logs, options));
     if (isEmpty) return valueOf(validateSteps(spec, logs, {}));
-    const compiler = compilers.get(texts) ?? new SpecCompiler();
-    compilers.set(texts, compiler);
-    const report = valueOf(validateRecordings(spec, logs, options, compiler));
+    const report = valueOf(validateRecordings(spec, logs, options, compilerFor(texts, spec.config)));
     if (recorded.length === 0) return report;
     return { ...report, notes: [`Constants from the logs: ${recorded.join(', ')}.`, ...report.notes] };
   } catch (thrown) {
@@ -62,6 +83,38 @@ export function validateRun(
       ? new LogProblem(source.name, `The spec cannot be evaluated: ${error.message}`)
       : error;
   }
+}
+
+/** A caller who names formulas expects a violation to fail, and may never read the report's warnings. */
+function warnOfLenience(
+  owner: string,
+  { result, warnings }: ConformanceReport,
+  { invariants, properties, strict }: ValidationOptions & Formulas,
+): void {
+  const namesFormulas = [invariants, properties].some((formulas) => (formulas?.length ?? 0) > 0);
+  if (!namesFormulas || strict === true || result !== 'conforms' || warnings.length === 0) return;
+  const heading = `${owner}: invariants and properties fail a validation only with strict: true. This one has warnings:`;
+  process.emitWarning(new CheckerError('OPTION_INVALID', [heading, ...warnings].join('\n')));
+}
+
+/** A compiler keeps the formulas of its first configuration, so other formulas need another one. */
+function compilerFor(texts: TraceSpec, { invariants, properties }: Config): SpecCompiler {
+  const formulas = JSON.stringify([invariants, properties].map((names) => names.map(({ text }) => text)));
+  const kept = compilers.get(texts);
+  if (kept?.formulas === formulas) return kept.compiler;
+  const compiler = new SpecCompiler();
+  compilers.set(texts, { formulas, compiler });
+  return compiler;
+}
+
+function withFormulas(config: Config, formulas: Formulas): Config {
+  const extended = (option: keyof Formulas): readonly ConfigName[] => {
+    const added = (formulas[option] ?? [])
+      .map((formula) => (/^\w+$/u.test(formula) ? formula : `(${formula})`))
+      .filter((text) => config[option].every((name) => name.text !== text));
+    return [...config[option], ...added.map((text) => ({ text, span: optionSpan(option, text) }))];
+  };
+  return { ...config, invariants: extended('invariants'), properties: extended('properties') };
 }
 
 function configWith(config: Source | undefined, constants: readonly string[]): Config {
@@ -83,7 +136,10 @@ function recordedConstants(logs: readonly Log[], { values, replacements }: Confi
 }
 
 export interface ValidateTraceOptions
-  extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps' | 'ignoredKeys' | 'stepKey'> {
+  extends
+    ValidationOptions,
+    Formulas,
+    Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps' | 'ignoredKeys' | 'stepKey'> {
   /** The path of the .tla file. The modules that it extends must be beside it. */
   readonly spec: string;
   /** The path of the configuration. Default: the one that the command finds. */
@@ -99,8 +155,11 @@ export interface ValidateTraceOptions
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
   checkOptions('validateTrace', options, traceRules, guarded);
   const { texts, options: all } = loadValidation(options);
+  warnOfCheckOptions('validateTrace', texts, all);
   const read = readSources(logSourcesIn([options.logs].flat(), options), options, megabytesOfKeptSteps);
-  return validateRun(texts, read, all);
+  const report = reportOn(texts, read, all);
+  warnOfLenience('validateTrace', report, options);
+  return report;
 }
 
 /** Reads the spec, its configuration and its assumptions. */
