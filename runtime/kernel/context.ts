@@ -225,7 +225,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       return;
     }
     try {
-      this.archetype.preAmble(this, this.frame as never);
+      this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
       this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, error));

@@ -128,6 +128,26 @@ export class RefusedValueWarning extends Error {
   }
 }
 
+/** An expression has a value, but probably not the one that its author meant. */
+export class EvaluationWarning extends Error {
+  readonly code = 'EVALUATION_WARNING';
+
+  constructor(place: string, message: string) {
+    super(`${place}: ${message}`);
+    this.name = 'EvaluationWarning';
+  }
+}
+
+/** A durable archetype changes a variable that a restart resets. */
+export class VolatileVariableWarning extends Error {
+  readonly code = 'VARIABLE_NOT_DURABLE';
+
+  constructor(message: string) {
+    super(message);
+    this.name = 'VolatileVariableWarning';
+  }
+}
+
 /** Says why a package that loads on demand has failed, and what helps. */
 export function loadFailure(name: string, cause: unknown): string {
   const [reason = ''] = reasonOf(cause).split('\n');

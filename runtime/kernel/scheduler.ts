@@ -1,15 +1,19 @@
 import { currentAsyncContext } from '../async-context.ts';
 import { lenient, numberFault } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
+import { withWarningListener } from '../tla/hooks.ts';
 import { clear } from './clear.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Environment } from './environment.ts';
+import { EvaluationWarnings } from './evaluation-warnings.ts';
 import { checkContextOptions } from './options.ts';
 
 export const schedulerRules: Rules<SchedulerOptions> = { sliceMilliseconds: true, sectionsPerTurn: true };
 
 /** Something the scheduler runs: one call is one critical section. */
 export interface Runnable {
+  readonly currentLabel?: string | undefined;
+  readonly currentPlace?: string | undefined;
   runSection(): void;
 }
 
@@ -39,6 +43,7 @@ const overtimeMilliseconds = 4;
  */
 export class Scheduler {
   readonly environment: Environment;
+  private readonly warnings: EvaluationWarnings;
   private readonly sliceMilliseconds: number;
   /** A ring of runnables; `head` is the next to run. */
   private ready: Runnable[] = [];
@@ -58,10 +63,12 @@ export class Scheduler {
   private readonly inHostContext = currentAsyncContext();
   /** A closure inside `requestSlice` would make V8 allocate at each call, even one that returns early. */
   private readonly slice = (): void => this.inHostContext(() => this.runSlice());
+  private readonly sections = (): void => this.runReady();
 
   constructor(environment: Environment, options: SchedulerOptions = {}) {
     checkContextOptions('a scheduler', options, schedulerRules, lenient, environment);
     this.environment = environment;
+    this.warnings = new EvaluationWarnings(environment);
     this.sliceMilliseconds = options.sliceMilliseconds ?? 4;
     this.sectionsPerTurn = options.sectionsPerTurn ?? 1;
     const fault =
@@ -89,6 +96,18 @@ export class Scheduler {
     this.requestSlice();
   }
 
+  /** Kernel only: evaluates code of the spec outside a section, and reports its warnings like those of a section. */
+  evaluateOutside(runnable: Runnable, evaluate: () => void): void {
+    const { warnings } = this;
+    const outer = warnings.evaluated;
+    warnings.evaluated = runnable;
+    try {
+      withWarningListener(warnings, evaluate);
+    } finally {
+      warnings.evaluated = outer;
+    }
+  }
+
   private requestSlice(): void {
     if (this.sliceIsDue) return;
     this.sliceIsDue = true;
@@ -97,9 +116,10 @@ export class Scheduler {
 
   private runSlice(): void {
     try {
-      this.runReady();
+      withWarningListener(this.warnings, this.sections);
       this.runSliceEnd();
     } finally {
+      this.warnings.evaluated = undefined;
       // Keep scheduling even if a section threw.
       this.sliceIsDue = false;
       if (this.head < this.ready.length || this.atSliceEnd.length > 0) this.requestSlice();
@@ -127,6 +147,7 @@ export class Scheduler {
   private runTurn(runnable: Runnable): boolean {
     let count = 0;
     let hasTimeLeft = true;
+    this.warnings.evaluated = runnable;
     try {
       do {
         count += 1;

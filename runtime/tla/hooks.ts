@@ -60,6 +60,12 @@ const ofProcess = new EvaluationContext();
 let current = ofProcess;
 let warningHook: ((message: string, at?: Site) => void) | undefined;
 let isWarningWanted: ((at?: Site) => boolean) | undefined;
+let programListener: WarningListener | undefined;
+
+/** Hears the warnings of a running program, unless the host has set a hook. Building a message may be slow. */
+export interface WarningListener {
+  hear(message: () => string, at: Site | undefined): void;
+}
 
 function within<T>(context: EvaluationContext, evaluate: () => T): T {
   const outer = current;
@@ -75,7 +81,10 @@ function hook<Name extends keyof Hooks>(name: Name): Hooks[Name] {
   return current.hooks[name] ?? ofProcess.hooks[name];
 }
 
-/** By default, warnings are discarded. `isWanted` is called first, because formatting a message with large values is slow. */
+/**
+ * Receives every warning. Without a hook, those of a running archetype go to its environment, and others are discarded.
+ * `isWanted` is called first, because formatting a message with large values is slow.
+ */
 export function setWarningHook(
   hook: ((message: string, at?: Site) => void) | undefined,
   isWanted?: (at?: Site) => boolean,
@@ -126,9 +135,19 @@ export function withoutWarnings<T>(evaluate: () => T): T {
   const outer = warningHook;
   warningHook = undefined;
   try {
-    return evaluate();
+    return withWarningListener(undefined, evaluate);
   } finally {
     warningHook = outer;
+  }
+}
+
+export function withWarningListener<T>(listener: WarningListener | undefined, evaluate: () => T): T {
+  const outer = programListener;
+  programListener = listener;
+  try {
+    return evaluate();
+  } finally {
+    programListener = outer;
   }
 }
 
@@ -136,9 +155,10 @@ export function statistic(name: string): Value | undefined {
   return hook('statistics')?.(name);
 }
 
-/** Builds the message only if a hook wants it. */
+/** Builds the message only if somebody wants it. */
 export function warn(message: () => string, at?: Site): void {
-  if (warningHook !== undefined && isWarningWanted?.(at) !== false) warningHook(message(), at);
+  if (warningHook === undefined) programListener?.hear(message, at);
+  else if (isWarningWanted?.(at) !== false) warningHook(message(), at);
 }
 
 export function printLine(line: string): void {

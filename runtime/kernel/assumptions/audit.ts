@@ -24,6 +24,7 @@ import {
 } from './findings.ts';
 import type { Finding, ResourceDescription } from './findings.ts';
 import { declarationsOf } from './declarations.ts';
+import { volatileVariableWarning } from './volatile-variables.ts';
 
 /** The schedulers of the nodes with the option `strict`. So it reaches their instances and nested archetypes too. */
 export const strictSchedulers = new WeakSet<Scheduler>();
@@ -163,7 +164,22 @@ export class Audit {
         true,
       );
     else if (finding !== undefined) this.report(finding);
+    if (finding?.status !== 'broken') this.warnIfLostAtRestart(name, resource);
     known.push(described);
+  }
+
+  /** Never a refusal, since the program may not need the variable after a restart. */
+  private warnIfLostAtRestart(name: string, resource: Resource): void {
+    if (this.settings.durableState === undefined || !resource.isVolatile || this.waived.includes(name))
+      return;
+    const mapping = this.declarations
+      .map(({ mappings }) => mappings[name])
+      .find((one) => one?.uses.includes('w'));
+    if (mapping === undefined) return;
+    const { name: archetype } = this.archetype;
+    this.warnOnce(`volatile ${archetype} ${mapping.variable ?? name}`, () =>
+      volatileVariableWarning(archetype, name, mapping),
+    );
   }
 
   /** Only the verdicts of validation and the simulation list what is not `isLoud`. */
@@ -175,10 +191,12 @@ export class Audit {
     const problem = (): Error =>
       new AssumptionError(isBroken ? 'ASSUMPTION_BROKEN' : 'ASSUMPTION_UNCHECKED', findingText(finding));
     if (isBroken && (this.settings.isStrict ?? strictSchedulers.has(scheduler))) throw problem();
-    const [given, key] = [
-      warned.get(scheduler) ?? new Set<string>(),
-      `${finding.status} ${finding.place} ${finding.subject}`,
-    ];
+    this.warnOnce(`${finding.status} ${finding.place} ${finding.subject}`, problem);
+  }
+
+  private warnOnce(key: string, problem: () => Error): void {
+    const { scheduler } = this;
+    const given = warned.get(scheduler) ?? new Set<string>();
     if (given.has(key)) return;
     warned.set(scheduler, given.add(key));
     scheduler.environment.warn?.(problem());

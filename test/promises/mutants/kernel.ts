@@ -14,6 +14,20 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'missing-key-is-silent',
+    promise: 'A write to a missing key warns in a program.',
+    file: 'runtime/kernel/scheduler.ts',
+    edit: ['withWarningListener(this.warnings, this.sections);', 'this.sections();'],
+    caughtBy: [['runtime/node/warnings.test.ts', 'a write to a missing key warns once for each place']],
+  },
+  {
+    name: 'volatile-variable-is-silent',
+    promise: 'A node warns if a durable archetype changes a variable that is only in memory.',
+    file: 'runtime/kernel/assumptions/audit.ts',
+    edit: ['this.warnIfLostAtRestart(name, resource);', ';'],
+    caughtBy: [['runtime/node/warnings.test.ts', 'a strict node warns once of each variable, and runs']],
+  },
+  {
     name: 'tasks-not-saved',
     promise: 'Only a task whose result was not read counts as interrupted.',
     file: 'runtime/kernel/durable-state/keeper.ts',
