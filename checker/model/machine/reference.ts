@@ -5,6 +5,7 @@ import {
   TlaRecord,
   TlaTuple,
   applyFunction,
+  domain,
   elements,
   except,
   exceptPath,
@@ -228,7 +229,7 @@ export class MappedReference implements Reference {
       isWritten = this.send(machine, part, indices, value);
       if (isWritten) onWritten?.(value);
     } catch (error) {
-      this.rethrow(error, machine, indices);
+      this.rethrow(error, machine, indices, site);
     }
     onEnd?.(isWritten);
     if (isWritten) onDone?.(value);
@@ -285,26 +286,26 @@ export class MappedReference implements Reference {
     });
   }
 
-  /** A built-in macro fails deep inside its module if its variable started with the wrong kind of value. */
-  private rethrow(error: unknown, machine: Machine, indices: readonly Value[]): never {
+  /** A built-in macro fails deep inside its module if the index is wrong, or the initial value of its variable. */
+  private rethrow(error: unknown, machine: Machine, indices: readonly Value[], site?: Site): never {
     const [field, initial] = resourceStates[this.macro] ?? [];
     if (field === undefined || !(error instanceof TlaEvaluationError)) throw error;
     const refuse = (problem: string, values: readonly Value[]): never =>
-      fail('not-in-domain', `${problem}\n  Initialise ${this.name} with ${initial}.`, values);
+      fail('not-in-domain', `${problem}\n  Initialise ${this.name} with ${initial}.`, values, site);
     let value = this.whole(machine);
     for (const [depth, index] of indices.entries()) {
+      const name = this.nameAt(indices.slice(0, depth));
       const part = isFunctionLike(value) ? value.get(index) : undefined;
-      value =
-        part ??
-        refuse(`${this.nameAt(indices.slice(0, depth))} is {0}, which has no ${this.macro} for {1}.`, [
-          value,
-          index,
-        ]);
+      if (part === undefined && hasStates(value, indices.length - depth, field))
+        fail(
+          'not-in-domain',
+          `${name} has no ${this.macro} for {0}, but only for {1}.\n  Correct the id, or add it to the initial value of ${this.name}.`,
+          [index, domain(value)],
+          site,
+        );
+      value = part ?? refuse(`${name} is {0}, which has no ${this.macro} for {1}.`, [value, index]);
     }
-    if (
-      value instanceof TlaRecord ? value.get(field) !== undefined : field === '' && value instanceof TlaTuple
-    )
-      throw error;
+    if (hasStates(value, 0, field)) throw error;
     return refuse(`${this.nameAt(indices)} is {0}, which ${this.macro} cannot use.`, [value]);
   }
 
@@ -352,6 +353,17 @@ export class MappedReference implements Reference {
   private nameAt(indices: readonly Value[]): string {
     return this.name + indices.map((value) => `[${toTlaString(value)}]`).join('');
   }
+}
+
+/** True if `value` has the state of a built-in macro after `depth` indices: a record with `field`, or else a sequence. */
+function hasStates(value: Value, depth: number, field: string): boolean {
+  if (depth === 0)
+    return value instanceof TlaRecord
+      ? value.get(field) !== undefined
+      : field === '' && value instanceof TlaTuple;
+  if (!isFunctionLike(value)) return false;
+  const [index] = elements(domain(value));
+  return index !== undefined && hasStates(applyFunction(value, index), depth - 1, field);
 }
 
 function valueAt(value: Value, indices: readonly Value[]): Value {

@@ -115,10 +115,15 @@ it.each([
     'Write ref v[_]',
   ],
   ['no fairness', plain(tla`Next == x' = 1 /\ q' = q  Live == <>(x = 1)`), 'WF_vars(Next)'],
-  ...['<<>>', '0', 'NewMailboxes({2})'].map((initial) => [
+  ...['<<>>', '0', '[id \\in {2} |-> <<>>]'].map((initial) => [
     `mailboxes that start as ${initial}`,
     mapped(initial, 'TcpMailbox', 'got := r[1];').replace(/ref r|ref v|mapping v/g, '$&[_]'),
     'no TcpMailbox for 1.\n  Initialise v with NewMailboxes(ids)',
+  ]),
+  ...['got := r[1];', 'r[1] := 0;'].map((access) => [
+    `an id without a mailbox in ${access}`,
+    mapped('NewMailboxes({2})', 'TcpMailbox', access).replace(/ref r|ref v|mapping v/g, '$&[_]'),
+    'no TcpMailbox for 1, but only for {2}.\n  Correct the id',
   ]),
   ['no ; before the body', '(* --algorithm A { variables x = 0 { a: x := 1 } } *)', 'requires a `;`'],
   ['no ; between variables', algorithm('x = 0 y = 1'), 'requires a `;`'],
