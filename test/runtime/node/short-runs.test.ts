@@ -66,6 +66,8 @@ describe.each(['run', 'start'] as const)('a finished node.%s leaves nothing in m
     const params = { r: given === 'folder' ? folder : given, out };
     await finish(node, newA as never, { params } as never, census.config, recorded);
     await finish(node, newA as never, { self: 2, params, durable: { name: 'job' } } as never, census.config);
+    // The stack trace of a warning refers to its context.
+    node.warnings.length = 0;
     expect(await census.survivors()).toEqual([]);
   });
 
