@@ -19,6 +19,7 @@ import {
   parseAssumptions,
   validateRecordings,
   validateSteps,
+  withLoggedStrings,
 } from './conformance/index.ts';
 import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './conformance/index.ts';
 import { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
@@ -74,7 +75,9 @@ function reportOn(
     const isEmpty = logs.every(({ events, starts }) => events.length + starts.length === 0);
     if (isStepRun(logs)) return valueOf(validateSteps(spec, logs, options));
     if (isEmpty) return valueOf(validateSteps(spec, logs, {}));
-    const report = valueOf(validateRecordings(spec, logs, options, compilerFor(texts, spec.config)));
+    const report = withLoggedStrings(spec.config, logs, (own) =>
+      valueOf(validateRecordings({ ...spec, config: own }, logs, options, compilerFor(texts, spec.config))),
+    );
     if (recorded.length === 0) return report;
     return { ...report, notes: [`Constants from the logs: ${recorded.join(', ')}.`, ...report.notes] };
   } catch (thrown) {

@@ -8,6 +8,8 @@ import type { Claim } from '../catalogue/resource-models.ts';
 import type { LoweredAlgorithm, LoweredInstance, LoweredSpec } from './lower/index.ts';
 import { isOfLibrary } from './resolve/index.ts';
 
+export type { Claim };
+
 /** The names under which a `ref` argument can be claimed. */
 interface Claimable {
   readonly parameter: string;

@@ -127,6 +127,11 @@ export class RunAudit {
 
   /** Adds the findings to a report. An event that the spec rejects stays the verdict, since it is the harder evidence. */
   appliedTo<Report extends Omit<ConformanceReport, 'seconds'>>(report: Report): Report {
+    const loser = this.starts.find(({ loss }) => loss !== undefined);
+    if (loser !== undefined && report.result !== 'differs') {
+      const message = 'The program has lost a message that the model would have delivered';
+      return rejected(report, message, loser.loss as string, loser, this.firstPlace);
+    }
     const all = [...this.findings.values()];
     const broken =
       report.result === 'differs' ? undefined : all.find(({ finding }) => finding.status === 'broken');
@@ -139,20 +144,8 @@ export class RunAudit {
       return { ...report, notes, message: report.message + caveat };
     }
     const { finding, start } = broken;
-    const reason = { message: findingText(finding), place: undefined, condition: undefined, choices: [] };
-    const difference = {
-      process: start?.context.name ?? 'The run',
-      label: '(start)',
-      explained: 0,
-      reasons: [reason],
-    };
-    return {
-      ...report,
-      notes,
-      result: 'differs',
-      message: `${finding.place}: the check does not cover this run, which breaks ${finding.subject}`,
-      differences: [{ ...(start?.place ?? this.firstPlace), ...difference }],
-    };
+    const message = `${finding.place}: the check does not cover this run, which breaks ${finding.subject}`;
+    return rejected({ ...report, notes }, message, findingText(finding), start, this.firstPlace);
   }
 
   private assume(
@@ -246,6 +239,28 @@ export class RunAudit {
       `The spec has no ref parameter or assumption ${unknown}. ${suggestion(unknown, keys)}`,
     );
   }
+}
+
+/** The report of a run that differs for a reason outside its events. */
+function rejected<Report extends Omit<ConformanceReport, 'seconds'>>(
+  report: Report,
+  message: string,
+  cause: string,
+  start: LoggedStart | undefined,
+  firstPlace: LogPlace,
+): Report {
+  const difference = {
+    process: start?.context.name ?? 'The run',
+    label: '(start)',
+    explained: 0,
+    reasons: [{ message: cause, place: undefined, condition: undefined, choices: [] }],
+  };
+  return {
+    ...report,
+    result: 'differs',
+    message,
+    differences: [{ ...(start?.place ?? firstPlace), ...difference }],
+  };
 }
 
 /** Earlier versions logged only whether a resource was on disk. */

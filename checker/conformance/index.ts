@@ -36,3 +36,4 @@ export { validateSteps } from './steps/validate-steps.ts';
 export { timelineOf } from './logs/timeline.ts';
 export type { TimelineEvent } from './logs/timeline.ts';
 export { validateLogs, validateRecordings } from './validate.ts';
+export { withLoggedStrings } from './logged-strings.ts';

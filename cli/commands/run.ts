@@ -59,7 +59,9 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   const record = args.record ?? temporary;
   const flags = { ...Object.fromEntries(Object.keys(launchFlags).map((name) => [name, args[name]])), record };
   try {
-    const outcome = await runSpec(args.spec, flags, (leaveOut) => configureSpec(args, leaveOut, terminal));
+    const outcome = await runSpec(args.spec, flags, (compilation) =>
+      configureSpec(args, compilation, terminal),
+    );
     const code = outcome.exitCode as ExitCode;
     if (!args.validate || !outcome.hasRun) return code;
     const verdict = await validate(args, record as string, outcome.constants, terminal);
@@ -86,13 +88,18 @@ function validate(
     config: args.config ?? [],
     const: [...own, ...args.const],
     'module-path': args.modulePath,
+    settings: args.settings ?? [],
   };
   const words = Object.entries(options).flatMap(([name, values]) =>
     [values].flat().flatMap((value) => [`--${name}`, value]),
   );
-  return runVerbs([verb(traceCommand)], ['trace', 'validate', args.spec, logs, '--strict', ...words], {
-    ...terminal,
-    out: terminal.error,
-    outColor: terminal.color,
-  });
+  return runVerbs(
+    [verb(traceCommand)],
+    ['trace', 'validate', args.spec, logs, '--strict', '--unbounded', ...words],
+    {
+      ...terminal,
+      out: terminal.error,
+      outColor: terminal.color,
+    },
+  );
 }

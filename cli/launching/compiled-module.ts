@@ -3,6 +3,7 @@ import { createRequire, register } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import * as generated from '../../runtime/generated.ts';
 import type { Constants } from '../../runtime/launch/planning/constants.ts';
+import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn, planDeployment } from '../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
@@ -10,6 +11,7 @@ import { loadSettings } from '../../runtime/launch/planning/sources.ts';
 import type { Sources } from '../../runtime/launch/planning/sources.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { setComparableStrings } from '../../runtime/tla/stand-ins.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
@@ -20,6 +22,10 @@ export interface Inputs extends Sources {
   readonly commonJs: string;
   readonly constants: Encoded;
   readonly removed: readonly string[];
+  readonly folder: DataFolder;
+  readonly keepsModelValues: boolean;
+  /** The model values of the configuration that have become strings. */
+  readonly standIns: readonly string[];
 }
 
 export function entryPath(name: 'node' | 'hooks'): string {
@@ -43,10 +49,12 @@ export function settingsFrom(sources: Sources): Promise<Settings> {
   return loadSettings(sources, {}, () => register(pathToFileURL(entryPath('hooks'))));
 }
 
-export function deploymentOf({ spec, commonJs, constants, removed }: Inputs, settings: Settings): Deployment {
+export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {
+  const { spec, commonJs, constants, standIns } = inputs;
+  setComparableStrings(new Set(standIns));
   const operators = settings
     .entries('constants')
     .flatMap(([name, { value }]) => (typeof value === 'function' ? [[name, value]] : []));
   const all = { ...(Object.fromEntries(operators) as Constants), ...decoded(constants) };
-  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, removed);
+  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, inputs);
 }

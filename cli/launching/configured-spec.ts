@@ -1,12 +1,17 @@
 /** Compiles a spec for a run, with the constants and overrides that `check` would use. */
 import { parseConfig, parseConstant } from '../../checker/config/index.ts';
+import { claimSubjects, withClaims } from '../../compiler/claims.ts';
+import type { Claim } from '../../compiler/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
 import { bindConstants } from '../../compiler/constants.ts';
 import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/constants.ts';
 import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
+import { mappedParameters } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
+import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
+import type { Span } from '../../compiler/source/index.ts';
 import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { readSpec } from '../checking/spec-files.ts';
@@ -23,12 +28,26 @@ export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'confi
   readonly ignoresConfig?: boolean;
 }
 
+/** The parts of the settings that change the compiled module. */
+export interface Compilation {
+  readonly leaveOut?: readonly string[];
+  readonly claims?: readonly Claim[];
+}
+
 export interface ConfiguredSpec {
   readonly typescript: string;
   /** The name of the configuration. */
   readonly config: string | undefined;
   /** The definitions and constant operators that the configuration replaces. The code has their replacements. */
   readonly overridden: readonly string[];
+  /** The statements of the configuration that only bound the search, and that the code therefore lacks. */
+  readonly bounds: readonly { readonly name: string; readonly span: Span }[];
+  /** Those that it has nevertheless, because an archetype lists the elements of the set. */
+  readonly keptBounds: readonly string[];
+  /** The subjects that a claim may have. */
+  readonly claimable: readonly string[];
+  /** The parameters, such as `AClient.requests`, behind which the settings claim a channel or endpoint of the host. */
+  readonly claimedInputs: readonly string[];
   /** The ordinary processes that the code was compiled without. */
   readonly removed: readonly string[];
   /** The values of the configuration and of `--const`. */
@@ -44,7 +63,7 @@ const ofFlag = '--const';
 /** Prints the diagnostics. Throws InputProblem. */
 export function configureSpec(
   args: ConfiguredArguments,
-  leaveOut: readonly string[],
+  { leaveOut = [], claims = [] }: Compilation,
   terminal: Terminal,
 ): ConfiguredSpec {
   const {
@@ -58,7 +77,7 @@ export function configureSpec(
     if (value === undefined || hasErrors(diagnostics)) throw new InputProblem(`${source.name} cannot run.`);
     return value;
   };
-  const statements = [
+  let statements = [
     ...(config ? [parseConfig(config)] : []),
     ...args.const.map((text) => parseConstant(new Source(ofFlag, text))),
   ]
@@ -69,14 +88,29 @@ export function configureSpec(
     );
   let [derived, overridden, removed]: [readonly Statement[], string[], string[]] = [[], [], []];
   const values: Record<string, Uint8Array> = {};
-  const configure = (spec: LoweredSpec): LoweredSpec => {
+  let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimedInputs'> | undefined;
+  const configure = (written: LoweredSpec): LoweredSpec => {
+    const spec = withClaims(written, claims);
+    const sets = new SearchBounds(spec);
+    const infinite = statements.filter(
+      ({ name, span }) => span.source.name !== ofFlag && sets.isInfinite(name.text),
+    );
+    const bounds = infinite.filter(({ name }) => !sets.isComputed(name.text));
+    statements = statements.filter((one) => !bounds.includes(one));
+    facts = {
+      bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
+      keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
+      claimable: claimSubjects(spec),
+      claimedInputs: claimedInputsOf(spec),
+    };
     const isConstant = ({ name, module }: Statement): boolean =>
       module === undefined && spec.constants.some((one) => one.name === name.text && one.arity === 0);
     // These stay constants, so that their ASSUMEs are compared and the settings can replace them.
     derived = statements.filter((one) => 'by' in one && isConstant(one));
     overridden = statements
       .filter((one) => !isConstant(one) && ('by' in one || spec.outline.visible.has(one.name.text)))
-      .map(({ name }) => name.text);
+      .map(({ name }) => name.text)
+      .filter((name) => name !== defaultInitValue.name);
     const given = givenOf(statements.filter((one) => !derived.includes(one)));
     const bound = accepted(
       bindConstants(spec, [], given, { defaultInitValue, isStrict: (span) => span.source.name === ofFlag }),
@@ -97,6 +131,7 @@ export function configureSpec(
       algorithm: algorithm && {
         ...algorithm,
         processes: algorithm.processes.filter(({ name }) => !removed.includes(name)),
+        instances: algorithm.instances.map((instance) => ({ ...instance, keepsExamples: true })),
       },
     };
   };
@@ -122,7 +157,24 @@ export function configureSpec(
       .map((one) => [one.name.text, evaluate(one, all, args, terminal)] as const);
     return { ...values, ...Object.fromEntries([...set, ...computed]) };
   };
-  return { typescript, config: config?.name, overridden, removed, values, constantsWith };
+  return {
+    ...(facts as NonNullable<typeof facts>),
+    typescript,
+    config: config?.name,
+    overridden,
+    removed,
+    values,
+    constantsWith,
+  };
+}
+
+function claimedInputsOf({ algorithm }: LoweredSpec): readonly string[] {
+  return (algorithm ? mappedParameters(algorithm) : [])
+    .filter(
+      ({ mapping }) =>
+        mapping.claim !== undefined && ['InputChannel', 'Endpoint'].includes(mapping.macro ?? ''),
+    )
+    .map(({ instance, parameter }) => `${instance.archetype}.${parameter.name}`);
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

@@ -1,60 +1,121 @@
 /** The parts of `run`, `compile --program` and `state --spec` that execute a compiled spec. */
+import { dirname } from 'node:path';
 import { transform } from 'sucrase';
+import type { Claim } from '../../compiler/claims.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
-import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
+import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
-import { readSources } from '../../runtime/launch/planning/sources.ts';
-import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
+import { claimsIn } from '../../runtime/launch/planning/description.ts';
+import { Settings } from '../../runtime/launch/planning/settings.ts';
+import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
+import { at, Refusal, reportRefusal, requireAmong, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
-import { encodeValue, toTlaString } from '../../runtime/tla/index.ts';
+import { toTlaString } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
-import type { ConfiguredSpec } from './configured-spec.ts';
+import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programText } from './program-text.ts';
+import { encoded, runConstants, withStringsFor } from './run-constants.ts';
+import { standInsAmong } from './stand-ins.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
 
 export { loadMigration } from './migration-module.ts';
 
+/** The parts of a file of settings that validation and `compile` need. */
+export interface Description {
+  readonly claims: readonly Claim[];
+  /** The names of the constants that it gives. */
+  readonly constants: readonly string[];
+}
+
 /** `constants` are those of the settings, in the form of `--const`. */
 export async function runSpec(
   spec: string,
   flags: Flags,
-  configure: (leaveOut: readonly string[]) => ConfiguredSpec,
+  configure: (compilation: Compilation) => ConfiguredSpec,
 ): Promise<Outcome & { readonly constants: readonly string[] }> {
   try {
     const sources = readSources(flags);
     const settings = await settingsFrom(sources);
-    const { typescript, config, overridden, removed, values, constantsWith } = configure(
-      settings.get<readonly string[]>('leaveOut')?.value ?? [],
-    );
+    const claims = claimsIn(settings);
+    const configured = configure({
+      leaveOut: settings.get<readonly string[]>('leaveOut')?.value ?? [],
+      claims,
+    });
+    const { typescript, config, overridden, removed, values } = configured;
+    requireClaimable(claims, configured.claimable);
     const commonJs = commonJsOf(typescript);
     const [archetype] = archetypesIn(exportsOf(commonJs), spec);
     for (const [name, { place }] of settings.entries('constants'))
       if (overridden.includes(name) && !(name in values))
         throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
-    const own = Object.entries(valuesAmong(constantsOf(archetype, settings, decoded(values))));
-    const constants = constantsWith(
-      Object.fromEntries(own.map(([name, value]) => [name, at(name, () => encodeValue(value))])),
-    );
-    const inputs = { ...sources, spec, commonJs, constants, removed };
+    const folder = await findDataFolder(settings, archetype.module.name, dirname(spec));
+    const constants = runConstants(configured, archetype, settings, folder.path);
+    const { keepsModelValues, standIns } = constants;
+    const compiled = { spec, commonJs, removed, constants: encoded(constants.values) };
+    const inputs = { ...sources, ...compiled, folder, keepsModelValues, standIns };
     const deployment = deploymentOf(inputs, settings);
-    if (config !== undefined)
-      say(
-        `Using ${config}${overridden.length > 0 ? `, with replacements for ${overridden.join(', ')}` : ''}.`,
-      );
+    for (const note of [...notesOnConfig(configured), ...constants.notes]) say(note);
     const outcome = await supervise(deployment, flags, entryPath('node'), inputs);
-    const final = decoded(constants);
     return {
       ...outcome,
-      constants: own.map(([name, value]) => `${name} = ${toTlaString(final[name] ?? value)}`),
+      constants: constants.ofSettings.map(
+        (name) => `${name} = ${toTlaString(constants.values[name] as Value)}`,
+      ),
     };
   } catch (error) {
     return { exitCode: reportRefusal(error), hasRun: false, constants: [] };
   }
+}
+
+/** Reads a file of settings, without the user's module. */
+export async function describe(path: string): Promise<Description | { readonly problem: string }> {
+  try {
+    const settings = new Settings([await yamlLayer(path, readSources({ settings: path }).yaml ?? '')]);
+    return { claims: claimsIn(settings), constants: settings.entries('constants').map(([name]) => name) };
+  } catch (error) {
+    if (error instanceof Refusal) return { problem: error.message };
+    throw error;
+  }
+}
+
+/** The refusal of the first claim whose subject is none of `claimable`. */
+export function claimProblem(claims: readonly Claim[], claimable: readonly string[]): string | undefined {
+  try {
+    requireClaimable(claims, claimable);
+    return undefined;
+  } catch (error) {
+    return reasonOf(error);
+  }
+}
+
+function requireClaimable(claims: readonly Claim[], claimable: readonly string[]): void {
+  for (const { subject, place } of claims)
+    requireAmong(
+      subject,
+      claimable,
+      'macro of your own, and no variable or parameter without a built-in one',
+      place,
+    );
+}
+
+function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpec): readonly string[] {
+  if (config === undefined) return [];
+  const replaced = overridden.length > 0 ? `, with replacements for ${overridden.join(', ')}` : '';
+  const unbounded =
+    bounds.length > 0 ? `, but without its bounds on ${bounds.map(({ name }) => name).join(', ')}` : '';
+  return [
+    `Using ${config}${replaced}${unbounded}.`,
+    ...keptBounds.map(
+      (name) =>
+        `warning: the program lists the elements of ${name}, so it keeps the bound of ${config}, also in its types. Give that set a constant of its own.`,
+    ),
+  ];
 }
 
 /** The program for the module `typescript`, which it imports as `specifier`. */
@@ -62,13 +123,14 @@ export function programFor(
   spec: string,
   typescript: string,
   specifier: string,
-  { constantsWith }: ConfiguredSpec,
+  configured: ConfiguredSpec,
 ): { readonly text: string } | { readonly problem: string } {
-  const constants = decoded(constantsWith({}));
   try {
-    return {
-      text: at(spec, () => programText(spec, exportsOf(commonJsOf(typescript)), specifier, constants)),
-    };
+    const exported = exportsOf(commonJsOf(typescript));
+    const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
+    const standIns = standInsAmong(decoded(configured.values), archetype);
+    const { values } = withStringsFor(standIns, configured, archetype, new Settings([]));
+    return { text: at(spec, () => programText(spec, exported, specifier, values)) };
   } catch (error) {
     return { problem: (error as Refusal).message };
   }

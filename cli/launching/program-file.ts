@@ -17,7 +17,7 @@ export async function writeProgram(
 ): Promise<boolean> {
   const shown = shownPath(path, terminal);
   if (writing(shown, () => lstatSync(path, { throwIfNoEntry: false })) !== undefined) return false;
-  const configured = configureSpec({ ...args, warnings: false }, [], terminal);
+  const configured = configureSpec({ ...args, warnings: false }, {}, terminal);
   const specifier = relative(dirname(path), module.path)
     .split(sep)
     .join('/')

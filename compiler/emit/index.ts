@@ -32,7 +32,7 @@ export type {
 } from './model/layout.ts';
 export { beginningRoots } from './model/roots.ts';
 export type { NotedChoice } from './program/section-context.ts';
-export { stepExpressions, stepsWithin } from './definitions.ts';
+export { archetypeExpressions, stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';

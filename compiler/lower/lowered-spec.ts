@@ -209,6 +209,8 @@ export interface LoweredInstance {
   readonly mappingSpans: readonly (Span | undefined)[];
   /** For each parameter, the built-in macro whose resource a program uses instead. See claims.ts. Models ignore it. */
   readonly claims?: readonly (string | undefined)[];
+  /** The module gets the model's inputs of each endpoint and input channel that has no type. */
+  readonly keepsExamples?: boolean;
 }
 
 /** A top-level definition. */

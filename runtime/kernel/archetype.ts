@@ -173,6 +173,8 @@ export interface CompiledMapping extends Mapping {
   readonly initial?: Computed;
   /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. Default: any. */
   readonly elements?: (iface: ArchetypeInterface, argument: (name: string) => Value) => readonly Value[];
+  /** The state of the model of an endpoint or an input channel without `reads`. Only `mpcal-ts run` compiles it in. */
+  readonly examples?: Computed;
   /** The schemas of the data that the host gives and gets. */
   readonly reads?: Computed<Schema<unknown>>;
   readonly writes?: Computed<Schema<unknown>>;

@@ -111,6 +111,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     }
   }
 
+  /** Logs that the node has lost a message which the model would have delivered. */
+  noteLoss(cause: string): void {
+    this.recorder.note({ lost: cause });
+  }
+
   override run(): Promise<void> {
     const { home, keeper, recorder } = this;
     this.isResuming = home !== undefined && home.variable.value !== false;

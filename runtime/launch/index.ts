@@ -1,9 +1,14 @@
 /** `mpcal-ts/launch`: runs the processes of a compiled spec, as `mpcal-ts run` does. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { reasonOf } from '../kernel/errors.ts';
+import { leavesOf } from '../tla/leaves.ts';
+import { setComparableStrings } from '../tla/stand-ins.ts';
 import { launchFlags } from './flags.ts';
 import type { Flags } from './flags.ts';
-import { constantsOf } from './planning/constants.ts';
+import { constantsOf, valuesAmong } from './planning/constants.ts';
+import { findDataFolder } from './planning/data-folder.ts';
 import { archetypesIn, planDeployment } from './planning/deployment.ts';
 import type { Deployment } from './planning/deployment.ts';
 import { Settings } from './planning/settings.ts';
@@ -29,7 +34,13 @@ export function launch<Factories extends Record<string, Factory>>(
     const archetypes = archetypesIn({ ...factories }, 'launch');
     const all = await loadSettings(sources, settings);
     const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
-    return planDeployment(archetypes, all, constantsOf(archetypes[0], all, own));
+    const folder = await findDataFolder(all, archetypes[0].module.name, projectOf(process.argv[1] as string));
+    const keepsModelValues = all.get('keepModelValues')?.value === true;
+    const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
+    // The check may have had model values in their place.
+    const leaves = Object.values(valuesAmong(constants)).flatMap(leavesOf);
+    setComparableStrings(new Set(leaves.filter((leaf) => typeof leaf === 'string')));
+    return planDeployment(archetypes, all, constants, { folder, keepsModelValues });
   };
   if (isForkedNode()) return serveSupervisor(plan);
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -40,6 +51,13 @@ export function launch<Factories extends Record<string, Factory>>(
   void run()
     .catch(reportRefusal)
     .then((code) => process.exit(code));
+}
+
+/** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */
+function projectOf(program: string): string {
+  for (let folder = dirname(program); folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, 'package.json')) && !folder.includes('node_modules')) return folder;
+  return dirname(program);
 }
 
 function flagsOfProcess(): Flags {

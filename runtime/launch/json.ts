@@ -1,7 +1,8 @@
 /** The JSON form of values, in the standard streams and in the settings. */
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
-import { fromValue, ModelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
+import { modelValueNamesIn } from '../tla/leaves.ts';
+import { modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 
 /** An id, as flags, settings and lines name it. */
@@ -16,37 +17,62 @@ export function jsonLine(fields: object): string {
   );
 }
 
+/**
+ * A text is a string, even if the constants have a model value of that name, such as the marker `Nil`. It stands for the
+ * marker only where a type takes that and no string.
+ */
 export class JsonReader {
-  private readonly modelValues = new Map<string, ModelValue>();
+  private readonly markers: ReadonlySet<string>;
+  private readonly keepsModelValues: boolean;
 
-  /** A string stands for the model value of that name, if one of `constants` has it. */
-  constructor(constants: readonly Value[]) {
-    const visit = (part: unknown): void => {
-      if (part instanceof ModelValue) this.modelValues.set(part.name, part);
-      else if (isPlainObject(part)) Object.values(part).forEach(visit);
-      else if (Array.isArray(part) || part instanceof Set || part instanceof Map) [...part].forEach(visit);
-    };
-    constants.map(fromValue).forEach(visit);
+  /** @param keepsModelValues The ids are model values too, so a text stands for one wherever it can. */
+  constructor(constants: readonly Value[], keepsModelValues = false) {
+    this.markers = new Set(constants.flatMap(modelValueNamesIn));
+    this.keepsModelValues = keepsModelValues;
   }
 
   /** Throws if the data is no value, or does not fit the schema. `what` begins the message. */
   value(json: unknown, what: string, schema?: Schema<unknown>): Value {
-    const plain = plainOf(json, this.modelValues);
-    if (schema === undefined) return toValue(plain as Plain, what);
+    const asText = (text: string): Value => text;
+    const asMarker = (text: string): Value => (this.markers.has(text) ? modelValue(text) : text);
+    const read = (valueOf: (text: string) => Value): Value => typed(plainOf(json, valueOf), what, schema);
+    if (schema === undefined)
+      return read(this.keepsModelValues ? asMarker : (text) => this.unambiguous(text, what));
     try {
-      return schema.toValue(plain, what);
+      return read(this.keepsModelValues ? asMarker : asText);
     } catch (error) {
-      // The type may ask for a string that is also the name of a model value.
-      const literal = schema['~standard'].validate(plainOf(json, new Map()));
-      if (literal.issues !== undefined) throw error;
-      return schema.toValue(literal.value, what);
+      try {
+        return read(this.keepsModelValues ? asText : asMarker);
+      } catch {
+        throw error;
+      }
     }
+  }
+
+  /** Without a type, either reading could be the wrong one. */
+  private unambiguous(text: string, what: string): string {
+    if (!this.markers.has(text)) return text;
+    throw new TypeError(
+      `${what} has the text "${text}", and the spec has a model value of that name. Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text. A type would tell them apart too.`,
+    );
   }
 }
 
-function plainOf(json: unknown, names: ReadonlyMap<string, Value>): unknown {
-  const inner = (part: unknown): unknown => plainOf(part, names);
-  if (typeof json === 'string') return names.get(json) ?? json;
+/** A function on `1..n` is printed as an array, which its schema would not take. */
+function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined): Value {
+  if (schema === undefined) return toValue(plain as Plain, what);
+  try {
+    return schema.toValue(plain, what);
+  } catch (error) {
+    const value = toValue(plain as Plain, what);
+    if (!schema.accepts(value)) throw error;
+    return value;
+  }
+}
+
+function plainOf(json: unknown, valueOf: (text: string) => Value): unknown {
+  const inner = (part: unknown): unknown => plainOf(part, valueOf);
+  if (typeof json === 'string') return valueOf(json);
   if (Array.isArray(json)) return json.map(inner);
   if (json instanceof Set) return new Set([...json].map(inner));
   if (!isPlainObject(json)) return json;

@@ -46,6 +46,8 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
     };
   };
   readonly nodes?: Readonly<Record<string, NodeSettings>>;
+  /** The claims with which the module was compiled, for the sake of their options. */
+  readonly macros?: Readonly<Record<string, string | ({ readonly via: string } & Record<string, unknown>)>>;
   readonly tls?: TlsFiles;
   /** The folder that has a data directory for each node. */
   readonly data?: string;
@@ -53,4 +55,6 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly waive?: readonly string[];
   /** The names of process declarations that do not run. */
   readonly leaveOut?: readonly string[];
+  /** A text in a line or in the settings stands for the model value of its name, if the constants have one. */
+  readonly keepModelValues?: boolean;
 }

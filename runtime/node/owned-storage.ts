@@ -8,12 +8,22 @@ import type { Value } from '../tla/index.ts';
 import { isAddress } from './peers.ts';
 
 export const ownerKey = 'node:owner';
+const ownerPrefix = 'the node ';
 
 /** An address may change from one start to the next, so all such ids count as one owner. */
 function ownerOf(self: Value | undefined): string {
   return self === undefined || isAddress(self)
     ? 'a node whose id is its address'
-    : `the node ${toTlaString(self)}`;
+    : ownerPrefix + toTlaString(self);
+}
+
+/** The id of the node that has written a storage, in the notation of TLA+. Undefined if that is unknown, or an address. */
+export async function ownerIn(storage: Pick<Storage, 'entries'>): Promise<string | undefined> {
+  const record = (await storage.entries(ownerKey))[0]?.[1];
+  const owner = record && openRecord(ownerKey, record);
+  return typeof owner === 'string' && owner.startsWith(ownerPrefix)
+    ? owner.slice(ownerPrefix.length)
+    : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { failIncomparable } from './errors.ts';
 import type { Site } from './site.ts';
+import { comparesWithAll } from './stand-ins.ts';
 import type { Value } from './value.ts';
 import { Kind } from './value.ts';
 
@@ -18,11 +19,15 @@ export function equals(a: Value, b: Value, at?: Site): boolean {
       if (b.kind === Kind.ModelValue) return false;
       if (a.kind >> 4 === b.kind >> 4) return a.equalTo(b, at);
     }
-    return failIncomparable(a, b, at);
+    return ofOtherType(a, b, at);
   }
   if (typeof a === typeof b) return false;
   if (typeof b === 'object' && b.kind === Kind.ModelValue) return false;
-  return failIncomparable(a, b, at);
+  return ofOtherType(a, b, at);
+}
+
+function ofOtherType(a: Value, b: Value, at: Site | undefined): false {
+  return comparesWithAll(a) || comparesWithAll(b) ? false : failIncomparable(a, b, at);
 }
 
 /** `#`. */

@@ -10,6 +10,8 @@ const oneMailbox =
   process (P \\in 1..2) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
 const locksvc = { 's.tla': read('specs/locksvc/locksvc.tla').replace('MODULE locksvc', 'MODULE s') };
 
+const apart = 'nodes: { 1: {}, 2: {} }';
+
 const cases: readonly [
   name: string,
   files: Record<string, string>,
@@ -18,8 +20,14 @@ const cases: readonly [
   message: RegExp,
   code?: number,
 ][] = [
-  ['a shared variable', sharing, '', '', /s.tla:5: A\(1\) and A\(2\) share count[^]*processes: \[1, 2\]/],
-  ['a mailbox on two nodes', oneMailbox, '', '', /s.tla:5: .* both read the mailbox n\[0\]/],
+  [
+    'a shared variable on two nodes',
+    sharing,
+    apart,
+    '',
+    /s.tla:5: A\(1\) and A\(2\) share count[^]*processes: \[1, 2\]/,
+  ],
+  ['a mailbox on two nodes', oneMailbox, apart, '', /s.tla:5: .* both read the mailbox n\[0\]/],
   [
     'an ordinary process that archetypes notice',
     withEnvironment,
@@ -32,12 +40,14 @@ const cases: readonly [
     locksvc,
     '',
     '--const NumClients=1',
-    /s.tla:\d+: cannot bind AServer.net: FIFOLinks[^]*--module/,
+    /s.tla:\d+: cannot bind AServer.net: FIFOLinks[^]*macros: \{ FIFOLinks[^]*--module/,
   ],
+  ['a misspelt claim', locksvc, 'macros: { FIFOLink: TcpMailbox }', '', /s.yaml:1: .*Did you mean FIFOLinks/],
+  ['a misspelt resource', locksvc, 'macros: { FIFOLinks: TcpMailboxes }', '', /Did you mean TcpMailbox\?/],
   ['a task without a function', tasked, '', '', /s.tla:5: [^]*export const A = \{ work: async/],
   ['a spec without instances', specOf('archetype A() { a: skip }'), '', '', /no instance/],
   ['a missing constant', { 's.tla': commit['s.tla'] }, '', '', /s.tla:21: .*Coordinator.*--const/],
-  ['a broken ASSUME', commit, 'constants: { Participants: [p1] }', '', /s.tla:5: .*\{p1\}[^]*waive/, 10],
+  ['a broken ASSUME', commit, 'constants: { Participants: [p1] }', '', /s.tla:5: .*\{"p1"\}[^]*waive/, 10],
   [
     'an unknown constant',
     commit,

@@ -130,6 +130,8 @@ export interface LoggedStart {
   readonly volatile?: readonly string[];
   /** The resources of each `ref` parameter, by its short name. Older programs do not log them. */
   resources?: Map<string, readonly ResourceDescription[]>;
+  /** The first message that its node has refused, as a clause. */
+  loss?: string;
   /** The entries of the host's option `waive`. */
   readonly waived?: readonly string[];
   /** The text, the status and the reason of each ASSUME that the program found broken, or could not evaluate. */

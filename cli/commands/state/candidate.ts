@@ -17,7 +17,7 @@ export async function loadCandidate(
   // A model's small constants and replacements would give other types than the program has.
   const configured = configureSpec(
     { ...args, spec, config: undefined, ignoresConfig: true, warnings: false },
-    [],
+    {},
     terminal,
   );
   const host = await loadHost();

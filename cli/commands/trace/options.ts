@@ -29,6 +29,12 @@ const validateOptions = {
     ...severalValues,
     describe: 'Accept any value read from this variable, such as AClient.requests; can be repeated',
   },
+  settings: textOption('The YAML file with which mpcal-ts run has started the program'),
+  unbounded: {
+    type: 'boolean',
+    describe:
+      "Leave out the configuration's bounds on infinite sets, such as Nat <- Small; --settings does so too",
+  },
   assumptions: textOption('JSON file with known differences, inputs and rules for restarts'),
   unlogged: {
     ...severalValues,

@@ -14,6 +14,7 @@ import { readSpec } from '../../checking/spec-files.ts';
 import { Overtime, TimeLimit } from '../../checking/time-limit.ts';
 import { readText } from '../../files.ts';
 import { findSpec, jsonText, pathOf } from '../../inputs.ts';
+import { describeRun } from '../../launching/described-run.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readNamedLogs } from './log-files.ts';
@@ -25,6 +26,8 @@ export interface ValidateRequest extends ValidationOptions {
   readonly const: readonly string[];
   readonly modulePath: readonly string[];
   readonly assumptions: string | undefined;
+  readonly settings: string | undefined;
+  readonly unbounded: boolean | undefined;
   readonly reading: ReadLogsOptions;
   /** In seconds. */
   readonly timeLimit: number | undefined;
@@ -38,10 +41,12 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   const { assumptions, html, coverage = false, json = false } = request;
   const limit = new TimeLimit(request.timeLimit);
   if (html !== undefined) refusePageFile(html, terminal);
-  const texts = readSpec(
-    { ...request, spec: findSpec(request.spec, terminal), inv: [], prop: [], deadlock: true },
-    terminal,
-  );
+  const files = { ...request, spec: findSpec(request.spec, terminal) };
+  const written = readSpec({ ...files, inv: [], prop: [], deadlock: true }, terminal);
+  const isOfRun = request.settings !== undefined || request.unbounded === true;
+  const run = isOfRun ? await describeRun(files, request.settings, written.config, terminal) : undefined;
+  const texts = run === undefined ? written : { ...written, config: run.config };
+  const options = { ...request, inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])] };
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readText(pathOf(assumptions, terminal)));
   const painter = painterFor(terminal.outColor === true);
@@ -49,7 +54,9 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   let report: ConformanceReport;
   try {
     logs = await readNamedLogs(request.logs, request.reading, terminal, limit);
-    report = limit.enforce(() => validateRun(texts, logs, withAssumptions(request, listed)));
+    report = limit.enforce(() => validateRun(texts, logs, withAssumptions(options, listed)));
+    if (run !== undefined && report.result === 'conforms')
+      report = { ...report, message: report.message + run.caveat };
   } catch (error) {
     if (!(error instanceof Overtime)) throw error;
     const late = lateReport(basename(request.spec, '.tla'), limit.elapsedSeconds);

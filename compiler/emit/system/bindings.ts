@@ -35,6 +35,8 @@ export interface BoundParameter extends MappedParameter {
   readonly initial?: Core | undefined;
   /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. */
   readonly elements?: readonly Core[] | undefined;
+  /** The state of the model of an endpoint or an input channel. See `LoweredInstance.keepsExamples`. */
+  readonly examples?: Core | undefined;
   readonly reads?: SpecType | undefined;
   readonly writes?: SpecType | undefined;
 }
@@ -216,9 +218,17 @@ export class Bindings {
       model,
       initial,
       elements,
+      examples: reads === undefined ? this.examplesOf(one, model, isOwnElement) : undefined,
       reads,
       writes,
     };
+  }
+
+  private examplesOf(one: MappedParameter, model: BindableModel, isOwnElement: boolean): Core | undefined {
+    if (one.instance.keepsExamples !== true || one.mapping.claim !== undefined) return undefined;
+    if (model !== 'Endpoint' && model !== 'InputChannel') return undefined;
+    const whole = this.computable.initially(one.argument);
+    return whole && isOwnElement ? elementAtSelf(whole) : whole;
   }
 
   private obstacleOf(

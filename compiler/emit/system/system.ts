@@ -78,7 +78,11 @@ export class SystemEmitter {
       ...this.processes.flatMap(({ ids, values, parameters }) => [
         ids,
         ...values.map(([, value]) => value),
-        ...parameters.flatMap(({ initial, elements = [] }) => [initial, ...distinct(elements)]),
+        ...parameters.flatMap(({ initial, examples, elements = [] }) => [
+          initial,
+          examples,
+          ...distinct(elements),
+        ]),
       ]),
     ].filter((core) => core !== undefined);
   }
@@ -104,11 +108,12 @@ export class SystemEmitter {
       core && closure((block) => emitter.value(core, block));
     const whole = (
       data: object,
-      { initial, elements, reads, writes }: BoundParameter,
+      { initial, examples, elements, reads, writes }: BoundParameter,
       body: LoweredArchetype,
     ): Doc =>
       record(data, {
         initial: computed(initial),
+        examples: computed(examples),
         elements:
           elements &&
           closure(

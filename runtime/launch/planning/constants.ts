@@ -20,9 +20,10 @@ export function constantsOf(
   { module, schemas }: MPCalArchetype,
   settings: Settings,
   model: Constants,
+  keepsModelValues = false,
 ): Constants {
   const { constantNames, constantOperatorNames } = module;
-  const reader = new JsonReader(Object.values(valuesAmong(model)));
+  const reader = new JsonReader(Object.values(valuesAmong(model)), keepsModelValues);
   const own: Record<string, Value | PlainOperator> = {};
   for (const [name, { value, place, folder }] of settings.entries('constants')) {
     requireAmong(name, [...constantNames, ...constantOperatorNames], `constant of ${module.name}`, place);

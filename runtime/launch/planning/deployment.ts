@@ -1,8 +1,10 @@
 /** Plans a whole run. */
 import { join } from 'node:path';
+import { nodesOf, tiesAmong } from '../../../catalogue/placement.ts';
 import type { MPCalArchetype, MPCalSystem } from '../../kernel/archetype.ts';
 import { shortName } from '../../kernel/binding.ts';
 import { linkedArchetypes, withConstants } from '../../kernel/typed-bindings.ts';
+import { parseTlaValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { JsonReader, nameOf } from '../json.ts';
 import { at, listed, Refusal, requireAmong } from '../refusal.ts';
@@ -10,16 +12,22 @@ import type { TlsFiles } from '../types.ts';
 import { requireAssumptions } from './assumptions.ts';
 import { valuesAmong } from './constants.ts';
 import type { Constants } from './constants.ts';
-import { bindProcess, defaultMilliseconds, hasDuration, isMaker } from './parameters.ts';
+import { claimsIn } from './description.ts';
+import { folderNameOf, noStoredData } from './data-folder.ts';
+import type { DataFolder } from './data-folder.ts';
+import { notesOn } from './notes.ts';
+import { bindProcess, isMaker } from './parameters.ts';
 import type { BoundProcess, Planning } from './parameters.ts';
-import { constantRemedy, placeProcesses } from './placement.ts';
+import { constantRemedy, listedHomes, listProcesses } from './placement.ts';
+import type { ListedProcess } from './placement.ts';
+import { Problems } from './problems.ts';
 import type { Settings } from './settings.ts';
-import { sharingProblem, usesByVariable } from './sharing.ts';
+import { holdingsOf, sharingProblem, usesByVariable } from './sharing.ts';
 import type { Use } from './sharing.ts';
 
 export interface PlannedNode {
   readonly name: string;
-  /** The id of one of its processes. Its replicas and its directory have this id. */
+  /** Its replicas and its directory have this id. It is that of a process, and stays once the node has stored data. */
   readonly self: Value;
   readonly processes: readonly BoundProcess[];
   readonly mailboxes: readonly Value[];
@@ -35,6 +43,7 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly uses: ReadonlyMap<string, readonly Use[]>;
   /** The folder of the nodes' directories. */
   readonly data: string;
+  readonly keepsModelValues: boolean;
   readonly hasMonitors: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
@@ -42,9 +51,16 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly notes: readonly string[];
 }
 
-export type Archetypes = readonly [MPCalArchetype, ...MPCalArchetype[]];
+export interface PlanningOptions {
+  /** Default: a new folder in the current one. */
+  readonly folder?: DataFolder;
+  /** The ordinary processes of `leaveOut` that the module was compiled without. */
+  readonly removed?: readonly string[];
+  /** See the setting `keepModelValues`. */
+  readonly keepsModelValues?: boolean;
+}
 
-const mostProblems = 10;
+export type Archetypes = readonly [MPCalArchetype, ...MPCalArchetype[]];
 
 /** The archetypes of the generated factories among `exported`. */
 export function archetypesIn(exported: object, place: string): Archetypes {
@@ -57,29 +73,116 @@ export function archetypesIn(exported: object, place: string): Archetypes {
   );
 }
 
-/**
- * Throws a Refusal.
- * @param removed The ordinary processes of `leaveOut` that the module was compiled without.
- */
+/** Throws a Refusal. */
 export function planDeployment(
   archetypes: Archetypes,
   settings: Settings,
   constants: Constants,
-  removed: readonly string[] = [],
+  options: PlanningOptions = {},
 ): Deployment {
   const [{ module, schemas }] = archetypes;
+  const { folder = noStoredData(`${module.name}.data`), removed = [], keepsModelValues = false } = options;
   const system = module.system?.() as MPCalSystem;
   const { value: leftOut = [], place = module.name } = settings.get<readonly string[]>('leaveOut') ?? {};
   const declared = [...system.processes, ...system.environment].map(({ name }) => name);
   for (const name of leftOut)
     requireAmong(name, [...declared, ...removed], 'name of a process declaration', place);
-  for (const [name, setting] of settings.entries('archetypes')) {
-    requireAmong(
+  requireKnownArchetypes(settings, archetypes);
+  const scope = at(module.name, () => withConstants(module, constants, schemas, 'the run'), constantRemedy);
+  const declarations = system.processes.filter(({ name }) => !leftOut.includes(name));
+  const all = listProcesses(declarations, archetypes, scope);
+  if (all.length === 0)
+    throw new Refusal(`${place}: no process is left to run. Correct the constants or leaveOut.`);
+
+  const reader = new JsonReader(Object.values(valuesAmong(constants)), keepsModelValues);
+  const planning = { settings, constants, reader, claims: claimsIn(settings), problems: new Problems() };
+  const environment = system.environment.filter(({ name }) => !leftOut.includes(name));
+  refuseEnvironment(environment, all, planning.problems);
+  const { processes, sharedVariables } = bindAll(all, planning);
+  const nodes = Array.from(new Set(processes.map(({ node }) => node)), (name) =>
+    planNode(
       name,
-      archetypes.map((one) => one.name),
-      `archetype of ${module.name}`,
-      setting.place,
+      processes.filter(({ node }) => node === name),
+      planning,
+      folder,
+    ),
+  );
+  const uses = usesByVariable(processes);
+  for (const one of processes) requireAssumptions(one, planning);
+  for (const [variable, its] of uses) planning.problems.add(sharingProblem(variable, its));
+  planning.problems.refuseAny();
+
+  const absent = [
+    ...leftOut,
+    ...environment.map(({ name, place: line }) => `${name} (${line}, no archetype)`),
+  ];
+  return {
+    ...planning,
+    nodes,
+    uses,
+    data: folder.path,
+    keepsModelValues,
+    hasMonitors: processes.some(({ declaration }) =>
+      Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
+    ),
+    isComplete: absent.length === 0,
+    notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables })],
+  };
+}
+
+/**
+ * Binds each process on its node. What a process shares depends on its value parameters, which a node's settings may give.
+ * So it is first bound on the node that it would have by itself, and again if it must join another.
+ */
+function bindAll(
+  all: readonly ListedProcess[],
+  planning: Planning,
+): { readonly processes: readonly BoundProcess[]; readonly sharedVariables: readonly string[] } {
+  const homes = listedHomes(all, planning.settings);
+  const bind = (nodes: ReadonlyMap<ListedProcess, string>, problems: Problems): BoundProcess[] =>
+    all.map((one) => {
+      const node = nodes.get(one) as string;
+      return bindProcess({ ...one.process, node }, mailboxesOf(node, planning), { ...planning, problems });
+    });
+  const apart = nodesOf(all, homes, []);
+  const holdings = bind(apart, new Problems()).flatMap((bound, position) =>
+    holdingsOf(all[position] as ListedProcess, bound),
+  );
+  const ties = tiesAmong(holdings);
+  const joining = ties.filter(({ first, second }) => apart.get(first) !== apart.get(second));
+  return {
+    processes: bind(nodesOf(all, homes, ties), planning.problems),
+    sharedVariables: joining.map(({ variable }) => variable),
+  };
+}
+
+function mailboxesOf(node: string, { settings, reader }: Planning): readonly Value[] | undefined {
+  const given = settings.get<readonly unknown[]>('nodes', node, 'mailboxes');
+  return given?.value.map((id) => at(given.place, () => reader.value(id, 'the id of a mailbox')));
+}
+
+function refuseEnvironment(
+  environment: MPCalSystem['environment'],
+  all: readonly ListedProcess[],
+  problems: Problems,
+): void {
+  const declarations = new Set(all.map(({ process }) => process.declaration));
+  const mappings = [...declarations].flatMap((declaration) => Object.values(declaration.mappings));
+  for (const { name, place, changes } of environment) {
+    const read = changes.filter((one) =>
+      mappings.some(({ variable, uses }) => variable === one && uses.includes('r')),
     );
+    if (read.length > 0)
+      problems.add(
+        `${place}: ${name} is no archetype, so it cannot run, but archetypes read its changes to ${listed(read)}.\n  Make it an archetype. To run without it, add leaveOut: [${name}] to the file of --settings.`,
+      );
+  }
+}
+
+function requireKnownArchetypes(settings: Settings, archetypes: Archetypes): void {
+  const names = archetypes.map((one) => one.name);
+  for (const [name, { place }] of settings.entries('archetypes')) {
+    requireAmong(name, names, `archetype of ${archetypes[0].module.name}`, place);
     requireParameters(
       settings,
       'archetypes',
@@ -90,87 +193,6 @@ export function planDeployment(
     for (const key of Object.keys(durable?.value ?? {}))
       requireAmong(key, ['version', 'migrate'], 'key of durable', durable?.place ?? '');
   }
-  const scope = at(module.name, () => withConstants(module, constants, schemas, 'the run'), constantRemedy);
-  const placed = placeProcesses(
-    system.processes.filter(({ name }) => !leftOut.includes(name)),
-    archetypes,
-    scope,
-    settings,
-  );
-  if (placed.length === 0)
-    throw new Refusal(`${place}: no process is left to run. Correct the constants or leaveOut.`);
-  const reader = new JsonReader(Object.values(valuesAmong(constants)));
-  const planning = { settings, constants, reader, problems: new Set<string>() };
-  const environment = system.environment.filter(({ name }) => !leftOut.includes(name));
-  const mappings = placed.flatMap(({ declaration }) => Object.values(declaration.mappings));
-  for (const { name, place: line, changes } of environment) {
-    const read = changes.filter((one) =>
-      mappings.some(({ variable, uses }) => variable === one && uses.includes('r')),
-    );
-    if (read.length > 0)
-      planning.problems.add(
-        `${line}: ${name} is no archetype, so it cannot run, but archetypes read its changes to ${listed(read)}.\n  Make it an archetype. To run without it, add leaveOut: [${name}] to the file of --settings.`,
-      );
-  }
-  const data = settings.get<string>('data')?.value ?? `${module.name}.data`;
-  const nodes = Array.from(new Set(placed.map(({ node }) => node)), (name) => {
-    const own = placed.filter(({ node }) => node === name);
-    requireParameters(
-      settings,
-      'nodes',
-      name,
-      own.map(({ archetype }) => archetype),
-    );
-    const given = settings.get<readonly unknown[]>('nodes', name, 'mailboxes');
-    const mailboxes = given?.value.map((id) =>
-      at(given.place, () => reader.value(id, 'the id of a mailbox')),
-    );
-    return {
-      ...planNode(
-        name,
-        own.map((one) => bindProcess(one, mailboxes, planning)),
-        settings,
-        data,
-      ),
-      mailboxes: mailboxes ?? [],
-    };
-  });
-  const processes = nodes.flatMap((node) => node.processes);
-  const uses = usesByVariable(processes);
-  for (const one of processes) requireAssumptions(one, planning);
-  const problems = [...planning.problems, ...[...uses].flatMap((entry) => sharingProblem(...entry) ?? [])];
-  const more = problems.splice(mostProblems).length;
-  if (more > 0) problems.push(`There are ${more} more. A host program may suit this spec better.`);
-  if (problems.length > 0) throw new Refusal(problems.join('\n'));
-  const absent = [
-    ...leftOut,
-    ...environment.map(({ name, place: line }) => `${name} (${line}, no archetype)`),
-  ];
-  const timers = processes.flatMap(({ archetype, references }) =>
-    references.flatMap(({ name, mapping, given }) =>
-      hasDuration(mapping) && given === undefined ? `${archetype.name}.${name}` : [],
-    ),
-  );
-  const isMapped = (model: string): boolean =>
-    mappings.some(({ macro, isOwnMacro }) => macro === model && isOwnMacro !== true);
-  const notes = [
-    isMapped('Clock') ? 'The clock counts milliseconds, so the durations of a small model pass at once.' : [],
-    absent.length > 0 ? `Not running: ${listed(absent)}.` : [],
-    timers.length > 0
-      ? `Using ${defaultMilliseconds} ms for ${listed(timers)}. The file of --settings can change that.`
-      : [],
-  ].flat();
-  return {
-    settings,
-    constants,
-    reader,
-    nodes,
-    uses,
-    data,
-    hasMonitors: isMapped('FailureDetector'),
-    isComplete: absent.length === 0,
-    notes,
-  };
 }
 
 function requireParameters(
@@ -186,13 +208,24 @@ function requireParameters(
     requireAmong(name, names, `parameter of ${owner}`, place);
 }
 
+/** The id that a node has until it has stored data. */
+export function firstIdOf({ name, processes }: Pick<PlannedNode, 'name' | 'processes'>): Value {
+  return ((processes.find((one) => nameOf(one.self) === name) ?? processes[0]) as BoundProcess).self;
+}
+
 function planNode(
   name: string,
   processes: readonly BoundProcess[],
-  settings: Settings,
-  data: string,
-): Omit<PlannedNode, 'mailboxes'> {
-  const { self } = (processes.find((one) => nameOf(one.self) === name) ?? processes[0]) as BoundProcess;
+  planning: Planning,
+  folder: DataFolder,
+): PlannedNode {
+  const { settings } = planning;
+  requireParameters(
+    settings,
+    'nodes',
+    name,
+    processes.map(({ archetype }) => archetype),
+  );
   const [address, listen, monitor] = ['address', 'listen', 'monitor'].map(
     (key) => settings.get<string>('nodes', name, key)?.value,
   );
@@ -200,15 +233,16 @@ function planNode(
     ({ durable, references }) =>
       durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
   );
-  const folder = encodeURIComponent(name).replace(/^\./, '%2E') || '%';
+  const storedId = folder.ids[folderNameOf(name)];
   return {
     name,
-    self,
+    self: storedId === undefined ? firstIdOf({ name, processes }) : parseTlaValue(storedId),
     processes,
+    mailboxes: mailboxesOf(name, planning) ?? [],
     address,
     listen,
     monitor,
-    directory: hasDisk ? join(data, folder) : undefined,
+    directory: hasDisk ? join(folder.path, folderNameOf(name)) : undefined,
     tls: tlsOf(name, settings),
   };
 }

@@ -1,6 +1,6 @@
 /** Works out what `node.start` gets for one process, and words its refusals for the settings. */
 import { resolve } from 'node:path';
-import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
+import { bindableModelOf, claimFor, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import { millisecondsIn } from '../../amounts.ts';
 import type { ArchetypeInterface, CompiledMapping } from '../../kernel/archetype.ts';
 import { startOf } from '../../node/binding/binder.ts';
@@ -15,8 +15,10 @@ import type { JsonReader } from '../json.ts';
 import { at, Refusal } from '../refusal.ts';
 import type { ResourceMaker } from '../types.ts';
 import type { Constants } from './constants.ts';
+import type { ClaimWithOptions } from './description.ts';
 import { constantRemedy } from './placement.ts';
 import type { Placed } from './placement.ts';
+import type { Problems } from './problems.ts';
 import type { Setting, Settings } from './settings.ts';
 
 export interface Reference {
@@ -42,8 +44,8 @@ export interface Planning {
   readonly settings: Settings;
   readonly constants: Constants;
   readonly reader: JsonReader;
-  /** Gets the refusals after which planning can go on. */
-  readonly problems: Set<string>;
+  readonly claims: readonly ClaimWithOptions[];
+  readonly problems: Problems;
 }
 
 export const defaultMilliseconds = 500;
@@ -68,7 +70,9 @@ export function bindProcess(
   const { self, archetype, declaration, node } = placed;
   const { settings, constants, reader, problems } = planning;
   const settingOf = (name: string): Setting | undefined =>
-    settings.get('nodes', node, 'params', name) ?? settings.get('archetypes', archetype.name, 'params', name);
+    settings.get('nodes', node, 'params', name) ??
+    settings.get('archetypes', archetype.name, 'params', name) ??
+    claimedOptions(placed, name, planning);
   const bare = at(
     declaration.place,
     () => startOf(archetype, 'start', { self, constants }, true),
@@ -97,7 +101,7 @@ export function bindProcess(
   );
   const start = { ...bare, params: { ...values, ...params } };
   const { plans, refusals } = planOf(start);
-  for (const lack of refusals) problems.add(lackText(placed, lack, settingOf(lack.parameter)));
+  for (const lack of refusals) report(placed, lack, settingOf(lack.parameter), problems);
   const references = mappings.flatMap(([name, mapping]): Reference[] => {
     if (refusals.some(({ parameter }) => parameter === name)) return [];
     const plan = plans.find(({ parameter }) => parameter === name);
@@ -108,6 +112,28 @@ export function bindProcess(
   });
   const durable = settings.get<boolean | object>('archetypes', archetype.name, 'durable')?.value ?? false;
   return { ...placed, iface, values, references, durable };
+}
+
+/** The options of the claim for a parameter, if it has any. Throws a Refusal if the module was compiled without that claim. */
+function claimedOptions(
+  { archetype, declaration }: Placed,
+  parameter: string,
+  { settings, claims }: Planning,
+): Setting | undefined {
+  const mapping = declaration.mappings[parameter];
+  if (mapping === undefined) return undefined;
+  const { variable, macro, claim: ownMacro, isOwnMacro } = mapping;
+  const isClaimable =
+    ownMacro !== undefined || isOwnMacro === true || (macro ?? 'SharedVariable') === 'SharedVariable';
+  const names = { variable, macro: isOwnMacro === true ? macro : ownMacro };
+  const claim = isClaimable ? claimFor(claims, `${archetype.name}.${parameter}`, names) : undefined;
+  if (claim === undefined) return undefined;
+  if (ownMacro === undefined || macro !== claim.model)
+    throw new Refusal(
+      `${claim.place}: the module was compiled without this claim for ${claim.subject}. Pass the same --settings to mpcal-ts compile.`,
+    );
+  if (Object.keys(claim.options).length === 0) return undefined;
+  return { ...(settings.get('macros', claim.subject) as Setting), value: claim.options };
 }
 
 function streamOf({ model, options }: Plan): Reference['stream'] {
@@ -151,21 +177,33 @@ function keyOf({ archetype }: Placed, parameter: string): string {
   return `archetypes.${archetype.name}.params.${parameter} in the file of --settings`;
 }
 
-function lackText(
+function report(
   placed: Placed,
   { parameter, mapping, lack, cause, remedy }: Lack,
   given: Setting | undefined,
-): string {
+  problems: Problems,
+): void {
   const { name } = placed.archetype;
-  const text = (advice: string, place = mapping?.place): string =>
-    `${place}: cannot bind ${name}.${parameter}: ${cause}.\n  ${advice}`;
-  const exported = (code: string): string =>
-    text(`Give it in the file of --module: export const ${name} = { ${parameter}: ${code} }`);
-  if (lack === 'resource') return exported('{ create: ({ node, self }) => yourResource }');
-  if (lack === 'constant') return text(constantRemedy);
-  if (given !== undefined) return text(remedy, given.place);
-  if (mapping?.macro === 'Task') return exported('async (input) => result');
+  const add = (advice: string, place = mapping?.place): void =>
+    problems.add(`${place}: cannot bind ${name}.${parameter}: ${cause}.${advice && `\n  ${advice}`}`);
+  const needCode = (code: string, advice = ''): void => {
+    add(advice);
+    problems.needEntry(name, parameter, code);
+  };
+  if (lack === 'resource')
+    return needCode(
+      '{ create: ({ node, self }) => yourResource }',
+      mapping?.isOwnMacro ? claimAdvice(mapping) : '',
+    );
+  if (lack === 'constant') return add(given === undefined ? constantRemedy : '', given?.place);
+  if (given !== undefined) return add(remedy, given.place);
+  if (mapping?.macro === 'Task') return needCode('async (input) => result');
   if (isMailbox(mapping?.macro))
-    return text(`List them as nodes.${placed.node}.mailboxes in the file of --settings.`);
-  return text(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
+    return add(`List them as nodes.${placed.node}.mailboxes in the file of --settings.`);
+  add(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
+}
+
+function claimAdvice({ macro = '' }: CompiledMapping): string {
+  const example = Object.hasOwn(modelTraits, macro) ? macro : 'TcpMailbox';
+  return `If a built-in resource behaves like it, name that in the file of --settings, as in macros: { ${macro}: ${example} }.`;
 }

@@ -1,4 +1,6 @@
-/** Lists the processes of a spec, and puts each on a node. */
+/** Lists the processes of a spec, and the nodes that the settings give them. catalogue/placement.ts places the others. */
+import { membersNamed } from '../../../catalogue/placement.ts';
+import type { Member } from '../../../catalogue/placement.ts';
 import type {
   ArchetypeInterface,
   MPCalArchetype,
@@ -9,15 +11,23 @@ import { asSet, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { nameOf } from '../json.ts';
 import { at, Refusal, requireAmong } from '../refusal.ts';
+import { listedNodesIn } from './description.ts';
 import type { Settings } from './settings.ts';
 
-export interface Placed {
+export interface SpecProcess {
   /** `AShop("shop")` */
   readonly title: string;
   readonly self: Value;
   readonly archetype: MPCalArchetype;
   readonly declaration: ProcessDeclaration;
+}
+
+export interface Placed extends SpecProcess {
   readonly node: string;
+}
+
+export interface ListedProcess extends Member {
+  readonly process: SpecProcess;
 }
 
 const mostIds = 10_000;
@@ -25,12 +35,11 @@ const mostIds = 10_000;
 export const constantRemedy =
   'Constants come from the .cfg, from --const, and from constants in the file of --settings.';
 
-export function placeProcesses(
+export function listProcesses(
   declarations: MPCalSystem['processes'],
   archetypes: readonly MPCalArchetype[],
   scope: ArchetypeInterface,
-  settings: Settings,
-): readonly Placed[] {
+): readonly ListedProcess[] {
   const all = declarations.flatMap((declaration) => {
     const { name, place, ids } = declaration;
     const archetype = archetypes.find((one) => one.name === declaration.archetype);
@@ -54,30 +63,30 @@ export function placeProcesses(
       declaration,
     }));
   });
-  const namesOf = ({ self, declaration }: Omit<Placed, 'node'>): string[] => [nameOf(self), declaration.name];
-  const homes = new Map<object, string>();
-  for (const [node, { place }] of settings.entries('nodes')) {
-    const listed = settings.get<readonly unknown[]>('nodes', node, 'processes');
-    for (const name of listed?.value.map(String) ?? [node]) {
-      const what = listed ? 'process' : 'process, and has no list of processes';
-      requireAmong(name, all.flatMap(namesOf), what, listed?.place ?? place);
-      const byId = all.filter(({ self }) => nameOf(self) === name);
-      for (const one of byId.length > 0 ? byId : all.filter(({ declaration }) => declaration.name === name)) {
+  const titles = new Set<string>();
+  return all.map((process) => {
+    const { title, self, declaration } = process;
+    if (titles.has(title))
+      throw new Refusal(`${declaration.place}: ${title} is declared twice. Give each process its own id.`);
+    titles.add(title);
+    return { id: nameOf(self), declaration: declaration.name, process };
+  });
+}
+
+/** The nodes of the processes that the settings name. */
+export function listedHomes(all: readonly ListedProcess[], settings: Settings): Map<ListedProcess, string> {
+  const names = all.flatMap(({ id, declaration }) => [id, declaration]);
+  const homes = new Map<ListedProcess, string>();
+  for (const { name: node, processes, place } of listedNodesIn(settings))
+    for (const name of processes ?? [node]) {
+      requireAmong(name, names, processes ? 'process' : 'process, and has no list of processes', place);
+      for (const one of membersNamed(name, all)) {
         if ((homes.get(one) ?? node) !== node)
           throw new Refusal(
-            `${place}: ${one.title} is on the nodes ${homes.get(one)} and ${node}. Remove it from one.`,
+            `${place}: ${one.process.title} is on the nodes ${homes.get(one)} and ${node}. Remove it from one.`,
           );
         homes.set(one, node);
       }
     }
-  }
-  const titles = new Set<string>();
-  return all.map((one) => {
-    if (titles.has(one.title))
-      throw new Refusal(
-        `${one.declaration.place}: ${one.title} is declared twice. Give each process its own id.`,
-      );
-    titles.add(one.title);
-    return { ...one, node: homes.get(one) ?? nameOf(one.self) };
-  });
+  return homes;
 }

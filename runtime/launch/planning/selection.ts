@@ -1,7 +1,9 @@
 /** Applies the flags to a deployment: the nodes of this machine, and the end of their run. */
 import { accessSync, existsSync, readdirSync } from 'node:fs';
+import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Flags } from '../flags.ts';
 import { at, listed, Refusal, requireAmong } from '../refusal.ts';
+import { firstIdOf } from './deployment.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { durationOf } from './parameters.ts';
 
@@ -54,10 +56,10 @@ export function select({ nodes: all, hasMonitors, settings }: Deployment, flags:
       const given = settings.get('nodes', name, 'tls', key) ?? settings.get('tls', key);
       at(given?.place ?? 'tls', () => accessSync(path), `Correct tls.${key}.`);
     }
-  if (
-    record !== undefined &&
-    (record === '' || (existsSync(record) && at('--record', () => readdirSync(record)).length > 0))
-  )
+  // The nodes of one run start apart, and may start again.
+  const hasLogs = (folder: string): boolean =>
+    existsSync(folder) && at('--record', () => readdirSync(folder)).length > 0;
+  if (record !== undefined && (record === '' || (hasLogs(record) && node === undefined)))
     throw new Refusal(
       `--record: "${record}" is no new or empty folder. Name another, so that two runs do not mix.`,
     );
@@ -65,6 +67,11 @@ export function select({ nodes: all, hasMonitors, settings }: Deployment, flags:
   const hasReplica = nodes[0]?.processes.some(({ references }) =>
     references.some(({ mapping }) => isReplica(mapping.macro)),
   );
+  const [own] = nodes as [PlannedNode];
+  if (!isWhole && hasReplica === true && !sameValue(own.self, firstIdOf(own)))
+    throw new Refusal(
+      `--node: the replicas of ${own.name} have the id ${toTlaString(own.self)}, but other machines would now take it for ${toTlaString(firstIdOf(own))}. Move the process ${toTlaString(firstIdOf(own))} to another node.`,
+    );
   const wanted = flags.until ?? (isWhole ? 'idle' : hasReplica === true ? 'stopped' : 'done');
   const until = endings.find((one) => one === wanted);
   if (until === undefined)

@@ -1,4 +1,6 @@
 /** Finds the state that two nodes would each have a copy of. */
+import { staysOnOneNode } from '../../../catalogue/placement.ts';
+import type { Holding } from '../../../catalogue/placement.ts';
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { Channel, LocalSharedVariable } from '../../resources/index.ts';
 import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
@@ -33,10 +35,21 @@ export function staysOnNode(given: unknown): boolean {
   return given instanceof LocalSharedVariable || given instanceof Channel;
 }
 
+/** The uses of one process that tie it to any other with the same element. */
+export function holdingsOf<Key>(process: Key, { references }: BoundProcess): Holding<Key>[] {
+  return references.flatMap(({ mapping, plan, elements }) =>
+    plan !== undefined && staysOnOneNode(mapping, elements !== undefined)
+      ? { process, variable: mapping.variable as string, elements: elements?.map((one) => toTlaString(one)) }
+      : [],
+  );
+}
+
 /** The refusal, if two nodes use one element of the variable. */
 export function sharingProblem(variable: string, all: readonly Use[]): string | undefined {
-  const uses = all.filter((use) =>
-    isOfMailboxes(use) ? use.elements !== undefined : use.mapping.isShared === true,
+  const uses = all.filter(({ mapping, plan, elements }) =>
+    plan === undefined && mapping.obstacle !== undefined
+      ? mapping.isShared === true
+      : staysOnOneNode(mapping, elements !== undefined),
   );
   const rivalOf = (use: Use, others: readonly Use[]): Use | undefined =>
     others.find(

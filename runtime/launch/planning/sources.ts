@@ -43,7 +43,7 @@ export async function loadSettings(
   return new Settings([program, await moduleLayer(module.value), ...later]);
 }
 
-async function yamlLayer(path: string, text: string): Promise<Layer> {
+export async function yamlLayer(path: string, text: string): Promise<Layer> {
   const { isMap, LineCounter, parseDocument } = await import('yaml');
   const lineCounter = new LineCounter();
   const customTags = [{ tag: '!tla', resolve: (value: string) => ({ '#tla': value }) }];

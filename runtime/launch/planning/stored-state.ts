@@ -2,16 +2,19 @@
  * Each node's directory lists what it holds. Other settings or an edited spec could leave that behind, and the run would
  * then start from the initial values as if it had resumed.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import { toTlaString } from '../../tla/index.ts';
 import { at, listed, Refusal } from '../refusal.ts';
+import { directoriesIn } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
 
 const listFile = 'CONTENTS';
+/** Release 0.3.0 did not write this line, and stored the model values of the configuration as they are. */
+const hasStrings = '# The ids of the configuration are stored as strings.';
 
 /** Tells whether the resource that a user's `create` gives for a parameter is stored. */
 type StoredTest = (process: BoundProcess, parameter: string) => boolean;
@@ -29,26 +32,44 @@ function contentsOf({ self, processes }: PlannedNode, isStored: StoredTest): rea
 }
 
 /** Call it before the node's first section. */
-export function listContents(node: PlannedNode, isStored: StoredTest): void {
+export function listContents(
+  { keepsModelValues }: Deployment,
+  node: PlannedNode,
+  isStored: StoredTest,
+): void {
   if (node.directory === undefined) return;
   const path = join(node.directory, listFile);
-  const lines = contentsOf(node, isStored).map((entry) => `${entry}\n`);
+  const lines = [...(keepsModelValues ? [] : [hasStrings]), ...contentsOf(node, isStored)].map(
+    (entry) => `${entry}\n`,
+  );
   writeFileSync(`${path}.new`, lines.join(''), { flush: true });
   renameSync(`${path}.new`, path);
 }
 
+/** Each list in a data folder, by the name of its directory. */
+function listsIn(data: string): (readonly [directory: string, lines: readonly string[]])[] {
+  return directoriesIn(data).flatMap((directory) => {
+    const path = join(data, directory, listFile);
+    if (!existsSync(path)) return [];
+    const text = at('--data', () => readFileSync(path, 'utf8'), 'Name another folder.');
+    return [[directory, text.split(/\r?\n/).filter((line) => line !== '')] as const];
+  });
+}
+
+/** The form in which a data folder has the model values of the configuration. Undefined if it is new. */
+export function storedFormOfIds(data: string): 'strings' | 'model values' | undefined {
+  const lists = listsIn(data);
+  if (lists.length === 0) return undefined;
+  return lists.some(([, lines]) => lines.includes(hasStrings)) ? 'strings' : 'model values';
+}
+
 /** Throws a Refusal if the data folder holds something that this run would not read. */
 export function requireAllResumed({ data, nodes }: Deployment): void {
-  const remedy = 'Name another folder.';
-  const folders = existsSync(data) ? at('--data', () => readdirSync(data), remedy) : [];
-  const problems = folders.sort().flatMap((folder) => {
-    const path = relative('', join(data, folder, listFile));
-    if (!existsSync(path)) return [];
+  const problems = listsIn(data).flatMap(([folder, lines]) => {
     const node = nodes.find(({ directory }) => basename(directory ?? '') === folder);
     const resumed = node === undefined ? [] : contentsOf(node, () => true);
-    const left = at('--data', () => readFileSync(path, 'utf8'), remedy)
-      .split(/\r?\n/)
-      .filter((entry) => entry !== '' && !resumed.includes(entry));
+    const left = lines.filter((entry) => entry !== hasStrings && !resumed.includes(entry));
+    const path = relative('', join(data, folder, listFile));
     return left.length === 0 ? [] : `${path}: this run would not resume ${listed(left)}.`;
   });
   if (problems.length > 0)

@@ -23,6 +23,8 @@ interface Outlets {
 
 const mostPending = 4096;
 const longestLine = 16 * 1024 * 1024;
+const deepestLine = 1000;
+const mostContainers = 1_000_000;
 
 export class InputLines {
   /** The form of a line. Undefined if the nodes take none. */
@@ -74,12 +76,17 @@ export class InputLines {
     try {
       if (line.length > longestLine)
         throw new Refusal(`${place}: the line is longer than 16 MiB. Split its data.`);
+      requireModest(line, place);
       const fields = at(place, () => JSON.parse(line.trim()) as unknown, remedy);
       if (!isPlainObject(fields) || 'call' in fields === 'input' in fields)
         throw new Refusal(`${place}: a line needs either "call" or "input". ${remedy}`);
       if ('call' in fields) id = number;
       if (!['string', 'number'].includes(typeof (fields['id'] ?? 0)))
         throw new Refusal(`${place}: the id must be a string or a number.`);
+      if (Math.abs(Number(fields['id'])) > Number.MAX_SAFE_INTEGER && typeof fields['id'] === 'number')
+        throw new Refusal(
+          `${place}: the id is too large for a number, and would come back rounded. Write it as a string.`,
+        );
       id = fields['id'] ?? id;
       const { node, title, param, kind } = this.portOf(fields, place);
       await this.outlets.deliver(node, { title, param, id, data: fields[kind] });
@@ -117,6 +124,28 @@ export class InputLines {
     throw new Refusal(
       `${place}: the ${kind} has several possible receivers. Add the fields of one: ${listed(choices)}.`,
     );
+  }
+}
+
+/** Throws a Refusal for a line whose parts could exhaust the stack or the heap. */
+function requireModest(line: string, place: string): void {
+  if (line.length <= deepestLine) return;
+  let depth = 0;
+  let containers = 0;
+  let isInString = false;
+  for (let position = 0; position < line.length; position += 1) {
+    const character = line[position];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) position += Number(character === '\\');
+    else if (character === ']' || character === '}') depth -= 1;
+    else if (character === '[' || character === '{') {
+      depth += 1;
+      containers += 1;
+    }
+    if (depth > deepestLine)
+      throw new Refusal(`${place}: the line is more than ${deepestLine} levels deep. Flatten its data.`);
+    if (containers > mostContainers)
+      throw new Refusal(`${place}: the line has more than a million arrays and objects. Split its data.`);
   }
 }
 

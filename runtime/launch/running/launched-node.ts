@@ -3,6 +3,7 @@ import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
+import { RecordedContext } from '../../kernel/recorded-context.ts';
 import { partsOf } from '../../kernel/owned-resources.ts';
 import { linkFactory, newBoundContext } from '../../kernel/typed-bindings.ts';
 import { formatAddress, NetworkError, parseAddress } from '../../net/index.ts';
@@ -12,7 +13,7 @@ import type { SystemNode } from '../../node/index.ts';
 import { newMonitor } from '../../resources/index.ts';
 import type { Endpoint, InputChannel, Monitor } from '../../resources/index.ts';
 import { fromValue, sameValue, TlaAssertionError, TlaEvaluationError } from '../../tla/index.ts';
-import type { Plain } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { jsonLine } from '../json.ts';
 import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
@@ -24,6 +25,7 @@ import { say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
 import type { Activity, Running } from './idleness.ts';
+import { examplesFor, requireForm } from './input-form.ts';
 import { link } from './link.ts';
 import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
 import { Wiring } from './wiring.ts';
@@ -38,6 +40,8 @@ export class LaunchedNode implements NodeCalls {
   private readonly processes: Running[] = [];
   private readonly starts: (() => void)[] = [];
   private readonly runs: Promise<void>[] = [];
+  /** The forms that the lines for a parameter may have. It has entries only if some archetype of the run is durable. */
+  private readonly examples = new Map<Reference, readonly Value[]>();
   private deployment!: Deployment;
   private planned!: PlannedNode;
   private wiring!: Wiring;
@@ -81,7 +85,7 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async run(): Promise<void> {
-    listContents(this.planned, ({ title }, parameter) =>
+    listContents(this.deployment, this.planned, ({ title }, parameter) =>
       partsOf(
         (this.processes.find((one) => one.title === title) as Running).resources[parameter] as Resource,
       ).some((part) => part.satisfiedModels?.()?.some((model) => storedModels.includes(model))),
@@ -91,11 +95,12 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async deliver({ title, param, id, data }: Delivery): Promise<void> {
-    const { self, iface, references, resources } = this.processes.find(
-      (one) => one.title === title,
-    ) as Running;
-    const { mapping, stream } = references.find(({ name }) => name === param) as Reference;
+    const running = this.processes.find((one) => one.title === title) as Running;
+    const { self, iface, archetype, references, resources } = running;
+    const reference = references.find(({ name }) => name === param) as Reference;
+    const { mapping, stream } = reference;
     const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface));
+    requireForm(value, this.examples.get(reference) ?? [], `${archetype.name}.${param}`);
     if (stream === 'input') return (resources[param] as InputChannel).send(value);
     const reply = await (resources[param] as Endpoint).call(value).catch((cause: unknown) => {
       throw this.held === undefined ? new Error(`the run ended before ${title} answered the call`) : cause;
@@ -123,11 +128,19 @@ export class LaunchedNode implements NodeCalls {
 
   private warn(problem: Error): void {
     const { name } = this.planned;
-    if (!(problem instanceof NetworkError && problem.code === 'UNKNOWN_MAILBOX'))
-      return say(`${name}: warning: ${problem.message}`);
+    const code = problem instanceof NetworkError ? problem.code : undefined;
+    if (code === 'MESSAGE_REFUSED')
+      return this.lose(problem.message, "Correct the sender, or the type of the mailbox's messages.");
+    if (code !== 'UNKNOWN_MAILBOX') return say(`${name}: warning: ${problem.message}`);
     const text = problem.message.replace(/If it is a node.*/, 'No running process reads it.');
     if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
     else say(`${name}: warning: ${text}`);
+  }
+
+  /** The run goes on, but neither it nor its validation will end well. */
+  private lose(cause: string, remedy: string): void {
+    void this.supervisor.lose(`${this.planned.name}: ${cause.replace(/\.?$/, '.')} ${remedy}`);
+    for (const { context } of this.processes) if (context instanceof RecordedContext) context.noteLoss(cause);
   }
 
   /** Starts a process, but holds its first section until every node has opened its mailboxes. */
@@ -158,6 +171,8 @@ export class LaunchedNode implements NodeCalls {
         );
       });
     this.processes.push({ ...bound, context, resources });
+    if (this.deployment.nodes.some(({ processes }) => processes.some((one) => one.durable !== false)))
+      for (const reference of references) this.examples.set(reference, examplesFor(bound, reference));
     // A failure detector may know a process by its mailbox.
     const mailboxes = references.flatMap(({ plan }) => (isMailbox(plan?.model) ? (plan?.ids ?? []) : []));
     const ids = [
@@ -211,7 +226,11 @@ export class LaunchedNode implements NodeCalls {
       if (made === undefined) throw new TypeError('it gave nothing. Return the resource.');
       return made;
     } catch (cause) {
-      throw new Error(`create failed for ${param} of ${title}: ${reasonOf(cause)}`, { cause });
+      const reason =
+        cause instanceof NetworkError && cause.code === 'MAILBOX_TAKEN'
+          ? 'another process of this node has opened the same mailbox. Give each its own, as in node.tcpMailboxes(undefined, { local: [self] }).'
+          : reasonOf(cause);
+      throw new Error(`create failed for ${param} of ${title}: ${reason}`, { cause });
     }
   }
 

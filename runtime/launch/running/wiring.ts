@@ -34,6 +34,9 @@ export class Wiring {
     }
     for (const { name, processes } of deployment.nodes)
       for (const { self } of processes) this.homes.set(self, name);
+    // A node keeps the id of a process that has left the spec.
+    for (const { name, self } of deployment.nodes)
+      if (this.homes.get(self) === undefined) this.homes.set(self, name);
     for (const { name, mailboxes } of deployment.nodes) for (const id of mailboxes) this.homes.set(id, name);
   }
 

@@ -1,5 +1,5 @@
 import { fail } from '../errors.ts';
-import { ModelValue } from '../model-value.ts';
+import { comparesWithAll } from '../stand-ins.ts';
 import { TlaSet } from './set.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
@@ -38,7 +38,7 @@ class NamedSet extends InfiniteSet {
   override has(x: Value, at?: Site): boolean {
     const answer = this.#test(x);
     if (answer !== undefined) return answer;
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     return fail('incomparable', 'Attempted to check if the value: {0} is an element of {1}.', [x, this], at);
   }
 

@@ -4,7 +4,7 @@ import type { Site } from '../site.ts';
 import type { TlaObject, Value } from '../value.ts';
 import { Kind } from '../value.ts';
 import { emptySet } from './enumerated-set.ts';
-import { ModelValue } from '../model-value.ts';
+import { comparesWithAll } from '../stand-ins.ts';
 
 /** `low..high`, not empty. */
 export class IntervalSet extends TlaSet {
@@ -27,7 +27,7 @@ export class IntervalSet extends TlaSet {
 
   override has(x: Value, at?: Site): boolean {
     if (typeof x === 'number') return x >= this.low && x <= this.high;
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     return fail(
       'incomparable',
       'Attempted to check if the value: {0} is in the integer interval {1}',

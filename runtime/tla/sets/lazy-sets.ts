@@ -6,7 +6,7 @@ import { everyField } from '../functions/fields.ts';
 import { canonicalFunction, recordOf } from '../functions/function.ts';
 import { TlaFunctionLike } from '../functions/function-like.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
-import { ModelValue } from '../model-value.ts';
+import { comparesWithAll } from '../stand-ins.ts';
 import type { RecordShape } from '../functions/record.ts';
 import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
@@ -60,7 +60,7 @@ class FunctionSet extends ComposedSet {
   }
 
   override has(x: Value, at?: Site): boolean {
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     if (!(x instanceof TlaFunctionLike)) return failNotElement(x, this, 'function', at);
     if (!hasDomain(x, this.#domain, at)) return false;
     const f = x.evaluated();
@@ -127,7 +127,7 @@ class ProductSet extends ComposedSet {
   }
 
   override has(x: Value, at?: Site): boolean {
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     if (!(x instanceof TlaFunctionLike)) return failNotElement(x, this, 'tuple', at);
     const f = x.evaluated();
     if (!(f instanceof TlaTuple) || f.length !== this.#sets.length) return false;
@@ -180,7 +180,7 @@ class RecordSet extends ComposedSet {
   }
 
   override has(x: Value, at?: Site): boolean {
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     if (!(x instanceof TlaFunctionLike)) return failNotElement(x, this, 'record', at);
     const f = x.evaluated();
     if (f.size !== this.#sets.length) return false;
@@ -239,7 +239,7 @@ class SequenceSet extends TlaSet {
   }
 
   override has(x: Value, at?: Site): boolean {
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     const s = x instanceof TlaFunctionLike ? x.evaluated() : x;
     if (!(s instanceof TlaTuple)) return failNotElement(x, this, 'sequence', at);
     for (const element of s) if (!this.#elements.has(element, at)) return false;

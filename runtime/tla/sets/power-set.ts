@@ -1,7 +1,7 @@
 import { ComposedSet } from './deferred-set.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
-import { ModelValue } from '../model-value.ts';
+import { comparesWithAll } from '../stand-ins.ts';
 import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import { isSubset } from './subset.ts';
@@ -33,7 +33,7 @@ export class PowerSet extends ComposedSet {
 
   override has(x: Value, at?: Site): boolean {
     if (x instanceof TlaSet) return isSubset(x, this.#base, at);
-    if (x instanceof ModelValue) return false;
+    if (comparesWithAll(x)) return false;
     return failNotElement(x, this, 'set', at);
   }
 

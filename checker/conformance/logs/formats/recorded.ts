@@ -165,6 +165,10 @@ export class RecordedLines {
     this.start.found?.push(this.access(['read', ...listIn(found, 'found', place).slice(0, 3)], place));
   }
 
+  lose({ lost }: Fields, place: LogPlace): void {
+    this.start.loss ??= textIn(lost, 'lost', place);
+  }
+
   keep({ unchanged }: Fields, place: LogPlace): void {
     if (!isCount(unchanged)) throw badField('unchanged', 'the number of an event', place);
     this.start.unchanged?.push(unchanged);

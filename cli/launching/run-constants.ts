@@ -1,0 +1,107 @@
+/** Works out the constants of a run from the configuration, the settings and `--const`. */
+import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
+import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
+import type { Settings } from '../../runtime/launch/planning/settings.ts';
+import { storedFormOfIds } from '../../runtime/launch/planning/stored-state.ts';
+import { at, listed, Refusal } from '../../runtime/launch/refusal.ts';
+import { encodeValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { leavesOf, modelValueNamesIn } from '../../runtime/tla/leaves.ts';
+import { setComparableStrings } from '../../runtime/tla/stand-ins.ts';
+import { decoded } from './compiled-module.ts';
+import type { Encoded } from './compiled-module.ts';
+import type { ConfiguredSpec } from './configured-spec.ts';
+import { standInsAmong, withoutStandIns } from './stand-ins.ts';
+
+type Values = Readonly<Record<string, Value>>;
+
+export interface RunConstants {
+  readonly values: Values;
+  /** The names of those that the settings give. */
+  readonly ofSettings: readonly string[];
+  readonly keepsModelValues: boolean;
+  /** The strings that stand where the check had model values. */
+  readonly standIns: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export function encoded(values: Values): Encoded {
+  return Object.fromEntries(
+    Object.entries(values).map(([name, one]) => [name, at(name, () => encodeValue(one))]),
+  );
+}
+
+/**
+ * Throws a Refusal.
+ * @param data The folder of the stored data, whose ids must keep their form.
+ */
+export function runConstants(
+  configured: ConfiguredSpec,
+  archetype: MPCalArchetype,
+  settings: Settings,
+  data: string,
+): RunConstants {
+  const model = decoded(configured.values);
+  const standIns = standInsAmong(model, archetype);
+  const wanted = settings.get<boolean>('keepModelValues');
+  const stored = storedFormOfIds(data);
+  if (wanted?.value === true || stored === 'model values') {
+    const kept = withModelValues(configured, archetype, settings);
+    const used = Object.values(kept.values)
+      .flatMap(modelValueNamesIn)
+      .filter((name) => standIns.has(name));
+    if (
+      used.length > 0 &&
+      wanted !== undefined &&
+      stored !== undefined &&
+      wanted.value !== (stored === 'model values')
+    )
+      throw new Refusal(
+        `${wanted.place}: the data in ${data} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
+      );
+    if (wanted?.value === true) return kept;
+    const note = `The stored data have ${listed(used)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`;
+    if (used.length > 0) return { ...kept, notes: [note] };
+  }
+  return withStringsFor(standIns, configured, archetype, settings);
+}
+
+/** The constants of release 0.3.0, for the data that it has stored. */
+function withModelValues(
+  configured: ConfiguredSpec,
+  archetype: MPCalArchetype,
+  settings: Settings,
+): RunConstants {
+  const own = valuesAmong(constantsOf(archetype, settings, decoded(configured.values), true));
+  const values = decoded(configured.constantsWith(encoded(own)));
+  return { values, ofSettings: Object.keys(own), keepsModelValues: true, standIns: [], notes: [] };
+}
+
+export function withStringsFor(
+  standIns: ReadonlySet<string>,
+  { values: given, constantsWith }: ConfiguredSpec,
+  archetype: MPCalArchetype,
+  settings: Settings,
+): RunConstants {
+  setComparableStrings(standIns);
+  const model = withoutStandIns(decoded(given), standIns);
+  const own = valuesAmong(constantsOf(archetype, settings, model));
+  // The settings may give real ids in place of the model's.
+  const replacing = Object.entries(decoded(given))
+    .filter(([, value]) => modelValueNamesIn(value).some((name) => standIns.has(name)))
+    .flatMap(([name]) => leavesOf(own[name] ?? false).filter((leaf) => typeof leaf === 'string'));
+  const comparable = new Set([...standIns, ...replacing]);
+  setComparableStrings(comparable);
+  const computed = decoded(constantsWith(encoded({ ...model, ...own })));
+  const values = withoutStandIns(computed, standIns);
+  const used = Object.entries(values)
+    .flatMap(([name, value]) => (name in own ? [] : leavesOf(value)))
+    .filter((leaf): leaf is string => typeof leaf === 'string' && standIns.has(leaf));
+  return {
+    values,
+    ofSettings: Object.keys(own),
+    keepsModelValues: false,
+    standIns: [...comparable],
+    notes: used.length === 0 ? [] : [`The program has strings for the model values ${listed(used)}.`],
+  };
+}

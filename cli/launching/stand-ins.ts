@@ -1,0 +1,43 @@
+/**
+ * A configuration's model values are of two kinds. A *stand-in*, such as `s1` in `Servers = {s1, s2}`, stands for a string
+ * of the program. A *marker*, such as `Nil = Nil`, differs from every string, and stays. The checker tests types by the
+ * same rule, which docs/hosting/types.md states.
+ */
+import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
+import { withConstants } from '../../runtime/kernel/typed-bindings.ts';
+import { defaultInitValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { modelValueNamesIn, withStrings } from '../../runtime/tla/leaves.ts';
+
+type Values = Readonly<Record<string, Value>>;
+
+/** The names of the stand-ins among the values of a configuration. */
+export function standInsAmong(values: Values, { module, schemas }: MPCalArchetype): ReadonlySet<string> {
+  const all = new Set(Object.values(values).flatMap(modelValueNamesIn));
+  if (all.size === 0) return all;
+  const known = Object.entries(values).filter(([name]) => module.constantNames.includes(name));
+  const scope = withConstants(module, Object.fromEntries(known));
+  const ids = (module.system?.().processes ?? []).flatMap(
+    ({ ids }) => unlessUnknown(() => ids?.(scope)) ?? [],
+  );
+  const typedAsStrings = Object.entries(values).flatMap(([name, value]) =>
+    unlessUnknown(() => schemas?.(scope)[name]?.accepts(value)) === false ? [value] : [],
+  );
+  const telling = new Set([...ids, ...typedAsStrings].flatMap(modelValueNamesIn));
+  const isMarker = (name: string): boolean =>
+    name === defaultInitValue.name || (module.constantNames.includes(name) && !telling.has(name));
+  return new Set([...all].filter((name) => !isMarker(name)));
+}
+
+export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {
+  return Object.fromEntries(Object.entries(values).map(([name, one]) => [name, withStrings(one, standIns)]));
+}
+
+/** The expression may need a constant that only the settings give. The planner reports any other fault. */
+function unlessUnknown<Result>(compute: () => Result): Result | undefined {
+  try {
+    return compute();
+  } catch {
+    return undefined;
+  }
+}

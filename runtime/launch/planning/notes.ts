@@ -1,0 +1,54 @@
+/** Tells the user what the launcher has chosen, has left out, or takes on trust. */
+import { listed } from '../refusal.ts';
+import { defaultMilliseconds, hasDuration } from './parameters.ts';
+import type { BoundProcess, Planning } from './parameters.ts';
+
+interface Choices {
+  /** The processes that do not run. */
+  readonly absent: readonly string[];
+  /** The variables because of which processes with different ids have one node. */
+  readonly sharedVariables: readonly string[];
+}
+
+export function notesOn(
+  processes: readonly BoundProcess[],
+  { settings, claims }: Planning,
+  { absent, sharedVariables }: Choices,
+): readonly string[] {
+  const references = processes.flatMap(({ archetype, references: own }) =>
+    own.map((reference) => ({ ...reference, title: `${archetype.name}.${reference.name}` })),
+  );
+  const timers = references.filter(({ mapping, given }) => hasDuration(mapping) && given === undefined);
+  const hasClock = references.some(({ plan }) => plan?.model === 'Clock');
+  const hasOwnDurations =
+    settings.entries('constants').length > 0 ||
+    processes.some(({ archetype, values }) =>
+      Object.keys(values).some((name) => settings.get('archetypes', archetype.name, 'params', name)),
+    );
+  const untyped = references.filter(
+    ({ mapping, stream }) => (stream === 'call' || stream === 'input') && mapping.reads === undefined,
+  );
+  const kindsOfIds = new Set(processes.map(({ self }) => typeof self));
+
+  const notes: string[] = [];
+  if (sharedVariables.length > 0)
+    notes.push(`Processes run on one node where they share ${listed(sharedVariables)}.`);
+  if (claims.length > 0) {
+    const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
+    notes.push(`As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that.`);
+  }
+  if (hasClock && !hasOwnDurations)
+    notes.push('The clock counts milliseconds, so the durations of a small model pass at once.');
+  if (absent.length > 0) notes.push(`Not running: ${listed(absent)}.`);
+  if (timers.length > 0) {
+    const names = listed(timers.map(({ title }) => title));
+    notes.push(`Using ${defaultMilliseconds} ms for ${names}. The file of --settings can change that.`);
+  }
+  if (untyped.length > 0 && processes.some(({ durable }) => durable !== false))
+    notes.push(
+      `warning: a durable archetype fails at every start if it has stored a line that it cannot handle. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
+    );
+  if (kindsOfIds.has('number') && kindsOfIds.has('string'))
+    notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
+  return notes;
+}
