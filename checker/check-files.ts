@@ -7,7 +7,7 @@ import { counterpartOf, findConfig } from './find-config.ts';
 import { checkFileOptions } from './options.ts';
 import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
-import type { Assumptions } from './config/index.ts';
+import type { Assumptions, ProgramSettings } from './config/index.ts';
 import { parseAssumptions } from './config/index.ts';
 import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError } from './errors.ts';
@@ -24,11 +24,15 @@ export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | un
 }
 
 export interface CheckFilesOptions
-  extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'assumptions' | 'deployment'> {
+  extends
+    CheckOptions,
+    Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'settings' | 'assumptions' | 'deployment'> {
   /** Path of the .tla file. The modules that it extends must be in the same folder. */
   readonly spec: string;
   /** Path of the TLC configuration file. Default: the one that the command finds. `false` reads none. */
   readonly config?: string | false;
+  /** Path of the YAML file that `run --settings` takes. The check is then about that program. */
+  readonly settings?: string;
   /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
   readonly assumptions?: string | Assumptions;
   /** Resumes from every state that an earlier spec can store. */
@@ -48,14 +52,15 @@ interface EarlierFiles extends EarlierOptions {
 /**
  * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.
  * Throws SpecProblem if the spec or its configuration is invalid, LogProblem for a bad file of assumptions, and
- * OPTION_INVALID for a wrong option. Also throws if a file cannot be read, or is not UTF-8 or UTF-16 text.
+ * OPTION_INVALID for a wrong option or malformed settings. Also throws if a file cannot be read, or is not UTF-8 or UTF-16 text.
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   checkFileOptions(options);
-  const { assumptions, deployment } = options;
+  const { assumptions, deployment, settings } = options;
   const texts: SpecTexts = {
     ...options,
     ...filesAt(options.spec, options.config),
+    settings: settings === undefined ? undefined : await parseSettings(settings, sourceIn(settings).text),
     deployment: deployment
       ? {
           ...deployment,
@@ -82,6 +87,16 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     spill.close();
     await pool?.end();
   }
+}
+
+/**
+ * Reads the YAML text of a file of settings, for `prepareModel`. `file` names it in messages. The module that it names
+ * is not loaded. Throws OPTION_INVALID for a mistake in the text.
+ */
+export async function parseSettings(file: string, text: string): Promise<ProgramSettings> {
+  // Most checks have no settings, and need not load the launcher.
+  const { settingsIn } = await import('./settings-file.ts');
+  return settingsIn(file, text);
 }
 
 function filesAt(

@@ -18,6 +18,7 @@ import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/lim
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import { profileOf } from './report/profile.ts';
+import { withProgramCaveats } from './report/program-report.ts';
 import type { CheckReport, Finding } from './report/report.ts';
 import { coverageOfSteps, hasPassed, traceOfFinding } from './report/report.ts';
 import { withRestarts } from './report/restart-report.ts';
@@ -84,6 +85,11 @@ export interface Checked {
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   checkRunOptions('checkModel', prepared, options);
+  const { report, graph } = await searched(prepared, options);
+  return { report: withProgramCaveats(prepared.model, report), graph };
+}
+
+async function searched(prepared: PreparedModel, options: CheckOptions): Promise<Checked> {
   const { model, deployment } = prepared;
   if (deployment !== undefined)
     return inOwnRun(prepared, options, async (threads) => {

@@ -61,6 +61,11 @@ const modelRules: Rules<Omit<SpecTexts, keyof TraceSpec>> = {
     expected: 'a number (their rules belong in assumptions)',
     aliases: ['maxRestarts', 'crashes'],
   },
+  settings: {
+    expected: 'the result of parseSettings',
+    accepts: (value) =>
+      isFields(value) && typeof value['file'] === 'string' && Array.isArray(value['claims']),
+  },
   durable: texts('log'),
   assumptions: { ...rule.object('an object, as from parseAssumptions'), fields: assumptionRules },
   deployment: {
@@ -137,6 +142,7 @@ const checkRules: Rules<CheckFilesOptions> = {
     resembles: (value) => /\.tla$/u.test(String(isFields(value) ? value['from'] : value)),
     fields: { ...deploymentRules, ...earlierFileRules, before: earlierReleases(earlierFileRules) },
   },
+  settings: text('the path of a YAML file, as for run'),
   assumptions: {
     expected: 'the path of a JSON file, or an object',
     accepts: (value) => typeof value === 'string' || isFields(value),
@@ -228,6 +234,7 @@ export function checkRunOptions(
     properties: modelRules.properties,
     constants: true,
     restarts: true,
+    settings: true,
   } as const;
   if (owner === 'checkModel')
     checkOptions<object>(owner, ofSearch(options), { ...searchRules, ...claims }, searchPolicy);
@@ -249,6 +256,8 @@ export function checkRunOptions(
   for (const name of ['invariants', 'properties', 'constants'] as const)
     if (isNames(given[name]) && given[name].some((one) => overrides[name]?.includes(one) !== true))
       refuse(`the model was prepared without these ${name}. Pass them to prepareModel.`);
+  if (given.settings !== undefined && overrides.settings === undefined)
+    refuse('the model was prepared without these settings. Pass them to prepareModel.');
   if (typeof given.restarts === 'number' && given.restarts !== (overrides.restarts?.most ?? 0))
     refuse('the model was prepared without these restarts. Pass them to prepareModel.');
   warnOfLateOptions(owner, prepared, options);

@@ -3,7 +3,7 @@ import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/in
 import { guarded } from '../runtime/option-faults.ts';
 import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
-import type { Assumptions, Config } from './config/index.ts';
+import type { Assumptions, Config, ProgramSettings } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
 import type { Deployment } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
@@ -33,6 +33,8 @@ export interface SpecTexts {
   readonly deadlock?: boolean;
   /** Lets nodes crash and restart, up to this many times in one behaviour. */
   readonly restarts?: number | undefined;
+  /** The program's nodes, durable archetypes, claims and capacities, from `parseSettings`. */
+  readonly settings?: ProgramSettings | undefined;
   /** Variables and archetypes that survive a restart, besides those of `assumptions`. Needs `restarts`. */
   readonly durable?: readonly string[] | undefined;
   /** The effects of a restart, as log validation takes them. Needs `restarts`. */
@@ -149,8 +151,9 @@ function deploymentOptions(
   const { durable = [], assumptions = {} } = texts;
   const foreignNames = [...durable, ...(assumptions.restarts?.durable ?? []), ...(assumptions.inputs ?? [])];
   const surroundings = texts.surroundings ?? hostSurroundings();
+  const settings = texts.settings && { ...texts.settings, isOfLaterSpec: true };
   return {
-    overrides: overridesOf(texts, { deployment: side, foreignNames }),
+    overrides: overridesOf({ ...texts, settings }, { deployment: side, foreignNames }),
     context: new EvaluationContext({ surroundings, output: () => undefined }),
     tuning: texts.optimize === false ? unoptimized : {},
   };
@@ -170,7 +173,7 @@ function unusedAssumptions({
 }
 
 function overridesOf(texts: SpecTexts, side?: Partial<ModelOverrides['restarts']>): ModelOverrides {
-  const { invariants, properties, constants, bigIntegers, seed } = texts;
+  const { invariants, properties, constants, bigIntegers, seed, settings } = texts;
   const { restarts: most = side && 0, durable = [], assumptions = {} } = texts;
   return {
     invariants: invariants ?? [],
@@ -178,6 +181,7 @@ function overridesOf(texts: SpecTexts, side?: Partial<ModelOverrides['restarts']
     constants: constants ?? [],
     ...(bigIntegers === true ? { bigIntegers } : {}),
     ...(seed === undefined ? {} : { seed }),
+    ...(settings === undefined ? {} : { settings }),
     ...(most === undefined ? {} : { restarts: { most, durable, assumptions, ...side } }),
   };
 }

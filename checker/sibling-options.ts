@@ -42,6 +42,10 @@ export function warnOfLateOptions(owner: string, prepared: PreparedModel, option
     deadlock: given['deadlock'] === true && !checksDeadlock && late,
     durable: addsTo(overrides.restarts?.durable, given['durable']) && late,
     assumptions: hasOtherAssumptions && late,
+    settings:
+      isFields(given['settings']) &&
+      JSON.stringify(given['settings']) !== JSON.stringify(overrides.settings) &&
+      late,
     requireCoverage:
       owner === 'simulateModel' &&
       given['requireCoverage'] === true &&

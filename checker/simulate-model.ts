@@ -8,6 +8,7 @@ import type { CheckReport } from './report/report.ts';
 import { coverageOfSteps, findingOf, hasPassed, traceOfFinding } from './report/report.ts';
 import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
+import { withProgramCaveats } from './report/program-report.ts';
 import { withRestarts } from './report/restart-report.ts';
 import type { TlcStatistics, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
@@ -100,7 +101,7 @@ async function simulated(
   const liveness = model.properties.length > 0 && finding.result === 'ok';
   const reach = statistics.states === 0 ? 'nothing' : 'safety';
   const seconds = (performance.now() - begin) / 1000;
-  return withRestarts(model, {
+  const report = withRestarts(model, {
     spec: model.name,
     ...finding,
     explanation: explain(prepared, finding),
@@ -131,6 +132,7 @@ async function simulated(
     seed,
     seconds,
   });
+  return withProgramCaveats(model, report);
 }
 
 /** The interval between checks of the abort signal, while threads walk. */

@@ -11,10 +11,16 @@ export * from './emit/index.ts';
 export { formatAlgorithm, formatSpec, treeToJson } from './print/index.ts';
 export * from './pluscal/index.ts';
 
+export * from './claims.ts';
 export * from './compile.ts';
 export * from './constants.ts';
 export * from './evaluation.ts';
 export * from './model.ts';
 export { depthProblem as treeDepthProblem } from './depth.ts';
 export { builtInModules } from '../catalogue/index.ts';
+export * from '../catalogue/placement.ts';
+export { claimFor } from '../catalogue/resource-models.ts';
+export type { Claim } from '../catalogue/resource-models.ts';
+export { Bindings } from './emit/system/bindings.ts';
+export type { BoundParameter } from './emit/system/bindings.ts';
 export { withinStack } from './depth.ts';

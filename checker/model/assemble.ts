@@ -11,15 +11,17 @@ import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.t
 import type { SpecSettings } from './compiled-spec.ts';
 import { CompiledSpec } from './compiled-spec.ts';
 import { ExecutableModel } from './executable-model.ts';
-import { RestartProblem } from './machine/nodes.ts';
+import { constantEvaluator, placeProgram } from './machine/placement.ts';
 import { populationOf } from './machine/processes.ts';
 import { loadProgram } from './machine/program.ts';
+import { RestartProblem } from './machine/restart-problem.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
 import { Expressions } from './plan/expressions.ts';
 import { LiveCode } from './plan/live-code.ts';
 import { Planner } from './plan/plan.ts';
 import type { FilledRole, NamedRole, Plan } from './plan/plan.ts';
+import { planProgram } from './plan/program-plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import { planRestarts } from './plan/restart-plan.ts';
@@ -60,8 +62,12 @@ export function assemble(
   const { expressions, filled, plan } = planned(spec, roles, problems);
   const restarts =
     lowered.restarts &&
-    problems.taken(planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers));
+    problems.taken(
+      planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers, lowered.settings),
+    );
   if (hasRestarts && restarts === undefined) return undefined;
+  const programPlan =
+    (restarts ?? lowered.settings) && planProgram(bound.spec, layout, lowered.settings, expressions);
   const { all, transitions } = expressions;
   // Packed code usually evaluates all that depends on a state, and then the generated code for it is never needed.
   const defers = (core: Core): boolean => tuning.packs !== false && spec.levels.of(core) > levelOf.constant;
@@ -85,6 +91,14 @@ export function assemble(
       population,
       plan,
       restarts,
+      placement:
+        programPlan &&
+        placeProgram(
+          programPlan,
+          layout,
+          population.places,
+          constantEvaluator(spec.newMachine({ population, program }), program),
+        ),
       waiting: {
         checksProgress: lowered.checksDeadlock || plan.properties.length > 0,
         checksLiveness: checksLiveness(plan),

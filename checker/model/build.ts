@@ -1,21 +1,25 @@
-import type { FindModule, PhaseResult } from '../../compiler/internals.ts';
+import type { FindModule, LoweredSpec, PhaseResult } from '../../compiler/internals.ts';
 import { Source, errorAt, hasErrors, inSourceOrder, withinStack } from '../../compiler/internals.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
-import type { Config } from '../config/index.ts';
+import type { Config, ProgramSettings } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
 import { assemble, planned } from './assemble.ts';
 import { CompiledSpec } from './compiled-spec.ts';
 import type { SpecSettings } from './compiled-spec.ts';
 import { withConstantsDrawn } from './drawn-constants.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
+import type { Placement } from './machine/placement.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
 import type { Model } from './model.ts';
+import { capacityInvariants } from './plan/capacities.ts';
+import type { CapacityInvariant } from './plan/capacities.ts';
 import type { BoundSpec } from './plan/front-end.ts';
 import { FrontEnd } from './plan/front-end.ts';
 import type { NamedExpression } from './plan/names.ts';
 import { namedExpression, writtenExpression } from './plan/names.ts';
 import type { NamedRole, Role } from './plan/plan.ts';
 import type { RestartRequest } from './plan/restart-plan.ts';
+import { settingsErrors } from './plan/settings-names.ts';
 import { UnfoldingTooLarge } from './plan/unfolding-budget.ts';
 import { Problems } from './problems.ts';
 import type { ValueModel } from './value-model.ts';
@@ -27,6 +31,8 @@ export interface BuiltModel extends Model {
   readonly context: EvaluationContext;
   /** Undefined unless restarts are explored. */
   readonly crashes: CrashSteps | undefined;
+  /** The program's nodes and resources. Undefined without restarts and settings. */
+  readonly placement: Placement | undefined;
   /** True if it begins in the middle of a behaviour, so that earlier code does not run. */
   readonly isContinuation?: boolean;
   /** See `WaitSettings`. */
@@ -47,6 +53,7 @@ export interface ModelOverrides {
   /** See `SpecTexts.seed`. */
   readonly seed?: number;
   readonly restarts?: RestartRequest;
+  readonly settings?: ProgramSettings;
 }
 
 export interface BuildModelOptions extends Pick<SpecSettings, 'notedActions'> {
@@ -91,8 +98,10 @@ class ModelBuilder {
 
   private model(): BuiltModel | undefined {
     const config = this.config();
-    const roles = this.roles(config);
     const front = new FrontEnd({ ...this.options, config });
+    const capacities = this.capacities(front);
+    if (capacities === undefined) return undefined;
+    const roles = [...this.roles(config), ...capacities.flatMap((one) => this.roleOf(one))];
     const bound = this.problems.taken(front.bound(roles.map(({ expression }) => expression.unit)));
     if (bound === undefined) return undefined;
     const { algorithm, variables } = bound.spec;
@@ -120,8 +129,9 @@ class ModelBuilder {
     const draw = (spec: BoundSpec): ReturnType<typeof withConstantsDrawn> =>
       withConstantsDrawn(spec, { source, bigIntegers, context }, overrides?.seed ?? 0);
     const checksDeadlock = config.checkDeadlock ?? true;
-    const settings = { checksDeadlock, bigIntegers, tuning, restarts: overrides?.restarts };
-    return assemble({ source, ...draw(bound), roles, ...settings }, this.problems, {
+    const { restarts, settings } = overrides ?? {};
+    const requests = { checksDeadlock, bigIntegers, tuning, restarts, settings, capacities };
+    return assemble({ source, ...draw(bound), roles, ...requests }, this.problems, {
       context,
       notedActions: this.options.notedActions,
       front: {
@@ -132,6 +142,27 @@ class ModelBuilder {
         },
       },
     });
+  }
+
+  /** The invariants that the settings need. Undefined after adding the errors of settings that do not fit the spec. */
+  private capacities(front: FrontEnd): readonly CapacityInvariant[] | undefined {
+    const { source, overrides: { settings } = {} } = this.options;
+    if (settings === undefined) return [];
+    // The spec's own errors are reported later, with those of the configuration's formulas.
+    const bound = front.bound([]).value;
+    if (bound === undefined) return [];
+    const errors = settingsErrors(settings, front.written as LoweredSpec);
+    this.problems.add(...errors);
+    if (errors.length > 0) return undefined;
+    if (settings.isOfLaterSpec === true) return [];
+    const { value, diagnostics } = capacityInvariants(settings, new CompiledSpec(bound, { source }));
+    this.problems.add(...diagnostics);
+    return diagnostics.length > 0 ? undefined : value;
+  }
+
+  private roleOf({ name, text }: CapacityInvariant): readonly NamedRole[] {
+    const expression = this.written('--settings', text);
+    return expression === undefined ? [] : [{ role: 'invariant', expression: { ...expression, name } }];
   }
 
   // --- what the configuration and the command line say ---

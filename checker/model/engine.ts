@@ -150,11 +150,12 @@ function rowEngineOf(
 
 /** The crashes of a model that has `first` other steps. Throws RestartProblem. */
 export function crashStepsOf(parts: ModelParts, first: number): CrashSteps | undefined {
-  const { spec, layout, program, population, restarts } = parts;
-  if (restarts === undefined) return undefined;
+  const { spec, layout, program, population, restarts, placement } = parts;
+  if (restarts === undefined || placement === undefined) return undefined;
   const machine = spec.newMachine(parts);
   const runner = spec.newRunner(parts, machine);
-  return new CrashSteps(restarts, { layout, places: population.places, program, machine, runner }, first);
+  const tools = { layout, places: population.places, program, placement, machine, runner };
+  return new CrashSteps(restarts, tools, first);
 }
 
 /** Compiles the steps again, to find the choices of a counterexample. */

@@ -92,6 +92,7 @@ export class ExecutableModel implements Model {
   readonly context: EvaluationContext;
   readonly engine: Engine;
   readonly crashes: CrashSteps | undefined;
+  readonly placement: ModelParts['placement'];
   readonly unsentIn: Model['unsentIn'];
   readonly parts: ModelParts;
   readonly symmetry: RowSymmetry | undefined;
@@ -116,6 +117,7 @@ export class ExecutableModel implements Model {
     this.parts = parts;
     this.engine = engine;
     this.lowered = parts.lowered;
+    this.placement = parts.placement;
     this.spec = parts.spec;
     this.context = parts.spec.context;
     this.name = parts.lowered.bound.spec.moduleName;

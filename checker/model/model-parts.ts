@@ -17,6 +17,9 @@ import type { WaitSettings } from './machine/waits.ts';
 import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
+import type { ProgramSettings } from '../config/index.ts';
+import type { Placement } from './machine/placement.ts';
+import type { CapacityInvariant } from './plan/capacities.ts';
 import type { RestartPlan, RestartRequest } from './plan/restart-plan.ts';
 import type { Profiler } from './profiler.ts';
 import type { HeapLimits } from './words/heap.ts';
@@ -43,6 +46,9 @@ export interface LoweredModel<V = Value> {
   readonly tuning: Tuning;
   readonly drawn: readonly DrawnDefinition[];
   readonly restarts: RestartRequest | undefined;
+  readonly settings?: ProgramSettings | undefined;
+  /** The invariants among `roles` that the settings have added. */
+  readonly capacities?: readonly CapacityInvariant[];
 }
 
 /** A compiled spec and configuration, from which a model is assembled. */
@@ -58,6 +64,8 @@ export interface ModelParts {
   readonly population: Population;
   readonly plan: Plan;
   readonly restarts: RestartPlan | undefined;
+  /** Undefined without restarts and settings. */
+  readonly placement: Placement | undefined;
   readonly waiting: WaitSettings;
   readonly impurities: ModelImpurities;
   readonly purity: Purity;

@@ -66,7 +66,7 @@ export class Probe {
         constants,
         deadlock: false,
         restarts: 1,
-        assumptions: { restarts: { durable, mayCrash: '{1}', rollback: rollsBack } },
+        assumptions: { restarts: { durable, nodes: '{}', mayCrash: '{1}', rollback: rollsBack } },
       }),
     );
     const { report, graph } = await checkModel(prepared, { keepGraph: true });

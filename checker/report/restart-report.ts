@@ -30,6 +30,7 @@ export function withRestarts(model: BuiltModel, report: CheckReport): CheckRepor
     report.result === 'ok' ? taken.filter((row) => row.taken === 0 && row.label === '(crash)') : [];
   const assumptions = [
     `May crash: ${listed(crashes.nodes.map(({ processes }) => nodeName(model, processes)))}.`,
+    ...grouping(model, crashes),
     ...ownVariables(crashes),
     ...sharedVariables(crashes),
     ...otherKeys(crashes),
@@ -45,10 +46,26 @@ export function withRestarts(model: BuiltModel, report: CheckReport): CheckRepor
   return { ...report, message, restarts: { most, explored, assumptions } };
 }
 
-function nodeName({ processes }: BuiltModel, [first = 0, ...others]: readonly number[]): string {
-  const { name, self } = processes[first] as ModelProcess;
-  const more = others.length === 1 ? '1 more process' : `${others.length} more processes`;
-  return stepName({ process: name, self }) + (others.length === 0 ? '' : ` with ${more}`);
+function nodeName({ processes }: BuiltModel, members: readonly number[]): string {
+  return members
+    .map((member) => processes[member] as ModelProcess)
+    .map(({ name, self }) => stepName({ process: name, self }))
+    .join(' + ');
+}
+
+/** Why processes crash together, unless the user has listed them. */
+function grouping({ placement }: BuiltModel, { nodes, plan }: Crashes): readonly string[] {
+  if (placement === undefined || plan.nodes !== undefined) return [];
+  const ties = placement.ties.filter(({ first }) => nodes.some(({ processes }) => processes.includes(first)));
+  const otherwise =
+    placement.settings === undefined
+      ? ' If your host binds a resource that spans nodes, keep them apart with --assumptions and {"restarts": {"nodes": "{}"}}.'
+      : '';
+  return sentence(
+    ties.map(({ variable }) => variable),
+    (names) =>
+      `Processes that share ${names} crash together, because a program runs them on one node.${otherwise}`,
+  );
 }
 
 function ownVariables({ nodes, plan }: Crashes): readonly string[] {
@@ -60,7 +77,7 @@ function ownVariables({ nodes, plan }: Crashes): readonly string[] {
   if (stored.length + archetypes.length === 0 && !rollsBack(plan))
     return [
       `Nothing is declared durable, so a crash resets every variable of its node: ${listed([...frames, ...reset])}. ` +
-        'Keep a variable, or the label and locals of an archetype, with --durable NAME.',
+        'Map a variable via Persistent, or make an archetype durable in the file of --settings.',
     ];
   const backedUp = nodes.flatMap((node) =>
     [...node.durable, ...node.partlyDurable].map(({ variable }) => variable),

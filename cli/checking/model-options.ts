@@ -20,6 +20,7 @@ export interface ClaimArguments extends SpecArgument, ModulePathArgument {
   readonly deadlock: boolean;
   readonly 'big-integers': boolean;
   readonly translation: boolean;
+  readonly settings: string | undefined;
   readonly restarts: number | undefined;
   readonly durable: string[];
   readonly assumptions: string | undefined;
@@ -46,6 +47,7 @@ export function withClaimOptions<T>(yargs: Argv<T>): Argv<T & ClaimArguments> {
   return withSwitchOff(
     withModulePath(withSpec(yargs))
       .option('config', configOption)
+      .option('settings', textOption('Check the program that run starts with this YAML file'))
       .option('inv', {
         ...severalValues,
         describe: 'Also check this invariant, a name or an expression; can be repeated',
@@ -64,13 +66,23 @@ export function withClaimOptions<T>(yargs: Argv<T>): Argv<T & ClaimArguments> {
     'Do not report deadlocks',
   )
     .group(
-      ['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'translation', 'module-path'],
+      [
+        'config',
+        'settings',
+        'inv',
+        'prop',
+        'const',
+        'no-deadlock',
+        'big-integers',
+        'translation',
+        'module-path',
+      ],
       'What to check:',
     )
     .option('restarts', numberOption('Let nodes crash and restart, up to this many times in a behaviour'))
     .option('durable', {
       ...severalValues,
-      describe: 'This variable survives a restart, or this archetype resumes at its label; can be repeated',
+      describe: 'Your host stores this variable, or lets this archetype resume at its label; can be repeated',
     })
     .option('assumptions', textOption('JSON file that describes restarts, as for trace validate'))
     .group(['restarts', 'durable', 'assumptions'], 'Crashes:');

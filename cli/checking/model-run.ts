@@ -1,9 +1,11 @@
 import { basename } from 'node:path';
 import {
+  CheckerError,
   LogProblem,
   SpecProblem,
   listenToWarnings,
   parseAssumptions,
+  parseSettings,
   prepareModel,
   reportToJson,
 } from '../../checker/index.ts';
@@ -44,6 +46,7 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly minimize: boolean;
   readonly coverage: boolean;
   readonly requireCoverage?: boolean;
+  readonly settings?: string | undefined;
   readonly replay?: string | undefined;
   readonly statistics: boolean;
   readonly json: boolean;
@@ -51,10 +54,27 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly warnings: boolean | undefined;
 }
 
-export function textsOf(request: ModelRequest, terminal: Terminal): SpecTexts {
+export async function textsOf(request: ModelRequest, terminal: Terminal): Promise<SpecTexts> {
   refuseTraceFiles(request, terminal);
   const restarts = restartsOf(request, terminal);
-  return { ...readSpec(request, terminal), ...restarts };
+  return {
+    ...readSpec(request, terminal),
+    ...restarts,
+    settings: await settingsOf(request.settings, terminal),
+  };
+}
+
+/** Throws InputProblem. */
+export async function settingsOf(
+  file: string | undefined,
+  terminal: Terminal,
+): Promise<SpecTexts['settings']> {
+  if (file === undefined) return undefined;
+  try {
+    return await parseSettings(file, readSource(pathOf(file, terminal), terminal).text);
+  } catch (error) {
+    throw error instanceof CheckerError ? new InputProblem(error.message, { cause: error }) : error;
+  }
 }
 
 /** Throws UsageError and InputProblem. */

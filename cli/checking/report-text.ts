@@ -24,9 +24,10 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   if (trace !== undefined) blocks.push(renderTrace(trace, painter).trimEnd(), '');
   if (options.coverage) blocks.push(...coverageLines(report), '');
   if (report.profile !== undefined) blocks.push(...profileLines(report.profile, report.workers, painter), '');
-  // The verdict already includes this note.
+  // The verdict already includes this note, and the caveats below.
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
-  const notes = report.notes.filter((note) => !isUnclaimed(note));
+  const caveats = report.message.split('\n  ').slice(1);
+  const notes = report.notes.filter((note) => !isUnclaimed(note) && !caveats.includes(note));
   blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
   blocks.push(...deploymentLines(report, painter), ...restartLines(report, painter));
   if (report.checked !== undefined) blocks.push(checkedText(report.checked));

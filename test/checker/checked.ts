@@ -19,6 +19,7 @@ export async function checked(
       | 'invariants'
       | 'properties'
       | 'restarts'
+      | 'settings'
       | 'durable'
       | 'assumptions'
     > & {

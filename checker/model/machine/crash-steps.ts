@@ -28,7 +28,9 @@ import { withInterruptedWrites } from './interrupted-steps.ts';
 import type { Machine } from './machine.ts';
 import { force, noInitialState } from './machine.ts';
 import type { Node, NodeSpec, OwnedPart } from './nodes.ts';
-import { RestartProblem, crashingNodes, hasBackups } from './nodes.ts';
+import { crashingNodes, hasBackups } from './nodes.ts';
+import { RestartProblem } from './restart-problem.ts';
+import { constantEvaluator } from './placement.ts';
 import type { ModelledCrash } from './restart.ts';
 import { afterModelledCrashes, partIn, recovered, setPart } from './restart.ts';
 import type { SectionRunner } from './section-runner.ts';
@@ -64,10 +66,7 @@ export class CrashSteps {
     this.first = first;
     this.historySlot = layout.historySlot as number;
     this.evaluator = new Evaluator(machine, tools.program);
-    const evaluate = (index: number, self: Value = false): Value => {
-      machine.self = self;
-      return this.evaluator.evaluate(index, [], []);
-    };
+    const evaluate = constantEvaluator(machine, tools.program);
     const { most, assumptions, deployment } = plan.request;
     this.nodes = crashingNodes(plan, tools, evaluate);
     this.allNodes =

@@ -1,4 +1,4 @@
-/** Groups the instances of archetypes into nodes, and works out which parts of the state each node owns. */
+/** Works out which nodes may crash, and which parts of the state each of them owns. */
 import type { ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -9,16 +9,20 @@ import {
   elements,
   makeSet,
   makeTupleFrom,
+  sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { PlannedPredicate } from '../plan/plan.ts';
+import { changesMemory, isStoredByClaim } from '../plan/program-plan.ts';
 import type { PlannedUse, RestartPlan } from '../plan/restart-plan.ts';
 import type { ProcessPlace } from './machine.ts';
 import { ownersAmong } from './machine.ts';
+import type { Evaluate, Placement } from './placement.ts';
 import type { Program } from './program.ts';
 import type { ElementUse, ModelledCrash, StatePart } from './restart.ts';
 import { isOfResources, restartsOf } from './references.ts';
+import { RestartProblem } from './restart-problem.ts';
 import { modelledCrashes } from './restart.ts';
 
 /** The macros of the module Resources that model a disk. Their variables are durable, and a backup holds them. */
@@ -58,28 +62,13 @@ export interface Node {
   readonly shared: readonly PlannedUse[];
 }
 
-/** The assumptions about restarts do not fit the spec. */
-export class RestartProblem extends Error {
-  readonly span: Span;
-  readonly hint: string;
-
-  constructor(span: Span, message: string, hint: string) {
-    super(message);
-    this.name = 'RestartProblem';
-    this.span = span;
-    this.hint = hint;
-  }
-}
-
 /** The processes of a spec, and their code. */
 export interface NodeSpec {
   readonly layout: ModelLayout;
   readonly places: readonly ProcessPlace[];
   readonly program: Program;
+  readonly placement: Placement;
 }
-
-/** Evaluates a constant expression of the program, for one process. */
-type Evaluate = (index: number, self?: Value) => Value;
 
 /** One use by one process. `keys` is undefined if it may touch any part of the slot. */
 interface Access {
@@ -137,7 +126,7 @@ class NodeFinder {
       throw new RestartProblem(
         mayCrash?.span ?? span,
         'No node can crash, because the set of processes is empty.',
-        'Check the constants, or leave out --restarts.',
+        'Check the constants and leaveOut, or check without --restarts.',
       );
     const nodes = groups.map((group) => this.node(group));
     if (request.assumptions.restarts?.rollback === true && !nodes.some(hasBackups))
@@ -151,19 +140,21 @@ class NodeFinder {
 
   private groups(): readonly (readonly number[])[] {
     const { nodes } = this.plan;
+    if (nodes === undefined) return this.spec.placement.nodes;
     const example = '{{1, 2}, {3, 4}}';
-    const listed = (nodes === undefined ? [] : membersOf(this.valueOf(nodes), nodes.span, example)).map(
-      (ids) => this.processesIn(ids, nodes?.span as Span, example),
+    const running = this.spec.placement.nodes.flat();
+    const listed = membersOf(this.valueOf(nodes), nodes.span, example).map((ids) =>
+      this.processesIn(ids, nodes.span, example).filter((process) => running.includes(process)),
     );
     const grouped = listed.flat();
     const twice = grouped.find((process, position) => grouped.indexOf(process) !== position);
     if (twice !== undefined)
       throw new RestartProblem(
-        nodes?.span as Span,
+        nodes.span,
         `Process ${toTlaString(this.selfOf(twice))} is in two nodes.`,
         'List each process at most once.',
       );
-    const alone = [...this.instances.values()].filter((process) => !grouped.includes(process));
+    const alone = running.filter((process) => !grouped.includes(process));
     return [...listed.filter(({ length }) => length > 0), ...alone.map((process) => [process])].sort(
       ([a = 0], [b = 0]) => a - b,
     );
@@ -222,6 +213,10 @@ class NodeFinder {
     const stored = [
       ...[...durableVariables].filter((variable) => mapped.every((each) => each.variable !== variable)),
       ...mapped.filter(({ macro }) => storageMacros.has(macro)).map(({ variable }) => variable),
+      ...this.resourcesOf(processes)
+        .filter(({ parameter }) => isStoredByClaim(parameter))
+        .map(({ parameter }) => parameter.variable)
+        .filter((variable) => modelled.every((each) => each.variable !== variable)),
     ];
     const isDurable = (variable: ModelVariable): boolean =>
       stored.includes(variable) ||
@@ -231,11 +226,15 @@ class NodeFinder {
       !isDurable(variable) && !inputs.has(variable) && modelled.every((each) => each.slot !== slot);
     const { owned, shared } = this.ownership(processes);
     this.requireOwnBackups(shared.filter(({ use }) => isDurable(use.variable)));
+    const reset = owned.filter(isVolatile);
+    const inMemory = this.inMemory(processes).filter((part) => !reset.some((other) => contains(other, part)));
+    const isKept = ({ use, slot }: Access): boolean =>
+      isVolatile({ ...use, slot }) && inMemory.every((part) => part.slot !== slot);
     return {
       processes,
       ids: makeSet(processes.map((process) => this.selfOf(process))),
       resuming,
-      volatile: owned.filter(isVolatile),
+      volatile: [...reset, ...inMemory],
       durable: [
         ...owned.filter(({ variable }) => isDurable(variable)),
         ...resuming.flatMap((process) => this.frameOf(process)),
@@ -250,8 +249,36 @@ class NodeFinder {
       modelled,
       separate: processes.flatMap((process) => this.separateWrites(process, resuming.includes(process))),
       stored,
-      shared: shared.filter(({ use, slot }) => isVolatile({ ...use, slot })).map(({ use }) => use),
+      shared: shared.filter(isKept).map(({ use }) => use),
     };
+  }
+
+  private resourcesOf(processes: readonly number[]): Placement['resources'] {
+    return this.spec.placement.resources.filter(({ process }) => processes.includes(process));
+  }
+
+  /**
+   * The parts that a real node keeps in memory, unless the user has declared otherwise. `ownership` misses some, because
+   * it also counts users that the program lacks, such as the processes of `leaveOut`.
+   */
+  private inMemory(processes: readonly number[]): readonly OwnedPart[] {
+    const { durableVariables, inputs } = this.plan;
+    const parted = this.spec.placement.ties
+      .filter(({ first, second }) => processes.includes(first) !== processes.includes(second))
+      .map(({ variable }) => variable);
+    const parts = new Map<string, OwnedPart>();
+    for (const { process, parameter, indices = [undefined] } of this.resourcesOf(processes)) {
+      const { variable } = parameter;
+      const isDeclared =
+        durableVariables.has(variable) || inputs.has(variable) || parted.includes(variable.name);
+      const isModelled = this.mappedBy(process).some((each) => each.variable === variable);
+      if (!changesMemory(parameter) || isDeclared || isModelled) continue;
+      for (const index of indices) {
+        const part = this.part(variable, process, index);
+        parts.set(toTlaString(part.id), part);
+      }
+    }
+    return [...parts.values()];
   }
 
   /** A backup cannot take back what has left the node. Only the user knows whether an own macro keeps its state there. */
@@ -280,7 +307,9 @@ class NodeFinder {
         ? this.plan.durableVariables.has(variable)
         : macro !== 'FileSystem' && storageMacros.has(macro);
     const hasStorage =
-      isResuming || this.accesses.some((access) => access.process === process && isInStorage(access.use));
+      isResuming ||
+      this.resourcesOf([process]).some(({ parameter }) => parameter.model?.startsWith('Persistent')) ||
+      this.accesses.some((access) => access.process === process && isInStorage(access.use));
     return this.mappedBy(process)
       .filter(({ macro }) => macro === 'Replicated' || (macro === 'FileSystem' && !hasStorage))
       .map((mapped) => ({ ...mapped, process }));
@@ -351,6 +380,10 @@ class NodeFinder {
     return this.spec.layout.declarations[(this.spec.places[process] as ProcessPlace).declaration]?.instance
       ?.archetype;
   }
+}
+
+function contains(whole: OwnedPart, part: OwnedPart): boolean {
+  return whole.slot === part.slot && (whole.index === undefined || sameValue(whole.id, part.id));
 }
 
 function membersOf(set: Value, span: Span, example: string): readonly Value[] {

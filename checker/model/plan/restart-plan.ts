@@ -10,7 +10,7 @@ import type {
   VariableUse,
 } from '../../../compiler/internals.ts';
 import { Source, errorAt, levelOf, stepExpressions, variableUses } from '../../../compiler/internals.ts';
-import type { Assumptions } from '../../config/index.ts';
+import type { Assumptions, ProgramSettings } from '../../config/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { Expressions } from './expressions.ts';
 import type { FilledRole, PlannedPredicate, Role } from './plan.ts';
@@ -63,6 +63,7 @@ export function planRestarts(
   roles: readonly FilledRole[],
   expressions: Expressions,
   remembers = true,
+  settings?: ProgramSettings,
 ): PhaseResult<RestartPlan | undefined> {
   const isImplied = request.deployment !== undefined && request.most === 0;
   const span = isImplied
@@ -97,7 +98,7 @@ export function planRestarts(
   };
   const isConstant = (core: Core): boolean =>
     levels.of(core) === levelOf.constant && !unfolding.hasEffects(core);
-  const durable = [...(rules.durable ?? []), ...request.durable];
+  const durable = [...(rules.durable ?? []), ...request.durable, ...(settings?.durable ?? [])];
   const plan: RestartPlan = {
     request,
     span,

@@ -109,7 +109,7 @@ export const checkCommand: Command<CheckArguments> = {
           '$0 check raftkvs.tla -c models/MC.cfg --workers auto',
           'With another configuration, and all processors',
         ],
-        ['$0 check queue.tla --restarts 1 --durable disk', 'With a crash of any node at any label'],
+        ['$0 check queue.tla --restarts 1 --settings queue.yaml', 'With a crash of any node at any label'],
         ['$0 check queue.tla --json > trace.json', 'Save the result, with the trace of a violation'],
         ['$0 check queue.tla --replay trace.json', 'Check whether that violation remains'],
       ],
@@ -131,6 +131,8 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
   for (const option of ['profile', 'reduce'] as const)
     if (args[option] && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
       throw new UsageError(`--${option} cannot be combined with --replay, --init-cfg or --engine tlc`);
+  if (args.settings !== undefined && args.engine === 'tlc')
+    throw new UsageError('TLC cannot check --settings. Leave out --engine tlc.');
   if (args.restarts !== undefined && args.engine === 'tlc')
     throw new UsageError('TLC cannot explore --restarts. Leave out --engine tlc.');
   if (args.watch && (args.initCfg || args.checkpoint !== undefined || args.resume !== undefined))

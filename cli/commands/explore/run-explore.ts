@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { CheckerError, readTrace } from '../../../checker/index.ts';
+import type { SpecTexts } from '../../../checker/index.ts';
 import { check } from '../../../compiler/index.ts';
 import type { Source } from '../../../compiler/index.ts';
-import { prepareTexts, restartsOf } from '../../checking/model-run.ts';
+import { prepareTexts, restartsOf, settingsOf } from '../../checking/model-run.ts';
 import type { RestartArguments } from '../../checking/model-run.ts';
 import { readSpec } from '../../checking/spec-files.ts';
 import type { SpecArguments } from '../../checking/spec-files.ts';
@@ -15,6 +16,7 @@ import { serveExplorer } from './server.ts';
 import type { ThreadData } from './threads.ts';
 
 interface ExploreRequest extends SpecArguments, RestartArguments {
+  readonly settings: string | undefined;
   readonly check: boolean;
   readonly replay: string | undefined;
   readonly port: number | undefined;
@@ -28,15 +30,17 @@ export async function runExplore(request: ExploreRequest, terminal: Terminal): P
     throw new UsageError('--port: expected a whole number from 0 to 65535');
   if (request.check && request.replay !== undefined)
     throw new UsageError('--check and --replay both choose the first trace. Give one of them.');
-  const texts = { ...readSpec(request, terminal), ...restartsOf(request, terminal) };
+  const settings = await settingsOf(request.settings, terminal);
+  const texts = { ...readSpec(request, terminal), ...restartsOf(request, terminal), settings };
   if (prepareTexts(texts, { json: false, warnings: undefined }, terminal) === undefined)
     return exitCode.inputProblem;
   const replay = request.replay === undefined ? undefined : traceText(request.replay, terminal);
   const page = { title: texts.source.name, check: request.check, replay };
-  const server = await serveExplorer(port, page, specReader(request, terminal));
+  const server = await serveExplorer(port, page, specReader(request, terminal, settings));
   const interrupted = new Promise<void>((resolve) => terminal.onInterrupt?.(resolve, true));
   terminal.out(`Exploring ${texts.source.name} at\n  ${server.address}\n`);
-  terminal.out('The page follows your edits. Press Ctrl-C to stop.\n');
+  const exception = settings === undefined ? '' : `, except those of ${settings.file}`;
+  terminal.out(`The page follows your edits${exception}. Press Ctrl-C to stop.\n`);
   if (request.open && terminal.keyboard?.screen !== undefined) openBrowser(server.oneTimeAddress, terminal);
   await interrupted;
   await server.close();
@@ -59,12 +63,16 @@ function traceText(file: string, terminal: Terminal): string {
  * Returns a function that reads the spec with the modules that it uses, without evaluating anything. A session sees no
  * other module. Finding the modules takes a compilation, so that is repeated only after an edit.
  */
-export function specReader(request: SpecArguments & RestartArguments, terminal: Terminal): () => ThreadData {
+export function specReader(
+  request: SpecArguments & RestartArguments,
+  terminal: Terminal,
+  settings?: SpecTexts['settings'],
+): () => ThreadData {
   const textOf = ({ name, text }: Source): ThreadData['source'] => ({ name, text });
   const asked = new Set<string>();
   let known = '';
   return () => {
-    const { source, findModule, config, ...settings } = readSpec(request, terminal);
+    const { source, findModule, config, ...options } = readSpec(request, terminal);
     const texts = (): Pick<ThreadData, 'source' | 'modules'> => ({
       source: textOf(source),
       modules: [...asked].flatMap((name) => {
@@ -82,7 +90,7 @@ export function specReader(request: SpecArguments & RestartArguments, terminal: 
     return {
       ...read,
       config: config && textOf(config),
-      settings: { ...settings, ...restartsOf(request, terminal) },
+      settings: { ...options, ...restartsOf(request, terminal), settings },
     };
   };
 }

@@ -58,7 +58,9 @@ const cases: readonly Case[] = [
       }
       variables disks = <<0, 5>>, caches = <<-1, -1>>, saves = 0;
       process (Store \\in 1..2) == instance AStore(ref disks[_], ref caches[_], ref saves);`),
-    options: { assumptions: { restarts: { durable: ['disks'], recovery: '[caches |-> disks]' } } },
+    options: {
+      assumptions: { restarts: { durable: ['disks'], nodes: '{}', recovery: '[caches |-> disks]' } },
+    },
     byHand: `
       VARIABLES disks, caches, saves, step, pc, crashes
       Init == /\\ disks = <<0, 5>> /\\ caches = disks /\\ saves = 0 /\\ step \\in [1..2 -> {1, 2}]

@@ -66,7 +66,8 @@ describe('an element is shared, and survives a crash,', () => {
       process (Owner = 1) == instance AOwner(ref counts[_]);
       process (Other = 2) == instance AOther(ref counts[_]);`);
     const properties = ["[][counts'[1] >= counts[1]]_counts"];
-    return (await reportOf(spec, { restarts: 1, properties })).result === 'property';
+    const assumptions = { restarts: { nodes: '{}' } };
+    return (await reportOf(spec, { restarts: 1, properties, assumptions })).result === 'property';
   };
 
   it('unless the other nodes use only other elements', async () => {

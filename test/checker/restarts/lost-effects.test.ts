@@ -241,9 +241,12 @@ describe('a rollback', () => {
       archetype AStore(ref disk[_]) variables me = 0; { find: me := self; save: disk[me] := 1; }
       variables disks = <<0, 0>>;
       process (Store \\in 1..2) == instance AStore(ref disks[_]);`);
-    expect(() => prepared(spec, rollback(['disks', 'AStore']))).toThrow(
-      /cannot restore disks for process 1, .* Index disks by self/,
-    );
+    expect(() =>
+      prepared(spec, {
+        restarts: 1,
+        assumptions: { restarts: { durable: ['disks', 'AStore'], rollback: true, nodes: '{}' } },
+      }),
+    ).toThrow(/cannot restore disks for process 1, .* Index disks by self/);
   });
 });
 

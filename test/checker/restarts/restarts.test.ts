@@ -22,7 +22,7 @@ describe('the transfer', () => {
 
   it('passes as a durable archetype', async () => {
     const report = await reportOf(pay, { ...doubleDebit, durable: ['x', 'y', 'APay'] });
-    expect(report.message).toBe('Nothing wrong was found with up to 1 restart');
+    expect(report.message).toMatch(/^Nothing wrong was found with up to 1 restart\n/);
     expect(report.restarts).toMatchObject({ most: 1, explored: 3 });
   });
 
@@ -67,8 +67,10 @@ describe('a crash', () => {
     'count[self] := 1 + 0 * count[3 - self];',
     'count[changing] := 1; changing := 1;',
     'with (i \\in 1..2) { count[i] := 1; }',
-  ])('keeps the shared element of %s', async (statement) => {
-    expect(await isReset(counters(`set: ${statement}`))).toBe(false);
+  ])('keeps the shared element of %s only if its users are on separate nodes', async (statement) => {
+    const spec = counters(`set: ${statement}`);
+    expect(await isReset(spec)).toBe(true);
+    expect(await isReset(spec, { assumptions: { restarts: { nodes: '{}' } } })).toBe(false);
   });
 
   it('keeps what the environment writes or supplies, but not what it only reads', async () => {
@@ -283,7 +285,7 @@ describe('the verdict', () => {
 
   it('says that nothing is durable, and how to change that', async () => {
     expect(await assumed(pay, {})).toMatch(
-      /resets every variable of its node: .*x, y and open.*--durable NAME/,
+      /resets every variable of its node: .*x, y and open.*via Persistent/,
     );
   });
 

@@ -257,7 +257,7 @@ describe('the models of the resources', () => {
   const drained = tla`pc[1] = "Done" /\ UnreadCount(net[0]) = 0`;
   const crashOf = (id: number): Parameters<typeof checked>[2] => ({
     restarts: 1,
-    assumptions: { restarts: { durable: ['ASender', 'AReceiver'], mayCrash: `{${id}}` } },
+    assumptions: { restarts: { durable: ['ASender', 'AReceiver'], nodes: '{}', mayCrash: `{${id}}` } },
   });
 
   it('TCP mailboxes keep the order of each sender only', async () => {

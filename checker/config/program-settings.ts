@@ -1,0 +1,42 @@
+/** What a check takes from the settings of `run`. It is plain data, so threads, saved searches and browsers can carry it. */
+import type { Claim, ListedNode } from '../../compiler/internals.ts';
+
+/** A name in the settings. */
+export interface SettingsName {
+  readonly name: string;
+  /** Its line, such as `till.yaml:3`. */
+  readonly place: string;
+}
+
+/** An entry of `params`, under an archetype or a node. */
+export interface ParameterSetting extends SettingsName {
+  readonly section: 'archetypes' | 'nodes';
+  readonly owner: string;
+  readonly capacities: readonly Capacity[];
+}
+
+/** An option that limits a buffer, such as `receiveChanSize: 2`. */
+export interface Capacity {
+  readonly option: string;
+  /** 0 if the file has anything but a positive whole number. */
+  readonly most: number;
+  readonly place: string;
+}
+
+export interface ProgramSettings {
+  readonly file: string;
+  readonly nodes: readonly ListedNode[];
+  /** All that have settings. */
+  readonly archetypes: readonly SettingsName[];
+  /** The names of the durable archetypes. */
+  readonly durable: readonly string[];
+  readonly claims: readonly (Claim & { readonly capacities: readonly Capacity[] })[];
+  readonly parameters: readonly ParameterSetting[];
+  readonly leaveOut: readonly SettingsName[];
+  /** A check keeps its own values for these. */
+  readonly constants: readonly SettingsName[];
+  /** The line that names the user's module. A check does not load that. */
+  readonly modulePlace?: string | undefined;
+  /** The settings are those of a later release, so the spec may lack some of their names. */
+  readonly isOfLaterSpec?: boolean;
+}

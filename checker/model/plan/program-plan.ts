@@ -1,0 +1,108 @@
+/**
+ * Describes the program that `run` would start from a spec: the resource that a node creates for each `ref` parameter.
+ * The facts are those that the compiler writes into a module, so a check and a run cannot disagree on them.
+ */
+import type {
+  BoundParameter,
+  Core,
+  LoweredAlgorithm,
+  LoweredSpec,
+  ModelLayout,
+  ModelVariable,
+} from '../../../compiler/internals.ts';
+import { Bindings, Computable, SpecTypes, substituted, withClaims } from '../../../compiler/internals.ts';
+import type { ProgramSettings } from '../../config/index.ts';
+import type { Expressions } from './expressions.ts';
+
+/** A `ref` argument of an instance that runs. */
+export interface ProgramParameter extends Omit<BoundParameter, 'elements'> {
+  /** Such as `AClient.net`. */
+  readonly name: string;
+  /** Its index among the archetype's parameters. */
+  readonly position: number;
+  /** The index of its instance in the layout. */
+  readonly declaration: number;
+  readonly variable: ModelVariable;
+  /** The mailboxes that a process reads, or the elements that it uses, as sets in terms of `self` and constants. */
+  readonly elements: readonly Core[] | undefined;
+}
+
+/** A parameter whose `elements` are indices into the program's expressions. */
+export interface PlannedParameter extends Omit<ProgramParameter, 'elements'> {
+  readonly elements: readonly number[] | undefined;
+}
+
+export interface ProgramPlan {
+  readonly settings: ProgramSettings | undefined;
+  readonly parameters: readonly PlannedParameter[];
+}
+
+/** The spec must have an algorithm. */
+export function planProgram(
+  spec: LoweredSpec,
+  layout: ModelLayout,
+  settings: ProgramSettings | undefined,
+  expressions: Expressions,
+): ProgramPlan {
+  const parameters = programParameters(spec, layout, settings).map((one) => ({
+    ...one,
+    elements: one.elements?.map((set) => expressions.addOnce(set)),
+  }));
+  return { settings, parameters };
+}
+
+export function isLeftOut(declaration: string, settings: ProgramSettings | undefined): boolean {
+  return settings?.leaveOut.some(({ name }) => name === declaration) ?? false;
+}
+
+/** The spec must have an algorithm. */
+export function programParameters(
+  spec: LoweredSpec,
+  layout: ModelLayout,
+  settings: ProgramSettings | undefined,
+): readonly ProgramParameter[] {
+  const claimed = withClaims(spec, settings?.claims ?? []);
+  const whole = claimed.algorithm as LoweredAlgorithm;
+  const algorithm = { ...whole, processes: whole.processes.filter(({ name }) => !isLeftOut(name, settings)) };
+  const program = { ...claimed, algorithm };
+  const computable = new Computable(program);
+  const { parameters } = new Bindings(program, algorithm, new SpecTypes(program), computable);
+  return parameters
+    .filter(({ instance }) => !isLeftOut(instance.name, settings))
+    .map((one) => {
+      const { instance, parameter } = one;
+      const declaration = layout.declarations.findIndex((each) => each.instance?.span === instance.span);
+      const params = layout.declarations[declaration]?.body.params ?? [];
+      const position = params.indexOf(parameter);
+      const argument = instance.args[position];
+      const symbol = argument?.kind === 'variable' ? argument.variable : parameter;
+      const withArguments = (set: Core): Core | undefined =>
+        computable.initially(
+          substituted(
+            set,
+            params,
+            instance.args.map((given) => (given.kind === 'value' ? given.value : one.argument)),
+          ),
+        );
+      const elements = one.elements?.map(withArguments);
+      return {
+        ...one,
+        name: `${instance.archetype}.${parameter.name}`,
+        position,
+        declaration,
+        variable: layout.bySymbol.get(symbol) as ModelVariable,
+        elements: elements?.every((set) => set !== undefined) === true ? elements : undefined,
+      };
+    });
+}
+
+/** True if a node keeps the variable in memory, and a process changes it. */
+export function changesMemory({ model, mapping }: Pick<BoundParameter, 'model' | 'mapping'>): boolean {
+  return (model === 'SharedVariable' || model === 'Channel') && mapping.uses.includes('w');
+}
+
+/** True if a claim of the settings puts the variable where a crash cannot reach it. */
+export function isStoredByClaim({ model, mapping }: Pick<BoundParameter, 'model' | 'mapping'>): boolean {
+  const stores = ['Persistent', 'PersistentLog', 'FileSystem', 'Replicated'];
+  return mapping.claim !== undefined && stores.includes(model ?? '');
+}

@@ -1,0 +1,182 @@
+/** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
+import { capacitiesOf, changesMemory, isInBytes } from '../model/index.ts';
+import type { BuiltModel, Placement } from '../model/index.ts';
+import type { ProgramSettings } from '../config/index.ts';
+import { hasPassed } from './report.ts';
+import type { CheckReport } from './report.ts';
+import { sentence } from './restart-report.ts';
+
+type Crashes = NonNullable<BuiltModel['crashes']>;
+
+/** A crash does more to these resources than to reset or keep a variable. */
+const losingInCrashes: readonly unknown[] = [
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'Endpoint',
+  'Task',
+  'Clock',
+  'InputChannel',
+  'OutputChannel',
+  'SingleOutputChannel',
+  'FileSystem',
+  'Replicated',
+  'Crdt',
+];
+
+/** Adds the caveats to the notes. A verdict without a violation has them too, as further lines. */
+export function withProgramCaveats(model: BuiltModel, report: CheckReport): CheckReport {
+  const { placement, crashes, lowered } = model;
+  if (placement === undefined) return report;
+  const { settings } = placement;
+  const caveats = [
+    ...(crashes === undefined ? [] : ofFlags(crashes, placement)),
+    ...(settings === undefined ? [] : ofSettings(model, settings, placement)),
+  ];
+  const overflow = lowered.capacities?.find(({ name }) => name === report.violated);
+  const lines = hasPassed(report) ? caveats : [overflow?.advice ?? []].flat();
+  return {
+    ...report,
+    message: [report.message, ...lines].join('\n  '),
+    notes: [...report.notes, ...caveats],
+  };
+}
+
+/** The promises of `--durable` and `--assumptions` that a program would not keep. */
+function ofFlags({ plan, allNodes }: Crashes, placement: Placement): readonly string[] {
+  const { settings, parameters, ties, nodes } = placement;
+  const forgotten = parameters.filter(
+    (one) => changesMemory(one) && (plan.durableVariables.has(one.variable) || plan.inputs.has(one.variable)),
+  );
+  const remedies = forgotten.map(({ mapping, position }) =>
+    mapping.claim === undefined
+      ? `mapping ${mapping.variable ?? `@${position + 1}`}${indicesOf(mapping)} via Persistent`
+      : `macros: { ${mapping.variable ?? mapping.claim}: Persistent }`,
+  );
+  const parted = ties.filter(({ first, second }) =>
+    allNodes.some(({ processes }) => processes.includes(first) !== processes.includes(second)),
+  );
+  const caveats = [
+    ...sentence(
+      forgotten.map(({ variable }) => variable.name),
+      (names) =>
+        `The check kept ${names} across crashes, but a node keeps such variables in memory and loses them. ` +
+        `Store them: ${[...new Set(remedies)].join(', ')}.`,
+    ),
+    ...sentence(
+      parted.map(({ variable }) => variable),
+      (names) =>
+        `restarts.nodes separates processes that share ${names}, but a program runs them on one node. ` +
+        'Remove restarts.nodes, unless your host binds a resource that spans nodes.',
+    ),
+  ];
+  if (plan.recovery !== undefined)
+    caveats.push(
+      'The check applied restarts.recovery, but run has no such step. Unless your host has one, recover the variables in the first step of their archetype.',
+    );
+  if (settings === undefined) return caveats;
+  const planned = new Set(nodes.map((processes) => processes.join()));
+  if (allNodes.some(({ processes }) => !planned.has(processes.join())))
+    caveats.push(
+      `The check crashed the nodes of restarts.nodes, but ${settings.file} starts others. Remove restarts.nodes.`,
+    );
+  const onlyByFlag = [...plan.durableArchetypes].filter((name) => !settings.durable.includes(name));
+  const bound = parameters.filter(
+    (one) =>
+      plan.durableVariables.has(one.variable) &&
+      one.model === undefined &&
+      settings.modulePlace === undefined,
+  );
+  return [
+    ...caveats,
+    ...sentence(
+      onlyByFlag,
+      (names) =>
+        `The check let ${names} resume after a crash, but ${settings.file} does not. ` +
+        `Add archetypes: { ${onlyByFlag.map((name) => `${name}: { durable: true }`).join(', ')} } to it.`,
+    ),
+    ...sentence(
+      bound.map(({ variable }) => variable.name),
+      (names) =>
+        `The check kept ${names} across crashes, but ${settings.file} does not. Claim Persistent under macros.`,
+    ),
+  ];
+}
+
+function indicesOf({ arity = 0 }: { readonly arity?: number }): string {
+  return '[_]'.repeat(arity);
+}
+
+function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Placement): readonly string[] {
+  const { file, claims, leaveOut, modulePlace, durable } = settings;
+  const { parameters, strangers } = placement;
+  const unbound = parameters.filter((one) => one.model === undefined);
+  const inBytes = parameters.flatMap((one) => capacitiesOf(one, settings)).filter(isInBytes);
+  const hasCrashes = model.crashes !== undefined;
+  return [
+    ...sentence(
+      claims.map((claim) => `${claim.subject} behaves like ${claim.model}`),
+      (all) => `${file} claims that ${all}. The check used the spec's own macros, and did not test that.`,
+    ),
+    ...(hasCrashes ? ofClaimedCrashes(model, placement) : []),
+    ...sentence(
+      leaveOut.map(({ name }) => name),
+      (names) =>
+        `The program leaves out ${names}. The model still has those processes, and they never crash.`,
+    ),
+    ...sentence(
+      strangers.map(({ name, place }) => `${name} (${place})`),
+      (names) =>
+        `The model has no process ${names}, so its nodes may differ from the program's. ` +
+        'Correct the names, list declarations instead of ids, or check with the constants of the program.',
+    ),
+    ...sentence(
+      replacedValues(model, settings),
+      (names) => `The check took ${names} from the model, not from ${file}.`,
+    ),
+    ...(modulePlace === undefined
+      ? []
+      : [`The module of ${modulePlace} was not loaded, so its resources and options were not checked.`]),
+    ...sentence(
+      modulePlace === undefined ? unbound.map(({ name, mapping }) => withCause(name, mapping.obstacle)) : [],
+      (names) => `${file} gives no resource for ${names}. A run needs a claim under macros, or a module.`,
+    ),
+    ...sentence(
+      inBytes.map(({ option, place }) => `${option} (${place})`),
+      (names) => `The model does not count bytes, so the check ignored ${names}.`,
+    ),
+    ...sentence(hasCrashes ? [] : durable, (names) => `No crash of ${names} was explored. Add --restarts 1.`),
+  ];
+}
+
+function withCause(name: string, cause: string | undefined): string {
+  return cause === undefined ? name : `${name} (${cause})`;
+}
+
+/** The constants and value parameters that the settings give. */
+function replacedValues({ spec }: BuiltModel, { constants, parameters }: ProgramSettings): readonly string[] {
+  const values = spec.layout.declarations.flatMap(({ body }) =>
+    body.params
+      .filter(({ name, ref }) => !ref && parameters.some((one) => one.name === name && isFor(one, body.name)))
+      .map(({ name }) => `${body.name}.${name}`),
+  );
+  return [...constants.map(({ name }) => name), ...values];
+}
+
+function isFor({ section, owner }: ProgramSettings['parameters'][number], archetype: string): boolean {
+  return section === 'nodes' || owner === archetype;
+}
+
+function ofClaimedCrashes({ spec }: BuiltModel, { parameters }: Placement): readonly string[] {
+  const definesCrashes = (macro: string): boolean =>
+    spec.layout.mappingMacros.some(({ name, restart }) => name === macro && restart !== undefined);
+  const unmodelled = parameters.filter(
+    ({ model, mapping: { claim } }) =>
+      claim !== undefined && losingInCrashes.includes(model) && !definesCrashes(claim),
+  );
+  return sentence(
+    unmodelled.map(({ variable, model }) => `${variable.name} (${model})`),
+    (names) =>
+      `The model does not say what a crash does to ${names}, such as losing messages. ` +
+      'Map through the built-in macro, or give your macro M an operator M_Restart.',
+  );
+}

@@ -1,0 +1,70 @@
+/** Reads a file of settings with the launcher's own code, so that a check and a run accept the same files. */
+import { claimsIn, durableIn, listedNodesIn } from '../runtime/launch/planning/description.ts';
+import { Settings } from '../runtime/launch/planning/settings.ts';
+import { yamlLayer } from '../runtime/launch/planning/sources.ts';
+import { Refusal, requireAmong } from '../runtime/launch/refusal.ts';
+import { numberFault } from '../runtime/option-faults.ts';
+import { isPlainObject } from '../runtime/tla/host/plain.ts';
+import type { Capacity, ParameterSetting, ProgramSettings, SettingsName } from './config/index.ts';
+import { CheckerError } from './errors.ts';
+
+const capacityOptions = ['capacity', 'receiveChanSize', 'sendChanSize', 'receiveChanBytes', 'sendChanBytes'];
+
+/** See `parseSettings`. */
+export async function settingsIn(file: string, text: string): Promise<ProgramSettings> {
+  try {
+    return programSettingsOf(file, new Settings([await yamlLayer(file, text)]));
+  } catch (error) {
+    throw error instanceof Refusal ? new CheckerError('OPTION_INVALID', error.message) : error;
+  }
+}
+
+function programSettingsOf(file: string, settings: Settings): ProgramSettings {
+  const namesUnder = (key: string): SettingsName[] =>
+    settings.entries(key).map(([name, { place }]) => ({ name, place }));
+  const archetypes = namesUnder('archetypes');
+  for (const { name, place } of archetypes) {
+    const durable = settings.get('archetypes', name, 'durable');
+    for (const key of Object.keys(durable?.value ?? {}))
+      requireAmong(key, ['version', 'migrate'], 'key of durable', durable?.place ?? place);
+  }
+  const leftOut = settings.get<readonly string[]>('leaveOut');
+  return {
+    file,
+    nodes: listedNodesIn(settings),
+    archetypes,
+    durable: durableIn(settings),
+    claims: claimsIn(settings).map(({ subject, model, place, options }) => ({
+      subject,
+      model,
+      place,
+      capacities: capacitiesIn(options, place),
+    })),
+    parameters: [...parametersIn(settings, 'archetypes'), ...parametersIn(settings, 'nodes')],
+    leaveOut: leftOut?.value.map((name) => ({ name, place: leftOut.place })) ?? [],
+    constants: namesUnder('constants'),
+    modulePlace: settings.get('module')?.place,
+  };
+}
+
+function parametersIn(settings: Settings, section: ParameterSetting['section']): ParameterSetting[] {
+  return settings.entries(section).flatMap(([owner]) =>
+    settings.entries(section, owner, 'params').map(([name, { value, place }]) => ({
+      name,
+      place,
+      section,
+      owner,
+      capacities: isPlainObject(value) ? capacitiesIn(value, place) : [],
+    })),
+  );
+}
+
+/** A value parameter may be a record with a field of such a name, so only the spec can tell that a wrong one is a mistake. */
+function capacitiesIn(options: Readonly<Record<string, unknown>>, place: string): Capacity[] {
+  return capacityOptions.flatMap((option) => {
+    const given = options[option];
+    if (given === undefined || given === Infinity) return [];
+    const isCount = numberFault(option, given, 1, true) === undefined;
+    return [{ option, most: isCount ? (given as number) : 0, place }];
+  });
+}
