@@ -1,6 +1,6 @@
 /** The parts of the checker that the command line and the simulation need, or that were once public. No entry exports this file. */
 export { replayDeployment } from './replay-deployment.ts';
-export { startWorkers } from './check-files.ts';
+export { parseSettings, startWorkers } from './check-files.ts';
 export { traceExpressions } from './check.ts';
 export { hasOwnConfig, withConstants } from './config/index.ts';
 export { accessName, counted, historiesOf, loggedText } from './conformance/index.ts';

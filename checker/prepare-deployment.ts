@@ -1,12 +1,12 @@
 /** Compiles the specs of a deployment other than the one that the last search runs on. */
 import { Source, errorAt, hasErrors } from '../compiler/internals.ts';
 import type { Diagnostic, FindModule, PhaseResult } from '../compiler/internals.ts';
-import type { Config } from './config/index.ts';
+import type { Config, ProgramSettings } from './config/index.ts';
 import { parseConfig } from './config/index.ts';
 import { earlierModel, earlierModelWithClaims } from './deployment/index.ts';
 import type { Deployment, DeploymentOptions, EarlierOptions, EarlierSpec } from './deployment/index.ts';
 import type { BuildModelOptions } from './model/build.ts';
-import { optionSpan } from './model/index.ts';
+import { optionSpan, settingsError } from './model/index.ts';
 import { ModuleRecorder } from './parallel/recipe.ts';
 
 export interface SpecFiles {
@@ -35,12 +35,17 @@ interface Prepared extends EarlierSpec {
 /** Only the errors of the earlier specs are reported, since those can no longer be improved. */
 export function prepareDeployment(
   texts: DeploymentTexts,
-  later: SpecFiles,
+  later: SpecFiles & { readonly settings?: ProgramSettings | undefined },
   config: Config,
   optionsFor: OptionsFor,
 ): PhaseResult<Deployment | undefined> {
   const releases = [...(texts.before ?? []), texts];
-  const unclear = releases.flatMap((each) => versionErrors(each, releases.length > 1));
+  const { settings } = later;
+  const version = texts.version ?? settings?.versions[0]?.version;
+  const unclear = [
+    ...releases.flatMap((each) => versionErrors(each, releases.length > 1)),
+    ...(settings === undefined ? [] : otherVersions(settings, version)),
+  ];
   if (unclear.length > 0) return { value: undefined, diagnostics: unclear };
   const earlier: Prepared[] = [];
   for (const [number, release] of releases.entries()) {
@@ -54,6 +59,9 @@ export function prepareDeployment(
   const { spec: replaced } = earlier.at(-1) as Prepared;
   const value: Deployment = {
     ...texts,
+    ...(version !== undefined && { version }),
+    // `run` starts each process by itself, never as one of `node.instances`.
+    single: [...(texts.single ?? []), ...(settings?.durable ?? [])],
     earlier,
     sources: earlier.flatMap(({ sources }) => sources),
     sharedConfig: config.values.length > 0 && releases.some(isShared) ? later.config?.name : undefined,
@@ -69,6 +77,18 @@ export function prepareDeployment(
     },
   };
   return { value, diagnostics: [] };
+}
+
+function otherVersions(settings: ProgramSettings, checked: number | undefined): Diagnostic[] {
+  return settings.versions
+    .filter(({ version }) => version !== checked)
+    .map(({ version, place }) =>
+      settingsError(
+        settings,
+        `${place}: this is version ${version}, but the deployment is that of version ${checked}.`,
+        'Give the module and all durable archetypes one version.',
+      ),
+    );
 }
 
 function versionErrors({ source, fromVersion, fromModule }: EarlierTexts, isChain: boolean): Diagnostic[] {

@@ -23,17 +23,13 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
   const namesUnder = (key: string): SettingsName[] =>
     settings.entries(key).map(([name, { place }]) => ({ name, place }));
   const archetypes = namesUnder('archetypes');
-  for (const { name, place } of archetypes) {
-    const durable = settings.get('archetypes', name, 'durable');
-    for (const key of Object.keys(durable?.value ?? {}))
-      requireAmong(key, ['version', 'migrate'], 'key of durable', durable?.place ?? place);
-  }
   const leftOut = settings.get<readonly string[]>('leaveOut');
   return {
     file,
     nodes: listedNodesIn(settings),
     archetypes,
     durable: durableIn(settings),
+    versions: archetypes.flatMap(({ name }) => versionIn(settings, name) ?? []),
     claims: claimsIn(settings).map(({ subject, model, place, options }) => ({
       subject,
       model,
@@ -45,6 +41,17 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
     constants: namesUnder('constants'),
     modulePlace: settings.get('module')?.place,
   };
+}
+
+function versionIn(settings: Settings, archetype: string): ProgramSettings['versions'][number] | undefined {
+  const durable = settings.get('archetypes', archetype, 'durable');
+  if (durable === undefined || !isPlainObject(durable.value)) return undefined;
+  const { value, place } = durable;
+  for (const key of Object.keys(value)) requireAmong(key, ['version', 'migrate'], 'key of durable', place);
+  const { version } = value;
+  if (version === undefined) return undefined;
+  if (!Number.isSafeInteger(version)) throw new Refusal(`${place}: version needs a whole number, such as 2.`);
+  return { version: version as number, place };
 }
 
 function parametersIn(settings: Settings, section: ParameterSetting['section']): ParameterSetting[] {

@@ -16,8 +16,8 @@ test('the spec satisfies its properties, also with a restart', async () => {
   const report = await check({
     spec,
     config: 'tickets.cfg',
+    settings: 'tickets.yaml',
     restarts: 1,
-    durable: ['ADesk'],
     requireCoverage: true,
   });
   assert.equal(report.result, 'ok', report.trace ? renderTrace(report.trace) : report.notes.join('\n'));

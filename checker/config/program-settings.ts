@@ -30,6 +30,8 @@ export interface ProgramSettings {
   readonly archetypes: readonly SettingsName[];
   /** The names of the durable archetypes. */
   readonly durable: readonly string[];
+  /** The versions that they name, as in `durable: { version: 2 }`. */
+  readonly versions: readonly { readonly version: number; readonly place: string }[];
   readonly claims: readonly (Claim & { readonly capacities: readonly Capacity[] })[];
   readonly parameters: readonly ParameterSetting[];
   readonly leaveOut: readonly SettingsName[];

@@ -5,10 +5,10 @@ import {
   SpecProblem,
   listenToWarnings,
   parseAssumptions,
-  parseSettings,
   prepareModel,
   reportToJson,
 } from '../../checker/index.ts';
+import { parseSettings } from '../../checker/internals.ts';
 import type { WritableTrace } from '../../checker/internals.ts';
 import type { CheckOptions, CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
 import { checkedFormulas } from '../../checker/report/checked.ts';

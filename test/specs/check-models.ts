@@ -53,7 +53,7 @@ function isDocumented(system: string, config: string, distinct: number): boolean
 }
 
 function modelRows(models: typeof checkedModels): readonly Row[] {
-  return models.map(({ system, config, result, violated, walks, durable, mayRestart, isReduced }) => ({
+  return models.map(({ system, config, result, violated, walks, hasSettings, mayRestart, isReduced }) => ({
     what: `${system} ${config}`,
     args: [
       walks === undefined ? 'check' : 'simulate',
@@ -61,7 +61,7 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
       '-c',
       `specs/${system}/models/${config}`,
       ...(walks === undefined ? [] : walkOptions(walks)),
-      ...(durable === undefined ? [] : ['--restarts', '1', '--durable', durable]),
+      ...(hasSettings === true ? ['--settings', `specs/${system}/settings.yaml`] : []),
       ...restartOptions(mayRestart),
       ...(isReduced === true ? ['--reduce'] : []),
     ],

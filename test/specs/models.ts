@@ -4,9 +4,9 @@ export interface CheckedModel {
   readonly config: string;
   readonly result: 'ok' | 'property' | 'incomplete';
   readonly violated?: string;
-  /** Allow one restart, which this archetype survives. */
-  readonly durable?: string;
-  /** Allow one restart, which no archetype survives. */
+  /** Check it with specs/<system>/settings.yaml. */
+  readonly hasSettings?: boolean;
+  /** Allow one restart. */
   readonly mayRestart?: boolean;
   /** Check it with `--reduce`. */
   readonly isReduced?: boolean;
@@ -17,10 +17,17 @@ export interface CheckedModel {
 }
 
 export const checkedModels: readonly CheckedModel[] = [
-  { system: 'jobqueue', config: 'MC.cfg', result: 'ok', durable: 'ABroker', isQuick: false },
-  { system: 'jobqueue', config: 'LIVE.cfg', result: 'ok', durable: 'ABroker', isQuick: true },
-  { system: 'orders', config: 'MC.cfg', result: 'ok', durable: 'AOrder', isQuick: false },
-  { system: 'orders', config: 'LIVE.cfg', result: 'ok', durable: 'AOrder', isQuick: true },
+  { system: 'jobqueue', config: 'MC.cfg', result: 'ok', mayRestart: true, hasSettings: true, isQuick: false },
+  {
+    system: 'jobqueue',
+    config: 'LIVE.cfg',
+    result: 'ok',
+    mayRestart: true,
+    hasSettings: true,
+    isQuick: true,
+  },
+  { system: 'orders', config: 'MC.cfg', result: 'ok', mayRestart: true, hasSettings: true, isQuick: false },
+  { system: 'orders', config: 'LIVE.cfg', result: 'ok', mayRestart: true, hasSettings: true, isQuick: true },
   { system: 'cart', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: false },
   { system: 'counter', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: true },
   { system: 'pbstore', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: false },

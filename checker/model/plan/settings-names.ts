@@ -55,7 +55,7 @@ export function settingsErrors(settings: ProgramSettings, spec: LoweredSpec): re
     expectAmong(
       subject,
       subjects,
-      'own mapping macro, nor a variable or parameter without a built-in one',
+      'macro of your own, and no variable or parameter without a built-in one',
       place,
     );
   for (const { name, place, section, owner } of settings.parameters) {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { check, checkModel, parseSettings, prepareModel } from '../../../checker/index.ts';
+import { check, checkModel, prepareModel } from '../../../checker/index.ts';
+import { parseSettings } from '../../../checker/internals.ts';
 import type { CheckReport } from '../../../checker/index.ts';
 import { Source } from '../../../compiler/index.ts';
 import { folderWith } from '../../cli/check-spec.ts';
@@ -264,6 +265,17 @@ describe('a file of settings', () => {
     expect(code, out + error).toBe(0);
     expect(out).toContain(verdict);
     expect(out.split('app.yaml claims')).toHaveLength(2);
+  });
+
+  it('gives a deployment its version', async () => {
+    const folder = folderWith({ ...files, 'app.yaml': 'archetypes: { APay: { durable: { version: 3 } } }' });
+    const spec = join(folder, 'Spec.tla');
+    const options = { spec, settings: join(folder, 'app.yaml') };
+    const report = await check({ ...options, deployment: { from: spec, fromVersion: 2 } });
+    expect(report.message).toMatch(/version 3/);
+    await expect(check({ ...options, deployment: { from: spec, version: 2 } })).rejects.toThrow(
+      'app.yaml:1: this is version 3, but the deployment is that of version 2',
+    );
   });
 
   it('with a mistake ends the command with its place', async () => {

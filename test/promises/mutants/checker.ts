@@ -2,6 +2,34 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const checkerMutants: readonly CodeMutant[] = [
   {
+    name: 'sharers-crash-apart',
+    promise: 'Processes that must share a node crash together.',
+    file: 'checker/model/machine/placement.ts',
+    edit: ['const ties = tiesAmong(holdings);', 'const ties = tiesAmong(holdings.slice(0, 0));'],
+    caughtBy: [
+      ['checker/restarts/settings.test.ts', 'processes that share a variable crash together and lose it'],
+    ],
+  },
+  {
+    name: 'memory-passes-for-disk',
+    promise: 'The verdict says so if --durable names a variable that a node keeps in memory.',
+    file: 'checker/report/program-report.ts',
+    edit: ['plan.durableVariables.has(one.variable) || plan.inputs', 'plan.inputs'],
+    caughtBy: [
+      [
+        'checker/restarts/settings.test.ts',
+        'the verdict names Persistent for a durable variable that is in memory',
+      ],
+    ],
+  },
+  {
+    name: 'capacity-off-by-one',
+    promise: 'A check fails if the model needs more room than the settings give.',
+    file: 'checker/model/plan/capacities.ts',
+    edit: ['${most + 1}', '${most + 2}'],
+    caughtBy: [['checker/restarts/settings.test.ts', 'fails the check if the model overfills %s']],
+  },
+  {
     name: 'unread-call-hidden',
     promise: 'A call arrives although no read reaches it.',
     file: 'checker/model/machine/callers.ts',

@@ -40,14 +40,13 @@ describe('a model has its expected result:', () => {
   it.each(checkedModels.filter(({ isQuick }) => isQuick))(
     '$system $config',
     async (model) => {
-      const { system, config, result, violated, durable, mayRestart } = model;
-      const restarts =
-        durable === undefined ? mayRestart === true && { restarts: 1 } : { restarts: 1, durable: [durable] };
+      const { system, config, result, violated, hasSettings, mayRestart } = model;
       const folder = `${specs}${system}/`;
       const report = await check({
         spec: `${folder}${system}.tla`,
         config: `${folder}models/${config}`,
-        ...restarts,
+        ...(mayRestart === true && { restarts: 1 }),
+        ...(hasSettings === true && { settings: `${folder}settings.yaml` }),
       });
       expect([report.result, report.violated]).toEqual([result, violated]);
     },

@@ -1,0 +1,2 @@
+archetypes:
+  ABroker: { durable: true }

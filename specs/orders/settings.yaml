@@ -1,0 +1,2 @@
+archetypes:
+  AOrder: { durable: true }
