@@ -169,12 +169,12 @@ function isFor({ section, owner }: ProgramSettings['parameters'][number], archet
 function ofClaimedCrashes({ spec }: BuiltModel, { parameters }: Placement): readonly string[] {
   const definesCrashes = (macro: string): boolean =>
     spec.layout.mappingMacros.some(({ name, restart }) => name === macro && restart !== undefined);
-  const unmodelled = parameters.filter(
+  const unspecified = parameters.filter(
     ({ model, mapping: { claim } }) =>
       claim !== undefined && losingInCrashes.includes(model) && !definesCrashes(claim),
   );
   return sentence(
-    unmodelled.map(({ variable, model }) => `${variable.name} (${model})`),
+    unspecified.map(({ variable, model }) => `${variable.name} (${model})`),
     (names) =>
       `The model does not say what a crash does to ${names}, such as losing messages. ` +
       'Map through the built-in macro, or give your macro M an operator M_Restart.',

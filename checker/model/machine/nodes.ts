@@ -302,14 +302,16 @@ class NodeFinder {
 
   /** An archetype with storage logs its writes to files there, so they commit with their step. */
   private separateWrites(process: number, isResuming: boolean): readonly SeparateWrites[] {
+    const claimed = this.resourcesOf([process])
+      .filter(({ parameter }) => isStoredByClaim(parameter) && parameter.model?.startsWith('Persistent'))
+      .map(({ parameter }) => parameter.variable);
     const isInStorage = ({ variable, macro }: PlannedUse): boolean =>
-      macro === undefined
+      claimed.includes(variable) ||
+      (macro === undefined
         ? this.plan.durableVariables.has(variable)
-        : macro !== 'FileSystem' && storageMacros.has(macro);
+        : macro !== 'FileSystem' && storageMacros.has(macro));
     const hasStorage =
-      isResuming ||
-      this.resourcesOf([process]).some(({ parameter }) => parameter.model?.startsWith('Persistent')) ||
-      this.accesses.some((access) => access.process === process && isInStorage(access.use));
+      isResuming || this.accesses.some((access) => access.process === process && isInStorage(access.use));
     return this.mappedBy(process)
       .filter(({ macro }) => macro === 'Replicated' || (macro === 'FileSystem' && !hasStorage))
       .map((mapped) => ({ ...mapped, process }));
