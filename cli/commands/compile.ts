@@ -19,7 +19,7 @@ import {
 } from '../inputs.ts';
 import { withConstants } from '../launching/options.ts';
 import type { ConstantArguments } from '../launching/options.ts';
-import type { writeProgram } from '../launching/program-file.ts';
+import type { UserFile, writeProgram } from '../launching/program-file.ts';
 import {
   flag,
   textOption,
@@ -66,7 +66,9 @@ export const compileCommand = (write: typeof writeProgram): Command<CompileArgum
           .option('check', flag('Write nothing, and fail if the output is stale or missing'))
           .option(
             'program',
-            textOption('Also write a program that runs the spec to this .ts file, unless it exists'),
+            textOption(
+              'Also write a program that runs the spec to this .ts file, and a module for your code; existing ones are kept',
+            ),
           )
           .group(['program', 'config', 'const'], 'A program of your own:')
           .option('json', flag('Print problems, and the name of the file written, as JSON'))
@@ -137,19 +139,33 @@ async function run(args: Arguments, write: typeof writeProgram, terminal: Termin
     throw new InputProblem(`${fault}. Run the same command without --check.`);
   }
   refuseToOverwrite(output, specPath, args.force);
-  const isNewProgram =
-    program !== undefined && (await write(program, { ...value, path: output }, args, terminal));
+  const own =
+    program === undefined ? undefined : await write(program, { ...value, path: output }, args, terminal);
   const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
   const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
   const text = isNew ? `wrote ${file}\n` : `${file} is up to date\n`;
-  if (program === undefined) report({ output: file }, text);
-  else if (isNewProgram) report({ output: file, program: args.program }, `${text}wrote ${args.program}\n`);
-  else
-    report(
-      { output: file, program: null },
-      `${text}kept ${args.program}, which is yours; delete it to get a new one\n`,
-    );
+  if (own === undefined) {
+    report({ output: file }, text);
+    return exitCode.ok;
+  }
+  const module = own.module && shownPath(own.module.path, terminal);
+  report(
+    {
+      output: file,
+      program: own.program.isNew ? args.program : null,
+      ...(own.module && { module: own.module.isNew ? module : null }),
+    },
+    text + fateOf(own.program, args.program) + fateOf(own.module, module, '; fill in its entries'),
+  );
   return exitCode.ok;
+}
+
+/** The line that reports one of the user's files, if there is one. */
+function fateOf(file: UserFile | undefined, name: string | undefined, request = ''): string {
+  if (file === undefined) return '';
+  return file.isNew
+    ? `wrote ${name}${request}\n`
+    : `kept ${name}, which is yours; delete it to get a new one\n`;
 }
 
 /** A project need not commit the source map, and git may have changed the ends of lines. */

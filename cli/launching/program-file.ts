@@ -1,5 +1,8 @@
-import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
+/** Writes the files of `compile --program`. They belong to the user, so an existing one is never replaced. */
+import { lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
+import { moduleFileText, needsModule, programFileText } from '../../compiler/emit/index.ts';
+import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import { InputProblem } from '../failures.ts';
 import { writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
@@ -8,30 +11,82 @@ import { configureSpec } from './configured-spec.ts';
 import type { ConfiguredArguments } from './configured-spec.ts';
 import { loadHost } from './load-host.ts';
 
-/** Writes the program for a compiled module, unless `path` exists. Returns true if it did. Throws InputProblem. */
+/** The fate of one of the user's files. */
+export interface UserFile {
+  readonly path: string;
+  readonly isNew: boolean;
+}
+
+export interface ProgramFiles {
+  readonly program: UserFile;
+  /** Undefined if the program imports none. */
+  readonly module: UserFile | undefined;
+}
+
+/**
+ * Writes the program for a compiled module to `path`, and the user's module beside it if the spec needs code: main.ts gets
+ * main.module.ts. Throws InputProblem.
+ */
 export async function writeProgram(
   path: string,
-  module: { readonly path: string; readonly typescript: string },
+  compiled: { readonly path: string; readonly typescript: string },
   args: ConfiguredArguments,
   terminal: Terminal,
-): Promise<boolean> {
-  const shown = shownPath(path, terminal);
-  if (writing(shown, () => lstatSync(path, { throwIfNoEntry: false })) !== undefined) return false;
+): Promise<ProgramFiles> {
+  const modulePath = path.replace(/\.[cm]?ts$/, '.module$&');
+  const moduleSpecifier = specifierOf(modulePath, path);
+  const exists = (file: string): boolean =>
+    writing(shownPath(file, terminal), () => lstatSync(file, { throwIfNoEntry: false })) !== undefined;
+  const create = (file: string, text: () => string): UserFile => {
+    if (exists(file)) return { path: file, isNew: false };
+    const contents = text();
+    writing(shownPath(file, terminal), () => {
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, contents, { flag: 'wx' });
+    });
+    return { path: file, isNew: true };
+  };
+  if (exists(path)) {
+    const kept = { path, isNew: false };
+    if (!writing(shownPath(path, terminal), () => mentions(path, moduleSpecifier)))
+      return { program: kept, module: undefined };
+    if (exists(modulePath)) return { program: kept, module: { path: modulePath, isNew: false } };
+  }
   const configured = configureSpec({ ...args, warnings: false }, {}, terminal);
-  const specifier = relative(dirname(path), module.path)
+  const host = await loadHost();
+  const outlined = host.programFor(
+    args.spec,
+    compiled.typescript,
+    specifierOf(compiled.path, path),
+    configured,
+  );
+  if ('problem' in outlined) throw new InputProblem(outlined.problem);
+  const outline = JSON.parse(outlined.text) as ProgramOutline;
+  if (needsModule(outline) && modulePath === compiled.path)
+    throw new InputProblem(
+      `${shownPath(modulePath, terminal)} would be both the compiled module and your own. Choose another name with -o or --program.`,
+    );
+  const module = needsModule(outline) ? create(modulePath, () => moduleFileText(outline)) : undefined;
+  const program = create(path, () => programFileText(outline, moduleSpecifier));
+  if (program.isNew && configured.overridden.length > 0)
+    terminal.error(
+      `warning: ${shownPath(path, terminal)} lacks the configuration's replacements for ${configured.overridden.join(', ')}. It uses the spec's definitions, and needs a function for each constant operator.\n`,
+    );
+  return { program, module };
+}
+
+/** The specifier under which `importer` imports a TypeScript file. */
+function specifierOf(path: string, importer: string): string {
+  return relative(dirname(importer), path)
     .split(sep)
     .join('/')
     .replace(/^(?!\.\.\/)/, './')
     .replace(/ts$/, 'js');
-  const program = (await loadHost()).programFor(args.spec, module.typescript, specifier, configured);
-  if ('problem' in program) throw new InputProblem(program.problem);
-  writing(shown, () => {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, program.text, { flag: 'wx' });
-  });
-  if (configured.overridden.length > 0)
-    terminal.error(
-      `warning: ${shown} lacks the configuration's replacements for ${configured.overridden.join(', ')}. It uses the spec's definitions, and needs a function for each constant operator.\n`,
-    );
-  return true;
+}
+
+/** The path may be anything that the user has put there, such as a folder or a broken link. */
+function mentions(path: string, text: string): boolean {
+  return (
+    statSync(path, { throwIfNoEntry: false })?.isFile() === true && readFileSync(path, 'utf8').includes(text)
+  );
 }

@@ -1,5 +1,6 @@
-/** Writes the program of `compile --program`. */
-import type { CompiledMapping } from '../../runtime/kernel/archetype.ts';
+/** Works out what the files of `compile --program` must say about a compiled spec. */
+import type { OutlinedEntry, OutlinedSetting, ProgramOutline } from '../../compiler/emit/index.ts';
+import type { CompiledMapping, MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bindings.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { defaultMilliseconds, hasDuration } from '../../runtime/launch/planning/parameters.ts';
@@ -7,87 +8,97 @@ import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import { fromValue, ModelValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 
+/** The names from `mpcal-ts/runtime` that the constants use. */
+interface Imports {
+  readonly values: Set<string>;
+  readonly types: Set<string>;
+}
+
+/** A `ProgramOutline` as JSON, since only text passes from the launcher to the command. */
 export function programText(
   spec: string,
   exported: object,
   specifier: string,
-  constants: Readonly<Record<string, Value>>,
+  values: Readonly<Record<string, Value>>,
 ): string {
   const [{ module, schemas }] = archetypesIn(exported, spec);
   // This throws if a constant does not fit its annotation.
-  withConstants(module, constants, schemas, 'the program');
+  withConstants(module, values, schemas, 'the program');
   const { processes = [], environment = [] } = module.system?.() ?? {};
   const used = Object.entries(exported).flatMap(([factory, value]) => {
-    const name = linkedArchetypes.get(value as object)?.name ?? '';
-    const declarations = processes.filter(({ archetype }) => archetype === name);
-    return declarations.length === 0 ? [] : [{ factory, name, declarations }];
+    const archetype = linkedArchetypes.get(value as object);
+    const declarations = processes.filter((one) => one.archetype === archetype?.name);
+    return archetype === undefined || declarations.length === 0 ? [] : [{ factory, archetype, declarations }];
   });
-  const imports = new Set<string>();
-  const constantLines = [
-    ...module.constantNames.map((name) => {
-      const value = constants[name];
-      return value === undefined
-        ? `// ${key(name)}: yourValue,`
-        : `${key(name)}: ${literal(fromValue(value), imports)},`;
-    }),
-    ...module.constantOperatorNames.map((name) => `// ${key(name)}: (...args) => result,`),
-  ];
-  const archetypeLines = used.flatMap(({ name, declarations }) => {
-    const params = Object.keys(declarations[0]?.mappings ?? {}).flatMap((parameter) =>
-      parameterLine(
-        key(parameter),
-        declarations.map(({ mappings }) => mappings[parameter] as CompiledMapping),
-      ),
-    );
-    return block(key(name), ['durable: false,', ...block('params', params)]);
+  const imports: Imports = { values: new Set(), types: new Set() };
+  const constants = module.constantNames.map((name): OutlinedSetting => {
+    const value = values[name];
+    return value === undefined
+      ? { name, code: 'yourValue', isMissing: true }
+      : { name, code: literal(fromValue(value), imports) };
   });
-  const settings = [
-    ...block('constants', constantLines),
-    ...block('archetypes', archetypeLines),
-    ...(environment.length === 0
-      ? []
-      : [
-          `// leaveOut: ${literal(
-            environment.map(({ name }) => name),
-            imports,
-          )},`,
-        ]),
-  ];
-  return [
-    `// Runs the processes of ${module.name}. This file is yours: mpcal-ts never overwrites it.`,
-    '// Inputs, calls and outputs are lines of JSON. Pass --help for the flags.',
-    "import { launch } from 'mpcal-ts/launch';",
-    ...(imports.size === 0 ? [] : [`import { ${[...imports].sort().join(', ')} } from 'mpcal-ts/runtime';`]),
-    `import { ${used.map(({ factory }) => factory).join(', ')} } from ${quoted(specifier)};`,
-    '',
-    `const factories = { ${used.map(({ name, factory }) => `${key(name)}: ${factory}`).join(', ')} };`,
-    '',
-    'launch(factories, {',
-    ...settings.map((line) => `  ${line}`),
-    '});',
-    '',
-  ].join('\n');
+  const operators = module.constantOperatorNames.flatMap((name) => {
+    const user = used.find(({ archetype }) => needsOperator(archetype, name));
+    return user === undefined ? [] : [{ name, factory: user.factory }];
+  });
+  const archetypes = used.map(({ factory, archetype, declarations }) => {
+    const parameters = Object.keys(declarations[0]?.mappings ?? {}).map((name) => ({
+      name,
+      mappings: declarations.map(({ mappings }) => mappings[name] as CompiledMapping),
+    }));
+    return {
+      name: archetype.name,
+      factory,
+      params: parameters.flatMap(({ name, mappings }) => settingFor(name, mappings) ?? []),
+      entries: parameters.flatMap(({ name, mappings }) => entryFor(name, mappings) ?? []),
+    };
+  });
+  const ordinary = environment.map(({ name }) => name);
+  const outline: ProgramOutline = {
+    spec: module.name,
+    compiled: specifier,
+    runtime: { values: [...imports.values].sort(), types: [...imports.types] },
+    constants,
+    operators,
+    archetypes,
+    settings:
+      ordinary.length === 0 ? [] : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }],
+  };
+  return JSON.stringify(outline);
 }
 
-/** What only the user can write is a comment, so the program refuses to start without it. */
-function parameterLine(name: string, mappings: readonly CompiledMapping[]): string | [] {
-  const { macro, isOwnMacro, obstacle, place } = mappings[0] as CompiledMapping;
-  const needed = (code: string): string => `// ${name}: ${code}, // Required for ${place}.`;
-  if (isOwnMacro === true || obstacle !== undefined || macro === 'Nested' || macro === 'Statements')
-    return needed('{ create: ({ node, self }) => yourResource }');
-  if (macro === 'Task') return needed('async (input) => result');
-  if (macro === 'FileSystem') return needed("'your/directory'");
-  if (!mappings.every((one) => hasDuration(one) && one.macro === macro && one.obstacle === undefined))
-    return [];
-  return `${name}: { milliseconds: ${defaultMilliseconds}${mappings.some(({ isShared }) => isShared) ? ', onOneNode: true' : ''} },`;
+function needsOperator({ module, optionalConstantNames }: MPCalArchetype, name: string): boolean {
+  const optional = optionalConstantNames ?? module.optionalConstantNames ?? [];
+  return !optional.includes(name) && module.defaultOperators?.[name] === undefined;
 }
 
-function block(name: string, lines: readonly string[]): readonly string[] {
-  if (lines.length === 0) return [];
-  const flat = `${name}: { ${lines.join(' ').slice(0, -1)} },`;
-  return flat.length < 90 && !flat.includes('//')
-    ? [flat]
-    : [`${name}: {`, ...lines.map((line) => `  ${line}`), '},'];
+/** Undefined if the parameter needs no code. `mappings` are those of all instances of the archetype. */
+function entryFor(name: string, mappings: readonly CompiledMapping[]): OutlinedEntry | undefined {
+  for (const mapping of mappings) {
+    const { place, macro, uses } = mapping;
+    if (uses === '') return undefined;
+    const obstacle = obstacleOf(mapping);
+    if (obstacle !== undefined) return { name, needs: 'resource', description: `${place}: ${obstacle}` };
+    if (macro === 'Task') return { name, needs: 'task', description: `${place}: a task` };
+  }
+  return undefined;
+}
+
+/** The reason why a node cannot create the resource, if there is one. */
+function obstacleOf({ macro, isOwnMacro, obstacle }: CompiledMapping): string | undefined {
+  if (isOwnMacro === true) return `${macro} is a mapping macro of your own`;
+  if (macro === 'Nested' || macro === 'Statements') return `a node cannot create a resource for ${macro}`;
+  return obstacle;
+}
+
+/** Only the user knows a directory, so the program refuses to start without it. */
+function settingFor(name: string, mappings: readonly CompiledMapping[]): OutlinedSetting | undefined {
+  const { macro, uses } = mappings[0] as CompiledMapping;
+  if (mappings.some((one) => one.macro !== macro || obstacleOf(one) !== undefined)) return undefined;
+  if (macro === 'FileSystem' && uses !== '') return { name, code: "'your/directory'", isMissing: true };
+  if (!mappings.every(hasDuration)) return undefined;
+  const placement = mappings.some(({ isShared }) => isShared) ? ', onOneNode: true' : '';
+  return { name, code: `{ milliseconds: ${defaultMilliseconds}${placement} }` };
 }
 
 function quoted(text: string): string {
@@ -99,7 +110,7 @@ function key(name: string): string {
 }
 
 /** Adds the names that it uses to `imports`. */
-function literal(data: unknown, imports: Set<string>): string {
+function literal(data: unknown, imports: Imports): string {
   const inner = (part: unknown): string => literal(part, imports);
   if (typeof data !== 'object') return typeof data === 'string' ? quoted(data) : String(data);
   if (Array.isArray(data)) return `[${data.map(inner).join(', ')}]`;
@@ -110,10 +121,10 @@ function literal(data: unknown, imports: Set<string>): string {
   if (data instanceof Set || data instanceof Map) {
     // tsc infers no common type for parts of different shapes.
     const isSimple = [...data].every((part) => typeof part !== 'object' || part instanceof ModelValue);
-    if (!isSimple) imports.add('type Plain');
+    if (!isSimple) imports.types.add('Plain');
     return `new ${data instanceof Map ? 'Map<Plain, Plain>' : isSimple ? 'Set' : 'Set<Plain>'}(${inner([...data])})`;
   }
   const reader = data instanceof ModelValue ? 'modelValue' : 'parseTlaValue';
-  imports.add(reader);
+  imports.values.add(reader);
   return `${reader}(${quoted(toTlaString(data as Value))})`;
 }

@@ -7,6 +7,8 @@
 export { emitTypeScript } from './emit.ts';
 export type { EmitOptions, EmittedModule } from './emit.ts';
 export { commonJsOf } from './text/morph.ts';
+export { moduleFileText, needsModule, programFileText } from './host-files.ts';
+export type { OutlinedEntry, OutlinedSetting, ProgramOutline } from './host-files.ts';
 export { emitExpression } from './standalone.ts';
 export type { ExpressionSurroundings, StandaloneExpression, UsedConstant } from './standalone.ts';
 export { generatedMarker } from './program/module.ts';

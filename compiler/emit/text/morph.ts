@@ -15,13 +15,50 @@ function loadTsMorph(): typeof TsMorph | undefined {
   }
 }
 
+function requireTsMorph(purpose: string): typeof TsMorph {
+  const morph = loadTsMorph();
+  if (morph !== undefined) return morph;
+  throw Object.assign(new Error(`${purpose} needs Node and the installed ts-morph.`), { code: 'NEEDS_NODE' });
+}
+
+/** The text of a new file, which `build` fills. `heading` has the lines of its opening comment. It needs ts-morph. */
+export function builtText(heading: readonly string[], build: (file: TsMorph.SourceFile) => void): string {
+  const { IndentationText, NewLineKind, Project, QuoteKind } = requireTsMorph('Writing a program');
+  const project = new Project({
+    useInMemoryFileSystem: true,
+    skipLoadingLibFiles: true,
+    manipulationSettings: {
+      indentationText: IndentationText.TwoSpaces,
+      newLineKind: NewLineKind.LineFeed,
+      quoteKind: QuoteKind.Single,
+    },
+  });
+  const file = project.createSourceFile('built.ts');
+  build(file);
+  file.insertText(0, (writer) => {
+    for (const line of heading) writer.writeLine(`// ${line}`);
+  });
+  file.formatText({ indentSize: 2 });
+  return file.getFullText();
+}
+
+/** Adds a `const` statement to a file from `builtText`. */
+export function addConstant(
+  file: TsMorph.SourceFile,
+  declaration: TsMorph.OptionalKind<TsMorph.VariableDeclarationStructure>,
+  isExported = false,
+): void {
+  const { VariableDeclarationKind } = requireTsMorph('Writing a program');
+  file.addVariableStatement({
+    declarationKind: VariableDeclarationKind.Const,
+    declarations: [declaration],
+    isExported,
+  });
+}
+
 /** A compiled module as CommonJS, to be run in this process. It needs ts-morph. */
 export function commonJsOf(typescript: string): string {
-  const ts = loadTsMorph()?.ts;
-  if (ts === undefined)
-    throw Object.assign(new Error('Running a compiled spec needs Node and the installed ts-morph.'), {
-      code: 'NEEDS_NODE',
-    });
+  const { ts } = requireTsMorph('Running a compiled spec');
   const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
   return ts.transpileModule(typescript, { compilerOptions }).outputText;
 }
