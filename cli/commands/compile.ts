@@ -1,7 +1,10 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
-import { compile } from '../../compiler/compile.ts';
+import { claimSubjects, withClaims } from '../../compiler/claims.ts';
+import type { Claim } from '../../compiler/claims.ts';
+import { compileConfigured } from '../../compiler/compile.ts';
+import type { CompileOptions } from '../../compiler/compile.ts';
 import { diagnosticsToJson } from '../../compiler/diagnostics/index.ts';
 import { generatedMarker } from '../../compiler/emit/program/module.ts';
 import type { EmittedModule } from '../../compiler/emit/index.ts';
@@ -17,6 +20,7 @@ import {
   shownPath,
   wantedOf,
 } from '../inputs.ts';
+import { loadHost } from '../launching/load-host.ts';
 import { withConstants } from '../launching/options.ts';
 import type { ConstantArguments } from '../launching/options.ts';
 import type { UserFile, writeProgram } from '../launching/program-file.ts';
@@ -37,6 +41,7 @@ import { watch } from '../watch.ts';
 interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArgument, ConstantArguments {
   readonly check: boolean;
   readonly program: string | undefined;
+  readonly settings: string | undefined;
   readonly output: string | undefined;
   readonly json: boolean;
   readonly force: boolean;
@@ -63,6 +68,10 @@ export const compileCommand = (write: typeof writeProgram): Command<CompileArgum
             requiresArg: true,
             describe: 'Output file or folder; by default <spec>.ts in the current folder',
           })
+          .option(
+            'settings',
+            textOption('The settings of run, for the built-in resources that their macros name'),
+          )
           .option('check', flag('Write nothing, and fail if the output is stale or missing'))
           .option(
             'program',
@@ -110,14 +119,24 @@ async function run(args: Arguments, write: typeof writeProgram, terminal: Termin
       `--program: ${args.program} is the compiled module. Choose another name, such as main.ts.`,
     );
   const source = readSource(specPath, terminal);
-  const { value, diagnostics } = compile(source, {
+  const claims = await claimsOf(args.settings, terminal);
+  const options: CompileOptions = {
     // The user's build parses the file anyway, and loading a parser would double the time.
     checksSyntax: false,
     fileName: basename(output),
     pathFromMap: (name) => urlPath(relative(dirname(output), pathOf(name, terminal))),
     multipleWrites: args.multipleWrites,
     findModule: findModules(specPath, args.modulePath, terminal),
+  };
+  let claimable: readonly string[] | undefined;
+  const { value, diagnostics } = compileConfigured(source, options, (spec) => {
+    claimable = claimSubjects(spec);
+    return withClaims(spec, claims);
   });
+  if (claims.length > 0 && claimable !== undefined) {
+    const problem = (await loadHost()).claimProblem(claims, claimable);
+    if (problem !== undefined) throw new InputProblem(problem);
+  }
   const wanted = wantedOf(diagnostics, args.warnings);
   const file = shownPath(output, terminal);
   const report = (fields: object, text: string): void => {
@@ -140,7 +159,9 @@ async function run(args: Arguments, write: typeof writeProgram, terminal: Termin
   }
   refuseToOverwrite(output, specPath, args.force);
   const own =
-    program === undefined ? undefined : await write(program, { ...value, path: output }, args, terminal);
+    program === undefined
+      ? undefined
+      : await write(program, { ...value, path: output, claims }, args, terminal);
   const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
   const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
   const text = isNew ? `wrote ${file}\n` : `${file} is up to date\n`;
@@ -158,6 +179,16 @@ async function run(args: Arguments, write: typeof writeProgram, terminal: Termin
     text + fateOf(own.program, args.program) + fateOf(own.module, module, '; fill in its entries'),
   );
   return exitCode.ok;
+}
+
+/** The entries of `macros` in a file of settings. Throws InputProblem. */
+async function claimsOf(settings: string | undefined, terminal: Terminal): Promise<readonly Claim[]> {
+  if (settings === undefined) return [];
+  const path = pathOf(settings, terminal);
+  terminal.noteInput?.(path);
+  const description = await (await loadHost()).describe(path);
+  if ('problem' in description) throw new InputProblem(description.problem);
+  return description.claims;
 }
 
 /** The line that reports one of the user's files, if there is one. */

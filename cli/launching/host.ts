@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { transform } from 'sucrase';
 import type { Claim } from '../../compiler/claims.ts';
+import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
@@ -18,7 +19,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
-import { programText } from './program-text.ts';
+import { programOutline } from './program-outline.ts';
 import { encoded, runConstants, withStringsFor } from './run-constants.ts';
 import { standInsAmong } from './stand-ins.ts';
 import { judgeOf } from './stored-state-judge.ts';
@@ -118,19 +119,19 @@ function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpe
   ];
 }
 
-/** The program for the module `typescript`, which it imports as `specifier`. */
+/** The outline of the program for the module `typescript`, which it imports as `specifier`. */
 export function programFor(
   spec: string,
   typescript: string,
   specifier: string,
   configured: ConfiguredSpec,
-): { readonly text: string } | { readonly problem: string } {
+): ProgramOutline | { readonly problem: string } {
   try {
     const exported = exportsOf(commonJsOf(typescript));
     const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
     const standIns = standInsAmong(decoded(configured.values), archetype);
     const { values } = withStringsFor(standIns, configured, archetype, new Settings([]));
-    return { text: at(spec, () => programText(spec, exported, specifier, values)) };
+    return at(spec, () => programOutline(spec, exported, specifier, values));
   } catch (error) {
     return { problem: (error as Refusal).message };
   }

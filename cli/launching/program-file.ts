@@ -1,8 +1,8 @@
 /** Writes the files of `compile --program`. They belong to the user, so an existing one is never replaced. */
 import { lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
+import type { Claim } from '../../compiler/claims.ts';
 import { moduleFileText, needsModule, programFileText } from '../../compiler/emit/index.ts';
-import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import { InputProblem } from '../failures.ts';
 import { writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
@@ -29,8 +29,8 @@ export interface ProgramFiles {
  */
 export async function writeProgram(
   path: string,
-  compiled: { readonly path: string; readonly typescript: string },
-  args: ConfiguredArguments,
+  compiled: { readonly path: string; readonly typescript: string; readonly claims: readonly Claim[] },
+  args: ConfiguredArguments & { readonly settings: string | undefined },
   terminal: Terminal,
 ): Promise<ProgramFiles> {
   const modulePath = path.replace(/\.[cm]?ts$/, '.module$&');
@@ -52,22 +52,21 @@ export async function writeProgram(
       return { program: kept, module: undefined };
     if (exists(modulePath)) return { program: kept, module: { path: modulePath, isNew: false } };
   }
-  const configured = configureSpec({ ...args, warnings: false }, {}, terminal);
+  const configured = configureSpec({ ...args, warnings: false }, { claims: compiled.claims }, terminal);
   const host = await loadHost();
-  const outlined = host.programFor(
+  const outline = host.programFor(
     args.spec,
     compiled.typescript,
     specifierOf(compiled.path, path),
     configured,
   );
-  if ('problem' in outlined) throw new InputProblem(outlined.problem);
-  const outline = JSON.parse(outlined.text) as ProgramOutline;
+  if ('problem' in outline) throw new InputProblem(outline.problem);
   if (needsModule(outline) && modulePath === compiled.path)
     throw new InputProblem(
       `${shownPath(modulePath, terminal)} would be both the compiled module and your own. Choose another name with -o or --program.`,
     );
   const module = needsModule(outline) ? create(modulePath, () => moduleFileText(outline)) : undefined;
-  const program = create(path, () => programFileText(outline, moduleSpecifier));
+  const program = create(path, () => programFileText(outline, moduleSpecifier, args.settings));
   if (program.isNew && configured.overridden.length > 0)
     terminal.error(
       `warning: ${shownPath(path, terminal)} lacks the configuration's replacements for ${configured.overridden.join(', ')}. It uses the spec's definitions, and needs a function for each constant operator.\n`,

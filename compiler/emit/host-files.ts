@@ -64,12 +64,22 @@ export function needsModule({ operators, archetypes }: ProgramOutline): boolean 
   return operators.length > 0 || archetypes.some(({ entries }) => entries.length > 0);
 }
 
-/** @param module The specifier of the user's module. The program imports it if `needsModule`. */
-export function programFileText(outline: ProgramOutline, module: string): string {
+/**
+ * @param module The specifier of the user's module. The program imports it if `needsModule`.
+ * @param settingsFile The file with which the spec was compiled, if any.
+ */
+export function programFileText(
+  outline: ProgramOutline,
+  module: string,
+  settingsFile: string | undefined,
+): string {
   const { spec, compiled, runtime, constants, operators, archetypes, settings } = outline;
   const heading = [
     `Runs the processes of ${spec}. This file is yours: mpcal-ts never overwrites it.`,
     'Inputs, calls and outputs are lines of JSON. Pass --help for the flags.',
+    ...(settingsFile === undefined
+      ? []
+      : [`Start it with --settings ${quote(settingsFile)}, as it was compiled.`]),
   ];
   return builtText(heading, (file) => {
     file.addImportDeclaration({ moduleSpecifier: 'mpcal-ts/launch', namedImports: ['launch'] });

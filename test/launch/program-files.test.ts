@@ -35,6 +35,23 @@ it('the module has an entry for each parameter and operator that needs code, and
   );
 });
 
+it('a macro that the settings name needs no entry, and a wrong name is refused', async () => {
+  const folder = folderWith({
+    ...needy,
+    'right.yaml': 'macros: { Cell: SharedVariable }',
+    'wrong.yaml': 'macros: { Call: SharedVariable }',
+  });
+  expect((await compile(folder, '--settings', 'wrong.yaml')).error).toMatch(
+    /wrong.yaml:1: .*Did you mean Cell/u,
+  );
+  expect(existsSync(join(folder, 's.ts'))).toBe(false);
+  await compile(folder, '--settings', 'right.yaml');
+  expect(textIn(folder, 'main.module.ts')).not.toContain('cell');
+  expect(textIn(folder, 'main.ts')).toContain("--settings 'right.yaml'");
+  expect((await runIn(folder, 'compile', 's.tla', '--check', '--settings', 'right.yaml')).code).toBe(0);
+  expect((await runIn(folder, 'compile', 's.tla', '--check')).error).toContain('stale');
+});
+
 it('a spec that needs no code gets no module', async () => {
   const folder = folderWith(timed);
   expect((await compile(folder)).out).toBe('wrote s.ts\nwrote main.ts\n');

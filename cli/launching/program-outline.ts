@@ -14,13 +14,13 @@ interface Imports {
   readonly types: Set<string>;
 }
 
-/** A `ProgramOutline` as JSON, since only text passes from the launcher to the command. */
-export function programText(
+/** @param specifier That of the compiled module, whose exports are `exported`. */
+export function programOutline(
   spec: string,
   exported: object,
   specifier: string,
   values: Readonly<Record<string, Value>>,
-): string {
+): ProgramOutline {
   const [{ module, schemas }] = archetypesIn(exported, spec);
   // This throws if a constant does not fit its annotation.
   withConstants(module, values, schemas, 'the program');
@@ -54,7 +54,7 @@ export function programText(
     };
   });
   const ordinary = environment.map(({ name }) => name);
-  const outline: ProgramOutline = {
+  return {
     spec: module.name,
     compiled: specifier,
     runtime: { values: [...imports.values].sort(), types: [...imports.types] },
@@ -64,7 +64,6 @@ export function programText(
     settings:
       ordinary.length === 0 ? [] : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }],
   };
-  return JSON.stringify(outline);
 }
 
 function needsOperator({ module, optionalConstantNames }: MPCalArchetype, name: string): boolean {
@@ -95,6 +94,8 @@ function obstacleOf({ macro, isOwnMacro, obstacle }: CompiledMapping): string | 
 function settingFor(name: string, mappings: readonly CompiledMapping[]): OutlinedSetting | undefined {
   const { macro, uses } = mappings[0] as CompiledMapping;
   if (mappings.some((one) => one.macro !== macro || obstacleOf(one) !== undefined)) return undefined;
+  // A setting here would replace the options of the claim.
+  if (mappings.some(({ claim }) => claim !== undefined)) return undefined;
   if (macro === 'FileSystem' && uses !== '') return { name, code: "'your/directory'", isMissing: true };
   if (!mappings.every(hasDuration)) return undefined;
   const placement = mappings.some(({ isShared }) => isShared) ? ', onOneNode: true' : '';
