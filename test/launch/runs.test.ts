@@ -1,6 +1,5 @@
 /** Runs the built command in folders without node_modules. */
-import { spawn, spawnSync } from 'node:child_process';
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -13,51 +12,8 @@ import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
 import { captures, root, savedFiles } from '../docs/pages.ts';
 import { eventually } from '../waiting.ts';
+import { Run, start } from './run.ts';
 import { commit, echo, sharing, specOf, tasked, timed, votes, withEnvironment } from './specs.ts';
-
-class Run {
-  readonly child: ChildProcessWithoutNullStreams;
-  /** The nodes share its stderr, so this also waits for all of them. */
-  readonly closed: Promise<unknown>;
-  out = '';
-  error = '';
-
-  constructor(folder: string, words: string, program = [join(root, 'dist/cli/main.js'), 'run']) {
-    const args = words.split(' ').map((word) => (/^(specs|template)\//.test(word) ? join(root, word) : word));
-    this.child = spawn(process.execPath, [...program, ...args], { cwd: folder, detached: true });
-    this.closed = once(this.child, 'close');
-    this.child.stdout.on('data', (chunk) => (this.out += String(chunk)));
-    this.child.stderr.on('data', (chunk) => (this.error += String(chunk)));
-    onTestFinished(() => void this.child.kill('SIGKILL'));
-  }
-
-  get lines(): Record<string, unknown>[] {
-    return this.out
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => JSON.parse(line) as Record<string, unknown>);
-  }
-
-  get values(): unknown[] {
-    return this.lines.map(({ output, reply }) => output ?? reply);
-  }
-
-  async says(text: string): Promise<this> {
-    await eventually(() => this.error.includes(text) || this.child.exitCode !== null);
-    expect(this.error).toContain(text);
-    return this;
-  }
-
-  async ends(code: number | null = 0, input?: string): Promise<this> {
-    if (input !== undefined) this.child.stdin.end(input);
-    await this.closed;
-    expect(this.child.exitCode, this.error).toBe(code);
-    return this;
-  }
-}
-
-const start = (files: Record<string, string>, yaml = '', words = 's.tla --validate'): Run =>
-  new Run(folderWith({ ...files, 's.yaml': yaml }), `${words} --settings s.yaml`);
 
 it('a two-phase commit runs on three nodes despite bad lines, and conforms', async () => {
   const { lines, error } = await start(commit).ends(
@@ -88,7 +44,7 @@ itInBulk('data survives a rerun', async () => {
   for (const total of [3, 6])
     expect(
       (await new Run(folder, 'till.tla --settings till.yaml --validate').ends(0, '{"call":"tea"}')).values,
-    ).toEqual([total]);
+    ).toEqual([{ ok: true, value: total }]);
 });
 
 itInBulk('a run that would leave stored state behind is refused', async () => {

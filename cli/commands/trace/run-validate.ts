@@ -43,8 +43,9 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   if (html !== undefined) refusePageFile(html, terminal);
   const files = { ...request, spec: findSpec(request.spec, terminal) };
   const written = readSpec({ ...files, inv: [], prop: [], deadlock: true }, terminal);
-  const isOfRun = request.settings !== undefined || request.unbounded === true;
-  const run = isOfRun ? await describeRun(files, request.settings, written.config, terminal) : undefined;
+  const settings = request.settings === undefined ? undefined : pathOf(request.settings, terminal);
+  const isOfRun = settings !== undefined || request.unbounded === true;
+  const run = isOfRun ? await describeRun(files, settings, written.config, terminal) : undefined;
   const texts = run === undefined ? written : { ...written, config: run.config };
   const options = { ...request, inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])] };
   const listed =

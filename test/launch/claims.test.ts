@@ -1,0 +1,102 @@
+/** Specs with macros of their own run from settings alone. */
+import { once } from 'node:events';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { itInBulk } from '../bulk.ts';
+import { folderWith } from '../cli/check-spec.ts';
+import { runIn } from '../cli/harness.ts';
+import { savedFiles } from '../docs/pages.ts';
+import { eventually } from '../waiting.ts';
+import { Run, start } from './run.ts';
+import { specOf } from './specs.ts';
+
+const own = 'mapping macro Own { read { yield $variable } write { yield $variable + $value } }';
+
+/** Each process adds 1 through its own element, and waits for the sum. `spare` is never touched. */
+const counter = specOf(`${own}
+  archetype A(ref count[_], ref spare, ref out) { a: count[self] := 1; b: await count[self] = 2; out := self }
+  variables counts = [id \\in 1..2 |-> 0];
+  process (P \\in 1..2) == instance A(ref counts[_], 0, 0) mapping @1[_] via Own mapping @2 via Own;`);
+const claims = 'macros: { A.count: { via: Crdt, type: counter }, A.out: OutputChannel }';
+
+it('claims bind a macro and a plain variable, and an untouched parameter needs none', async () => {
+  const { values, error } = await start(counter, claims, 's.tla').ends();
+  expect(values.toSorted()).toEqual([1, 2]);
+  expect(error).toContain('Crdt for A.count, OutputChannel for A.out');
+});
+
+itInBulk('validation rejects a claim that the macro contradicts', async () => {
+  // The macro gives each process only its own additions, so no behaviour reads 2.
+  expect((await start(counter, claims).ends(12)).error).toContain('count');
+});
+
+itInBulk('processes that share a variable form one node, and the others stay apart', async () => {
+  const pairs =
+    specOf(`archetype A(ref x[_], ref out, slot) { a: x[slot] := x[slot] + 1; b: await x[slot] = 2; out := slot }
+    variables v = <<0, 0>>;
+    process (P \\in 1..2) == instance A(ref v[_], <<>>, P) mapping @2 via OutputChannel;
+    process (Q \\in 3..4) == instance A(ref v[_], <<>>, Q - 2) mapping @2 via OutputChannel;`);
+  const { values, error } = await start(pairs).ends();
+  expect(values.toSorted()).toEqual([1, 1, 2, 2]);
+  expect(error).toMatch(/Node 1 runs A\(1\), A\(3\) [^]*Node 2 runs A\(2\), A\(4\) /);
+});
+
+async function freeAddresses(count: number): Promise<string[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return addresses;
+}
+
+itInBulk("the manual's raftkvs survives kill -9 of its leader, and its run conforms", async () => {
+  const folder = folderWith(savedFiles('docs/hosting/from-pgo.md'));
+  const names = ['1', '2', '3', '19'];
+  const addresses = await freeAddresses(2 * names.length);
+  const nodes = names.map(
+    (name) => `${name}: { address: "${addresses.pop()}", monitor: "${addresses.pop()}" }`,
+  );
+  const settings = join(folder, 'kvs.yaml');
+  writeFileSync(settings, `${readFileSync(settings, 'utf8')}nodes: { ${nodes.join(', ')} }\n`);
+  const runs = names.map(
+    (name) => new Run(folder, `kvs.tla --settings kvs.yaml --node ${name} --record logs`),
+  );
+  await Promise.all(runs.map((run) => run.says('Validation tests that')));
+  const client = runs.at(-1) as Run;
+  const ask = async (input: object): Promise<unknown> => {
+    const count = client.values.length;
+    client.child.stdin.write(`${JSON.stringify({ input })}\n`);
+    await eventually(() => client.values.length > count);
+    return client.values[count];
+  };
+  expect(await ask({ type: 'put', key: 'k', value: 'before' })).toEqual({ key: 'k', value: 'before' });
+
+  // The client's log names the server that has answered.
+  let leader: string | undefined;
+  await eventually(
+    () =>
+      (leader = [...clientLog(folder).matchAll(/leader \|-> (\d), ok \|-> TRUE/g)].at(-1)?.[1]) !== undefined,
+  );
+  const killed = runs[names.indexOf(leader as string)] as Run;
+  process.kill(-(killed.child.pid as number), 'SIGKILL');
+  expect(await ask({ type: 'get', key: 'k' })).toEqual({ key: 'k', value: 'before' });
+  expect(await ask({ type: 'put', key: 'k', value: 'after' })).toEqual({ key: 'k', value: 'after' });
+
+  for (const { child } of runs) child.kill('SIGINT');
+  await Promise.all(runs.map(({ closed }) => closed));
+  const { code, out } = await runIn(
+    folder,
+    ...'trace validate kvs.tla logs --settings kvs.yaml --strict'.split(' '),
+  );
+  expect(code, out).toBe(0);
+  expect(out).toMatch(/the settings\s+claim\s+TcpMailbox/);
+});
+
+function clientLog(folder: string): string {
+  const logs = join(folder, 'logs');
+  const names = readdirSync(logs).filter((name) => name.includes('AClient'));
+  return names.map((name) => readFileSync(join(logs, name), 'utf8')).join('');
+}

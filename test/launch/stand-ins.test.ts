@@ -1,0 +1,110 @@
+/** The model values and bounds of a configuration stay in the model. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { checkWithUnits, Source } from '../../compiler/internals.ts';
+import { SearchBounds } from '../../compiler/search-bounds.ts';
+import { JsonReader } from '../../runtime/launch/json.ts';
+import { anyValue } from '../../runtime/schema/index.ts';
+import { modelValue, toTlaString } from '../../runtime/tla/index.ts';
+import { unpack } from '../archive.ts';
+import { itInBulk } from '../bulk.ts';
+import { folderWith } from '../cli/check-spec.ts';
+import { runIn } from '../cli/harness.ts';
+import { Run, start } from './run.ts';
+import { specOf } from './specs.ts';
+
+/** The client compares an id with 0, which a string alone would not allow. */
+const ping = {
+  ...specOf(
+    `\\* @values AServer.net: [from: STRING, n: Nat]
+    archetype AServer(ref net[_]) { serve: with (m = net[self]) { net[m.from] := [from |-> self, n |-> m.n] } }
+    \\* @values AClient.net: [from: STRING, n: Nat]
+    archetype AClient(ref net[_], ref out) variables peer = 0; {
+      ask: net[Server] := [from |-> self, n |-> Amount];
+      wait: with (m = net[self]) { peer := m.from; out := <<peer, peer \\in {0, self}, m.n>> };
+    }
+    variables network = NewMailboxes(Clients \\cup {Server});
+    process (S = Server) == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;
+    process (C \\in Clients) == instance AClient(ref network[_], <<>>) mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`,
+    'CONSTANTS Server, Clients, Amount Small == 0..3',
+  ),
+  's.cfg': 'CONSTANTS Server = Server Clients = {c1} Amount = 1 Nat <- Small',
+};
+
+it('a run has strings for the ids of the configuration, lacks its bounds, and conforms', async () => {
+  const { lines, error } = await start(ping, 'constants: { Amount: 70 }').ends();
+  expect(lines).toEqual([{ from: 'c1', param: 'out', output: ['Server', false, 70] }]);
+  expect(error).toMatch(/without its bounds on Nat[^]*explains all/);
+});
+
+itInBulk('a recording conforms later too, with the configuration as it is', async () => {
+  const folder = folderWith(ping);
+  await new Run(folder, 's.tla --record logs').ends();
+  expect((await runIn(folder, 'trace', 'validate', 's.tla', 'logs', '--strict')).code).toBe(0);
+});
+
+itInBulk(
+  'an id of the settings equals the same text in a line, also if the configuration has that model value',
+  async () => {
+    const door = specOf(
+      `\\* @reads A.api: Calls(STRING)
+    archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.request \\in Banned] } }
+    process (P = 1) == instance A(NewEndpoint(Banned, 1)) mapping @1 via Endpoint;`,
+      'CONSTANT Banned',
+    );
+    const run = start({ ...door, 's.cfg': 'CONSTANT Banned = {u1}' }, 'constants: { Banned: [u1, u2] }');
+    expect((await run.ends(0, '{"call":"u1"}\n{"call":"u2"}\n{"call":"u3"}')).values).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  },
+);
+
+itInBulk('a folder in which 0.3.0 has stored model values resumes with them', async () => {
+  const folder = folderWith({
+    'tally.tla': readFileSync(new URL('specs/tally.tla', import.meta.url), 'utf8'),
+  });
+  unpack(fileURLToPath(new URL('model-values.tar.gz', import.meta.url)), folder);
+  const words = 'tally.tla --settings tally.yaml';
+  for (const count of [2, 3])
+    expect((await new Run(folder, `${words} --validate`).ends(0, '{"to":"t2","call":"t1"}')).values).toEqual([
+      count,
+    ]);
+  writeFileSync(join(folder, 'tally.yaml'), 'keepModelValues: false', { flag: 'a' });
+  expect((await new Run(folder, words).ends(1)).error).toContain('t1, t2 as model values');
+});
+
+describe('a text with the name of a marker', () => {
+  const reader = new JsonReader([modelValue('Nobody')]);
+
+  it('is a string where the type takes one', () => {
+    expect(reader.value('Nobody', 'the call', anyValue)).toBe('Nobody');
+  });
+
+  it('is refused without a type, unless it says which it is', () => {
+    expect(() => reader.value({ who: 'Nobody' }, 'the call')).toThrow('{"#tla": "Nobody"}');
+    const values = [{ '#tla': 'Nobody' }, { '#tla': '"Nobody"' }].map((one) => reader.value(one, 'the call'));
+    expect(values.map((one) => toTlaString(one))).toEqual(['Nobody', '"Nobody"']);
+  });
+});
+
+it.each([
+  ['Nat', 'assert x \\in Nat', true, false],
+  ['Nat', 'assert [a |-> <<x>>] \\in [a: Seq(Ids)]', true, false],
+  ['Ids', 'assert {x} \\subseteq Ids', true, false],
+  ['Nat', 'with (n \\in Ids) { x := n }', true, true],
+  ['Seq', 'x := CHOOSE s \\in Seq({1}) : TRUE', true, true],
+  ['Limit', 'assert x < Limit', false, true],
+])('the replacement of %s in "%s" is told from a bound', (name, statement, isInfinite, isComputed) => {
+  const { 's.tla': text } = specOf(
+    `archetype A(ref api) variables x = 0; { a: ${statement} }
+    process (P = 1) == instance A(NewEndpoint(Nat, 1)) mapping @1 via Endpoint;`,
+    'Ids == Nat \\ {0} Limit == 9',
+  );
+  const { value } = checkWithUnits(new Source('s.tla', text), { findModule: () => undefined }, []);
+  const bounds = new SearchBounds((value as NonNullable<typeof value>).spec);
+  expect([bounds.isInfinite(name), bounds.isComputed(name)]).toEqual([isInfinite, isComputed]);
+});
