@@ -1,8 +1,8 @@
 /** The JSON form of values, in the standard streams and in the settings. */
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
-import { modelValueNamesIn } from '../tla/leaves.ts';
-import { modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
+import { leavesOf, modelValueNamesIn } from '../tla/leaves.ts';
+import { isRecord, modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 
 /** An id, as flags, settings and lines name it. */
@@ -18,44 +18,64 @@ export function jsonLine(fields: object): string {
 }
 
 /**
- * A text is a string, even if the constants have a model value of that name, such as the marker `Nil`. It stands for the
- * marker only where a type takes that and no string.
+ * A text is a string, even if a marker such as `Nil` has that name. It stands for the marker only where the type, or else
+ * the model's own inputs, leave no doubt.
  */
 export class JsonReader {
+  /** Model values that the program has for ids, because its constants were written or stored with them. */
+  private readonly ids: ReadonlySet<string>;
   private readonly markers: ReadonlySet<string>;
-  private readonly keepsModelValues: boolean;
 
-  /** @param keepsModelValues The ids are model values too, so a text stands for one wherever it can. */
-  constructor(constants: readonly Value[], keepsModelValues = false) {
-    this.markers = new Set(constants.flatMap(modelValueNamesIn));
-    this.keepsModelValues = keepsModelValues;
+  /** @param markerNames The model values with these names are markers. */
+  constructor(constants: readonly Value[], markerNames: readonly string[]) {
+    const names = constants.flatMap(modelValueNamesIn);
+    this.ids = new Set(names.filter((name) => !markerNames.includes(name)));
+    this.markers = new Set(names.filter((name) => markerNames.includes(name)));
   }
 
-  /** Throws if the data is no value, or does not fit the schema. `what` begins the message. */
-  value(json: unknown, what: string, schema?: Schema<unknown>): Value {
-    const asText = (text: string): Value => text;
-    const asMarker = (text: string): Value => (this.markers.has(text) ? modelValue(text) : text);
-    const read = (valueOf: (text: string) => Value): Value => typed(plainOf(json, valueOf), what, schema);
-    if (schema === undefined)
-      return read(this.keepsModelValues ? asMarker : (text) => this.unambiguous(text, what));
+  /**
+   * Throws if the data is no value, or does not fit the schema.
+   * @param what Begins the message.
+   * @param examples The values that the model has in its place.
+   */
+  value(json: unknown, what: string, schema?: Schema<unknown>, examples: readonly Value[] = []): Value {
+    const read = (valueOf: TextReading): Value => typed(plainOf(json, [], valueOf), what, schema);
+    if (schema === undefined) return read((text, fields) => this.untyped(text, fields, examples, what));
+    const withNames = (...sets: readonly ReadonlySet<string>[]): Value =>
+      read((text) => (sets.some((names) => names.has(text)) ? modelValue(text) : text));
     try {
-      return read(this.keepsModelValues ? asMarker : asText);
+      return withNames(this.ids);
     } catch (error) {
-      try {
-        return read(this.keepsModelValues ? asText : asMarker);
-      } catch {
-        throw error;
-      }
+      for (const sets of [[], [this.ids, this.markers]])
+        try {
+          return withNames(...sets);
+        } catch {
+          // The first error is the one to report.
+        }
+      throw error;
     }
   }
 
-  /** Without a type, either reading could be the wrong one. */
-  private unambiguous(text: string, what: string): string {
+  private untyped(text: string, fields: readonly string[], examples: readonly Value[], what: string): Value {
+    if (this.ids.has(text)) return modelValue(text);
     if (!this.markers.has(text)) return text;
+    const leaves = examples.flatMap((example) => leavesAt(example, fields));
+    const hasMarker = leaves.includes(modelValue(text));
+    const hasStrings = leaves.some((leaf) => typeof leaf === 'string');
+    if (hasMarker !== hasStrings) return hasMarker ? modelValue(text) : text;
     throw new TypeError(
-      `${what} has the text "${text}", and the spec has a model value of that name. Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text. A type would tell them apart too.`,
+      `${what} has the text "${text}", and the spec has a model value of that name. Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text.`,
     );
   }
+}
+
+/** Gives the value of a text that lies under these fields. */
+type TextReading = (text: string, fields: readonly string[]) => Value;
+
+function leavesAt(value: Value, [field, ...inner]: readonly string[]): ReturnType<typeof leavesOf> {
+  if (field === undefined || !isRecord(value)) return leavesOf(value);
+  const part = value.get(field);
+  return part === undefined ? [] : leavesAt(part, inner);
 }
 
 /** A function on `1..n` is printed as an array, which its schema would not take. */
@@ -70,14 +90,16 @@ function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined
   }
 }
 
-function plainOf(json: unknown, valueOf: (text: string) => Value): unknown {
-  const inner = (part: unknown): unknown => plainOf(part, valueOf);
-  if (typeof json === 'string') return valueOf(json);
+function plainOf(json: unknown, fields: readonly string[], valueOf: TextReading): unknown {
+  const inner = (part: unknown): unknown => plainOf(part, fields, valueOf);
+  if (typeof json === 'string') return valueOf(json, fields);
   if (Array.isArray(json)) return json.map(inner);
   if (json instanceof Set) return new Set([...json].map(inner));
   if (!isPlainObject(json)) return json;
   if (!('#tla' in json))
-    return Object.fromEntries(Object.entries(json).map(([key, part]) => [key, inner(part)]));
+    return Object.fromEntries(
+      Object.entries(json).map(([key, part]) => [key, plainOf(part, [...fields, key], valueOf)]),
+    );
   if (typeof json['#tla'] === 'string' && Object.keys(json).length === 1) return parseTlaValue(json['#tla']);
   throw new TypeError('#tla must be the only key, with a text such as "{1, 2}"');
 }

@@ -7,7 +7,7 @@ import { checkWithUnits, Source } from '../../compiler/internals.ts';
 import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { JsonReader } from '../../runtime/launch/json.ts';
 import { anyValue } from '../../runtime/schema/index.ts';
-import { modelValue, toTlaString } from '../../runtime/tla/index.ts';
+import { modelValue, parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
 import { unpack } from '../archive.ts';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
@@ -78,13 +78,19 @@ itInBulk('a folder in which 0.3.0 has stored model values resumes with them', as
 });
 
 describe('a text with the name of a marker', () => {
-  const reader = new JsonReader([modelValue('Nobody')]);
+  const reader = new JsonReader([modelValue('Nobody')], ['Nobody']);
 
   it('is a string where the type takes one', () => {
     expect(reader.value('Nobody', 'the call', anyValue)).toBe('Nobody');
   });
 
-  it('is refused without a type, unless it says which it is', () => {
+  it("is the marker only where the model's inputs have that", () => {
+    const example = parseTlaValue('[op |-> Nobody, key |-> "k"]');
+    const value = reader.value({ op: 'Nobody', key: 'Nobody' }, 'the call', undefined, [example]);
+    expect(toTlaString(value)).toBe('[key |-> "Nobody", op |-> Nobody]');
+  });
+
+  it('is refused if nothing tells, unless it says which it is', () => {
     expect(() => reader.value({ who: 'Nobody' }, 'the call')).toThrow('{"#tla": "Nobody"}');
     const values = [{ '#tla': 'Nobody' }, { '#tla': '"Nobody"' }].map((one) => reader.value(one, 'the call'));
     expect(values.map((one) => toTlaString(one))).toEqual(['Nobody', '"Nobody"']);

@@ -32,10 +32,15 @@ export function requireAssumptions(
   const missing = [...module.constantNames, ...module.constantOperatorNames].filter(
     (name) => !optional.includes(name) && (constants[name] ?? module.defaultOperators?.[name]) === undefined,
   );
-  if (missing.length > 0)
+  const [first] = missing;
+  if (first !== undefined) {
+    const remedy = module.constantOperatorNames.includes(first)
+      ? `Give it a function in your module: export const constants = { ${first}: (...args) => result };`
+      : constantRemedy;
     throw new Refusal(
-      `${declaration.place}: ${archetype.name} needs a value for ${missing.join(', ')}. ${constantRemedy}`,
+      `${declaration.place}: ${archetype.name} needs a value for ${missing.join(', ')}. ${remedy}`,
     );
+  }
   const given = settingsOf([
     ...constantConfigs(constants),
     ...Object.entries(values).map(([name, value]) => ensureArchetypeValueParam(name, value)),

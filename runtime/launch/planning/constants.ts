@@ -23,7 +23,7 @@ export function constantsOf(
   keepsModelValues = false,
 ): Constants {
   const { constantNames, constantOperatorNames } = module;
-  const reader = new JsonReader(Object.values(valuesAmong(model)), keepsModelValues);
+  const reader = new JsonReader(Object.values(valuesAmong(model)), keepsModelValues ? [] : constantNames);
   const own: Record<string, Value | PlainOperator> = {};
   for (const [name, { value, place, folder }] of settings.entries('constants')) {
     requireAmong(name, [...constantNames, ...constantOperatorNames], `constant of ${module.name}`, place);

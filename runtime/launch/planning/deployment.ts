@@ -45,6 +45,8 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly data: string;
   readonly keepsModelValues: boolean;
   readonly hasMonitors: boolean;
+  /** True if some archetype is durable. */
+  readonly hasDurable: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
   /** What the launcher has chosen or left out. */
@@ -94,7 +96,10 @@ export function planDeployment(
   if (all.length === 0)
     throw new Refusal(`${place}: no process is left to run. Correct the constants or leaveOut.`);
 
-  const reader = new JsonReader(Object.values(valuesAmong(constants)), keepsModelValues);
+  const reader = new JsonReader(
+    Object.values(valuesAmong(constants)),
+    keepsModelValues ? [] : module.constantNames,
+  );
   const planning = { settings, constants, reader, claims: claimsIn(settings), problems: new Problems() };
   const environment = system.environment.filter(({ name }) => !leftOut.includes(name));
   refuseEnvironment(environment, all, planning.problems);
@@ -125,6 +130,7 @@ export function planDeployment(
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
+    hasDurable: processes.some(({ durable }) => durable !== false),
     isComplete: absent.length === 0,
     notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables })],
   };

@@ -23,7 +23,10 @@ export class Problems {
     if (this.texts.size === 0) return;
     const lines = [...this.texts].slice(0, mostProblems);
     if (this.texts.size > mostProblems) lines.push(`There are ${this.texts.size - mostProblems} more.`);
-    if (this.entries.size > 0) lines.push('Give what needs code in the file of --module:');
+    if (this.entries.size > 0)
+      lines.push(
+        'Give what needs code in your module, which is the file of --module or the one beside your program:',
+      );
     for (const [archetype, entries] of this.entries) {
       const fields = [...entries].map(([parameter, code]) => `${parameter}: ${code}`);
       lines.push(`  export const ${archetype} = { ${fields.join(', ')} };`);

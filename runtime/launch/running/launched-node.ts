@@ -40,7 +40,7 @@ export class LaunchedNode implements NodeCalls {
   private readonly processes: Running[] = [];
   private readonly starts: (() => void)[] = [];
   private readonly runs: Promise<void>[] = [];
-  /** The forms that the lines for a parameter may have. It has entries only if some archetype of the run is durable. */
+  /** The model's inputs for each parameter without a type. */
   private readonly examples = new Map<Reference, readonly Value[]>();
   private deployment!: Deployment;
   private planned!: PlannedNode;
@@ -99,8 +99,9 @@ export class LaunchedNode implements NodeCalls {
     const { self, iface, archetype, references, resources } = running;
     const reference = references.find(({ name }) => name === param) as Reference;
     const { mapping, stream } = reference;
-    const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface));
-    requireForm(value, this.examples.get(reference) ?? [], `${archetype.name}.${param}`);
+    const examples = this.examples.get(reference) ?? [];
+    const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface), examples);
+    if (this.deployment.hasDurable) requireForm(value, examples, `${archetype.name}.${param}`);
     if (stream === 'input') return (resources[param] as InputChannel).send(value);
     const reply = await (resources[param] as Endpoint).call(value).catch((cause: unknown) => {
       throw this.held === undefined ? new Error(`the run ended before ${title} answered the call`) : cause;
@@ -171,8 +172,7 @@ export class LaunchedNode implements NodeCalls {
         );
       });
     this.processes.push({ ...bound, context, resources });
-    if (this.deployment.nodes.some(({ processes }) => processes.some((one) => one.durable !== false)))
-      for (const reference of references) this.examples.set(reference, examplesFor(bound, reference));
+    for (const reference of references) this.examples.set(reference, examplesFor(bound, reference));
     // A failure detector may know a process by its mailbox.
     const mailboxes = references.flatMap(({ plan }) => (isMailbox(plan?.model) ? (plan?.ids ?? []) : []));
     const ids = [

@@ -4,6 +4,7 @@ import { crdtMutants } from './crdt.ts';
 import { deadlinesMutants } from './deadlines.ts';
 import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
+import { launchMutants } from './launch.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
 import { nodeMutants } from './node.ts';
@@ -30,6 +31,7 @@ const areas = {
   deadlines: deadlinesMutants,
   instances: instancesMutants,
   kernel: kernelMutants,
+  launch: launchMutants,
   nested: nestedMutants,
   network: networkMutants,
   node: nodeMutants,

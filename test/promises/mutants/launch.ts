@@ -1,12 +1,12 @@
 import type { CodeMutant } from '../mutant.ts';
 
 // The tests of whole runs use the build, which a mutant does not reach. So these are the parts that run in the test's process.
-export const launch: readonly CodeMutant[] = [
+export const launchMutants: readonly CodeMutant[] = [
   {
     name: 'text-becomes-marker',
     promise: "A user's text never becomes a marker by its name alone.",
     file: 'runtime/launch/json.ts',
-    edit: ['return read(this.keepsModelValues ? asMarker : asText);', 'return read(asMarker);'],
+    edit: ['return withNames(this.ids);', 'return withNames(this.ids, this.markers);'],
     caughtBy: [['launch/stand-ins.test.ts', 'is a string where the type takes one']],
   },
   {
