@@ -60,8 +60,6 @@ export function prepareDeployment(
   const value: Deployment = {
     ...texts,
     ...(version !== undefined && { version }),
-    // `run` starts each process by itself, never as one of `node.instances`.
-    single: [...(texts.single ?? []), ...(settings?.durable ?? [])],
     earlier,
     sources: earlier.flatMap(({ sources }) => sources),
     sharedConfig: config.values.length > 0 && releases.some(isShared) ? later.config?.name : undefined,

@@ -90,7 +90,11 @@ export interface Chain {
 
 /** All models must have an initial state. */
 export function chainOf(model: BuiltModel, deployment: Deployment): Chain {
-  const { single = [], version = 1, migrate } = deployment;
+  const { version = 1, migrate } = deployment;
+  const { settings, restarts } = model.lowered;
+  // `run` starts each process by itself, never as one of `node.instances`.
+  const launched = settings?.durable.filter((name) => restarts?.durable.includes(name) !== true) ?? [];
+  const single = [...(deployment.single ?? []), ...launched];
   const singleIds = new Set(
     [model, ...deployment.earlier.map((each) => each.model)]
       .flatMap(processesOf)

@@ -86,7 +86,7 @@ export class DeploymentStep {
     throw new DeploymentProblem(
       span,
       'No archetype is durable, so the new spec would resume nothing.',
-      `Name those that are stored, as in --durable ${body.name}.`,
+      `Name those that are stored in the file of --settings, or as in --durable ${body.name}.`,
     );
   }
 

@@ -1,6 +1,6 @@
 import type { Diagnostic, ImpureUse } from '../../compiler/internals.ts';
 import { errorAt } from '../../compiler/internals.ts';
-import type { Model } from '../model/index.ts';
+import type { BuiltModel, Model } from '../model/index.ts';
 import type { Finding } from './report.ts';
 import type { SearchStatistics } from '../search/index.ts';
 import { placeOf, placeText } from '../trace/index.ts';
@@ -82,8 +82,10 @@ function stepNotes(model: Model, { initial, distinct, generated }: Counts): read
 export const nothingClaimed = 'No invariant or property was given';
 
 /** Warns if there was no invariant or property to check. */
-function claimNotes({ invariants, properties, possible = [], checksDeadlock }: Model): readonly string[] {
-  if (invariants.length + properties.length + possible.length > 0) return [];
+function claimNotes(model: Model & Partial<Pick<BuiltModel, 'lowered'>>): readonly string[] {
+  const { invariants, properties, possible = [], checksDeadlock, lowered } = model;
+  const ownInvariants = invariants.length - (lowered?.capacities?.length ?? 0);
+  if (ownInvariants + properties.length + possible.length > 0) return [];
   const besides = checksDeadlock ? ', assertions and deadlock' : ' and assertions';
   return [`${nothingClaimed}: steps were checked for failing evaluations${besides} only`];
 }

@@ -114,8 +114,9 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const hasCrashes = model.crashes !== undefined;
   return [
     ...sentence(
-      claims.map((claim) => `${claim.subject} behaves like ${claim.model}`),
-      (all) => `${file} claims that ${all}. The check used the spec's own macros, and did not test that.`,
+      claims.map((claim) => `${claim.subject} (${claim.model})`),
+      (all) =>
+        `${file} claims built-in resources for ${all}. The check used the spec's own macros, and did not test these claims.`,
     ),
     ...(hasCrashes ? ofClaimedCrashes(model, placement) : []),
     ...sentence(

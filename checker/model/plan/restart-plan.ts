@@ -15,6 +15,7 @@ import { suggestion } from '../../config/index.ts';
 import type { Expressions } from './expressions.ts';
 import type { FilledRole, PlannedPredicate, Role } from './plan.ts';
 import { bodyOf } from './plan.ts';
+import { isLeftOut } from './program-plan.ts';
 import type { Unfolding } from './unfold.ts';
 
 /** A request to explore crashes. Plain data. */
@@ -98,7 +99,11 @@ export function planRestarts(
   };
   const isConstant = (core: Core): boolean =>
     levels.of(core) === levelOf.constant && !unfolding.hasEffects(core);
-  const durable = [...(rules.durable ?? []), ...request.durable, ...(settings?.durable ?? [])];
+  const running = layout.declarations.filter(({ name }) => !isLeftOut(name, settings));
+  const ofSettings = settings?.durable.filter((name) =>
+    running.some(({ instance }) => instance?.archetype === name),
+  );
+  const durable = [...(rules.durable ?? []), ...request.durable, ...(ofSettings ?? [])];
   const plan: RestartPlan = {
     request,
     span,

@@ -103,7 +103,7 @@ describe('the settings', () => {
     const yaml = `${durablePay}\nmacros: { x: Persistent, APay.to: Persistent }`;
     const report = await checkedWith(transfer, yaml, conserving);
     expect(report.result).toBe('ok');
-    expect(report.message).toContain('x behaves like Persistent and APay.to behaves like Persistent');
+    expect(report.message).toContain('resources for x (Persistent) and APay.to (Persistent)');
   });
 
   it('group processes into nodes', async () => {
@@ -214,6 +214,11 @@ describe('a capacity in the settings', () => {
     expect((await checkedWith(spec, param('receiveChanSize')(1))).result).toBe('ok');
   });
 
+  it("does not count as one of the user's invariants", async () => {
+    const report = await checkedWith(endpoint, param('capacity')(2));
+    expect(report.notes.join()).toContain('No invariant or property was given');
+  });
+
   it('is refused if one step writes more outputs', async () => {
     expect((await checkedWith(output, param('capacity')(2))).result).toBe('ok');
     await expect(checkedWith(output, param('capacity')(1))).rejects.toThrow('may need room for 2 values');
@@ -265,6 +270,14 @@ describe('a file of settings', () => {
     expect(code, out + error).toBe(0);
     expect(out).toContain(verdict);
     expect(out.split('app.yaml claims')).toHaveLength(2);
+  });
+
+  it('may name a durable archetype that a deployment leaves out', async () => {
+    const folder = folderWith({ 'Spec.tla': handoff, 'app.yaml': `${durablePair}\nleaveOut: [Server]` });
+    const spec = join(folder, 'Spec.tla');
+    const settings = join(folder, 'app.yaml');
+    const report = await check({ spec, settings, deadlock: false, deployment: { from: spec } });
+    expect(report.result, report.message).toBe('ok');
   });
 
   it('gives a deployment its version', async () => {
