@@ -46,6 +46,7 @@ import { afterClose, KeptResources } from './kept-resources.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { nodeMetrics } from './metrics.ts';
+import { areMisplacedOptions } from './misplaced-options.ts';
 import { checkStart, crdtRules, nodeMailboxesRules } from './options.ts';
 import type { AddressBook } from './peers.ts';
 
@@ -153,6 +154,8 @@ export class SystemNode<Self = Plain> {
     schema?: Schema<Message>,
     options?: NodeMailboxesOptions,
   ): resources.Mailboxes<Message> {
+    if (areMisplacedOptions(schema, 'node.tcpMailboxes(undefined, options)', this.environment))
+      return this.tcpMailboxes(undefined, { ...schema, ...options });
     if (this.address === undefined)
       throw new ContextConfigError('TCP mailboxes need an address: give openNode the option listen');
     return this.own(
@@ -165,6 +168,8 @@ export class SystemNode<Self = Plain> {
     schema?: Schema<Message>,
     options?: NodeMailboxesOptions,
   ): resources.Mailboxes<Message> {
+    if (areMisplacedOptions(schema, 'node.relaxedMailboxes(undefined, options)', this.environment))
+      return this.relaxedMailboxes(undefined, { ...schema, ...options });
     return this.own(
       resources.newRelaxedMailboxes({
         replyRoutes: true,
@@ -180,6 +185,8 @@ export class SystemNode<Self = Plain> {
     replies?: Schema<Reply>,
     options?: resources.EndpointOptions,
   ): resources.Endpoint<Request, Reply> {
+    if (areMisplacedOptions(requests, 'node.endpoint(undefined, undefined, options)', this.environment))
+      return this.endpoint(undefined, replies, { ...requests, ...options });
     const endpoint = resources.newEndpoint(requests, replies, { environment: this.environment, ...options });
     if (!isCreating()) this.hostEnds.add(endpoint);
     return this.own(endpoint);

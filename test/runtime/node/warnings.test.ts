@@ -109,3 +109,15 @@ describe('a variable that a durable archetype changes in memory', () => {
     expect(namesIn(node)).toEqual(['savings']);
   });
 });
+
+it.each(['tcpMailboxes', 'relaxedMailboxes'] as const)(
+  '%s takes options in the place of a schema, and says so',
+  async (method) => {
+    const node = await testNode({ self: 1, listen: '127.0.0.1:0' });
+    const mailboxes = node[method]({ local: [7] } as never);
+    expect(mailboxes.localMailbox(7)).toBeDefined();
+    expect(messagesOf(node.warnings, 'RESOURCE_BAD_OPTION')).toEqual([
+      expect.stringContaining(`Write node.${method}(undefined, options).`),
+    ]);
+  },
+);
