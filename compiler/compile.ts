@@ -8,17 +8,19 @@ import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
+import { unknownMailboxIds } from './emit/system/mailbox-ids.ts';
 import { repeatedReads } from './emit/system/repeated-reads.ts';
 import { pollingWaits } from './emit/time/polling-waits.ts';
 import { typeWarnings } from './emit/types/flow/statements.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import type { LoweredSpec } from './lower/index.ts';
+import { withOneErrorForLibrary } from './missing-library.ts';
 import { resolveSpec } from './resolve/index.ts';
 import type { FindModule, ResolvedSpec } from './resolve/index.ts';
 import type { Source } from './source/index.ts';
 import { parseModule, parseModuleOnce } from './syntax/index.ts';
-import type { ParsedModule, Unit } from './syntax/index.ts';
+import type { Module, ParsedModule, Unit } from './syntax/index.ts';
 import { withoutUnneededFormulas } from './unneeded-formulas.ts';
 
 export interface FrontEndOptions {
@@ -61,9 +63,13 @@ function checkParsed(
     if (result.value !== undefined) return result;
   }
   const module = { ...parsed.value, units: [...parsed.value.units, ...units] };
-  const resolved = resolveSpec(module, { ...options, annotations: parsed.annotations });
-  const rules = analyze(resolved.value, { multipleWrites: options.multipleWrites ?? true });
-  const found = withoutFollowOnNames([...resolved.diagnostics, ...rules]);
+  const analysed = (form: Module): ReturnType<typeof resolveSpec> => {
+    const result = resolveSpec(form, { ...options, annotations: parsed.annotations });
+    const rules = analyze(result.value, { multipleWrites: options.multipleWrites ?? true });
+    return { ...result, diagnostics: withoutFollowOnNames([...result.diagnostics, ...rules]) };
+  };
+  const resolved = analysed(module);
+  const found = withOneErrorForLibrary(resolved.diagnostics, module, (form) => analysed(form).diagnostics);
   const isWhole = !hasErrors(parsed.diagnostics);
   const own = isWhole ? found : withoutConsequences(found, parsed);
   const allowances = [...parsed.allowances, ...resolved.allowances];
@@ -76,7 +82,7 @@ function checkParsed(
 function loweredWarnings(resolved: ResolvedSpec): readonly Diagnostic[] {
   if (resolved.annotations.length === 0 && resolved.algorithm?.dialect !== 'mpcal') return [];
   const spec = lower(resolved);
-  return [...typeWarnings(spec), ...repeatedReads(spec), ...pollingWaits(spec)];
+  return [...typeWarnings(spec), ...unknownMailboxIds(spec), ...repeatedReads(spec), ...pollingWaits(spec)];
 }
 
 /** True if the module has an algorithm and its only errors concern translation markers. */

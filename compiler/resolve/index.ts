@@ -20,7 +20,7 @@ import { Scope } from './scope.ts';
 import type { Bindings, ResolvedSpec } from './symbols.ts';
 
 export { announcementOf, countOf } from './macros.ts';
-export { arityOf, parameterAritiesOf } from './naming.ts';
+export { arityOf, extending, parameterAritiesOf } from './naming.ts';
 export type * from './symbols.ts';
 export type { Outline } from './outline.ts';
 export { observeFragment, observeMacro } from './fragments.ts';

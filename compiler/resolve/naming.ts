@@ -129,7 +129,7 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
 }
 
 /** Adds a module to the EXTENDS of the module that contains `use`. */
-function extending(added: string, module: Module | undefined, use: Span): Fix | undefined {
+export function extending(added: string, module: Module | undefined, use: Span): Fix | undefined {
   if (module === undefined || !startsIn(use, module.span)) return undefined;
   const title = `Add ${added} to EXTENDS`;
   const last = module.extends.findLast(({ text, span }) => spanText(span) === text);

@@ -194,7 +194,7 @@ Few == cooked <= 5 /\\ washed <= 1
   },
   MP919: {
     meaning:
-      'By the annotations, this field does not exist, this tag never occurs, or this value is outside the type of its target. The checker would notice a wrong field or value only in a step that the model takes, and a comparison with a wrong tag never.',
+      'By the annotations, this field does not exist, this tag never occurs, or this value is outside the type of its target. The fields of tasks and endpoints, and the ids of mailboxes, are known without annotations. The checker would notice a wrong field or value only in a step that the model takes, and a comparison with a wrong tag never.',
     examples: {
       kind: 'mpcal',
       wrong: '\\* @reads Node.input: [from: STRING]\narchetype Node(ref input) { a: print input.form }',

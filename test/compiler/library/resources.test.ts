@@ -49,8 +49,12 @@ describe('the module Resources', () => {
 
   it('is named by the hints for its macros and operators', () => {
     expect(errorsOf(spec(clock)).map(({ code, hint }) => `${code} ${hint ?? ''}`)).toEqual([
-      expect.stringMatching(/^MP201 .*add Resources to EXTENDS/),
       expect.stringMatching(/^MP702 Add Resources to EXTENDS/),
+    ]);
+    const withOtherMistake = errorsOf(spec(clock.replace('NewClock(', 'NewClock(Unknown + ')));
+    expect(withOtherMistake.map(({ message }) => message)).toEqual([
+      'Unknown is not defined.',
+      'There is no mapping macro Clock.',
     ]);
     expect(errorsOf(withResources(clock.replace('via Clock', 'via Clok')))[0]?.hint).toBe(
       'Did you mean Clock?',

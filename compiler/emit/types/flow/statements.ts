@@ -25,15 +25,18 @@ import { any, onlyValueOf } from '../value-types.ts';
 import { ExpressionFlow } from './expressions.ts';
 import type { Scope, Surroundings } from './expressions.ts';
 import { Findings } from './findings.ts';
+import { impliedTypesOf } from './implied-types.ts';
+import type { ImpliedTypes } from './implied-types.ts';
 import { modelVariables, nameOf, peersOf, soleInstances } from './model-state.ts';
 import type { ModelVariable } from './model-state.ts';
 import { TypePool, nothing, placeholder } from './type-pool.ts';
 
 /** Warns of the fields, tags and written values that cannot fit the annotated types. */
 export function typeWarnings(spec: LoweredSpec): readonly Diagnostic[] {
-  if (spec.annotations.length === 0) return [];
+  const implied = impliedTypesOf(spec);
+  if (spec.annotations.length === 0 && implied.size === 0) return [];
   const types = new SpecTypes(spec);
-  return types.diagnostics.length > 0 ? [] : new StatementFlow(spec, types).warnings();
+  return types.diagnostics.length > 0 ? [] : new StatementFlow(spec, types, implied).warnings();
 }
 
 /** A part of the spec, which is visited again when the type of a local that it reads has grown. */
@@ -83,6 +86,7 @@ class StatementFlow implements Surroundings {
   private readonly variables: ReadonlyMap<object, ModelVariable>;
   /** The parameters that have an annotation, or share a variable with one that has. */
   private readonly mapped: readonly MappedParameter[];
+  private readonly implied: ReadonlyMap<object, ImpliedTypes>;
   private readonly tasks: Task[] = [];
   private readonly pending = new Set<Task>();
   /** The bodies that have been entered with unknown arguments. */
@@ -97,10 +101,16 @@ class StatementFlow implements Surroundings {
   private assigned: object[] = [];
   private isSecondPass = false;
 
-  constructor(spec: LoweredSpec, types: SpecTypes) {
+  constructor(spec: LoweredSpec, types: SpecTypes, implied: ReadonlyMap<object, ImpliedTypes>) {
     this.spec = spec;
+    this.implied = implied;
     this.types = types;
-    this.pool = new TypePool(types.annotations.map(({ type }) => type));
+    this.pool = new TypePool([
+      ...types.annotations.map(({ type }) => type),
+      ...[...implied.values()].flatMap(({ reads, writes }) =>
+        writes === undefined ? [reads] : [reads, writes],
+      ),
+    ]);
     this.findings = new Findings(spec, this.pool);
     const mapped = spec.algorithm === undefined ? [] : mappedParameters(spec.algorithm);
     const names = new Set(types.annotations.map(({ target }) => target.name));
@@ -165,8 +175,11 @@ class StatementFlow implements Surroundings {
     // An annotation of a ref parameter describes one element, but that of a local describes the whole.
     const own = this.annotationsOf(parameter, 'reads')[0];
     if (own !== undefined) return this.elementOf(own, indices.length);
+    const target = this.task.frame.slots.get(parameter)?.target ?? parameter;
+    const implied = this.implied.get(target);
+    if (implied !== undefined) return implied.reads;
     const type = indices.reduce((outer) => this.pool.valuesOf(outer), this.typeOf(parameter));
-    return type === any ? this.arriving(this.task.frame.slots.get(parameter)?.target ?? parameter) : type;
+    return type === any ? this.arriving(target) : type;
   }
 
   isInDoubt(inner: readonly Guard[] = []): boolean {
@@ -225,6 +238,7 @@ class StatementFlow implements Surroundings {
       ) ||
       body.params.some(
         (parameter) =>
+          this.implied.has(parameter) ||
           this.arriving(parameter) !== any ||
           peersOf(parameter, 'r', this.mapped).some((one) => this.types.of(nameOf(one)) !== undefined),
       )
@@ -455,7 +469,10 @@ class StatementFlow implements Surroundings {
   private send({ parameter, indices: [index], value }: WriteStep): void {
     const { expressions, types } = this;
     if (this.annotationsOf(parameter, 'writes').length > 0) return;
-    const all = peersOf(this.task.frame.slots.get(parameter)?.target ?? parameter, 'r', this.mapped);
+    const target = this.task.frame.slots.get(parameter)?.target ?? parameter;
+    const reply = this.implied.get(target)?.writes;
+    if (reply !== undefined) expressions.expect(value, { type: reply, subject: 'the reply to a call' }, true);
+    const all = peersOf(target, 'r', this.mapped);
     if (all.every((one) => types.of(nameOf(one)) === undefined)) return;
     const id = index && onlyValueOf(types.ofValue(index));
     const addressed = all.filter(

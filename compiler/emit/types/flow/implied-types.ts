@@ -1,0 +1,44 @@
+/** The records of a task or an endpoint have known fields, even if no annotation gives the types of their contents. */
+import { bindableModelOf } from '../../../../catalogue/resource-models.ts';
+import type { BindableModel } from '../../../../catalogue/resource-models.ts';
+import type { LoweredSpec } from '../../../lower/index.ts';
+import { mappedParameters } from '../../system/processes.ts';
+import type { SpecType } from '../spec-type.ts';
+import { any } from '../value-types.ts';
+
+export interface ImpliedTypes {
+  readonly reads: SpecType;
+  readonly writes?: SpecType;
+}
+
+function record(fields: Readonly<Record<string, SpecType>>): SpecType {
+  return { kind: 'record', fields: Object.entries(fields) };
+}
+
+/** As `Results`, `Calls` and `Replies` in the module Resources. */
+const ofModels: Readonly<Partial<Record<BindableModel, ImpliedTypes>>> = {
+  Task: {
+    reads: {
+      kind: 'union',
+      parts: [
+        record({ ok: { kind: 'oneOf', values: [true] }, value: any }),
+        record({ ok: { kind: 'oneOf', values: [false] }, error: { kind: 'string' } }),
+      ],
+    },
+  },
+  Endpoint: { reads: record({ id: any, request: any }), writes: record({ id: any, reply: any }) },
+};
+
+/** By parameter, where all instances map it via one of those models. */
+export function impliedTypesOf({ algorithm }: LoweredSpec): ReadonlyMap<object, ImpliedTypes> {
+  const mapped = algorithm === undefined ? [] : mappedParameters(algorithm);
+  const found = new Map<object, ImpliedTypes>();
+  for (const { parameter, mapping } of mapped) {
+    const model = bindableModelOf(mapping);
+    const types = model && ofModels[model];
+    if (types === undefined) continue;
+    if (mapped.every((other) => other.parameter !== parameter || bindableModelOf(other.mapping) === model))
+      found.set(parameter, types);
+  }
+  return found;
+}
