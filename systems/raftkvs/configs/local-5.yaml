@@ -27,9 +27,9 @@ fd:
 
 mailboxes:
   receiveChanSize: 10000
-  dialTimeout: 50ms
-  writeTimeout: 50ms
-  readTimeout: 50ms # accepted but ignored: readers park until a message arrives
+  # The time to connect, and the time that a peer may stay silent. A shorter one counts as 1s.
+  dialTimeout: 1s
+  writeTimeout: 1s
 
 # A follower that hears nothing stands for election after timeout + random up to timeoutOffset. On a dedicated machine,
 # 150ms is enough. On a busy machine, a server may wait that long for a core.
@@ -39,10 +39,6 @@ leaderElection:
 
 # Heartbeats of a leader; entries are sent at once. Must be less than leaderElection.timeout.
 appendEntriesSendInterval: 150ms
-
-# Accepted but ignored: waiting sections park and are woken.
-sharedResourceTimeout: 2ms
-inputChanReadTimeout: 20ms
 
 # Mutual TLS, and the roles of clients. docs/hosting/security.md explains them, and how to make the files.
 # tls: { ca: certs/ca.pem, cert: 'certs/server-{id}.pem', key: 'certs/server-{id}.key', mode: require }
