@@ -50,6 +50,18 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
+it('the links of the pages in the package stay within it', () => {
+  const { files } = JSON.parse(read('package.json')) as { readonly files: readonly string[] };
+  const isShipped = (path: string): boolean =>
+    !/^specs\/[^/]+\/mutants/u.test(path) && files.some((entry) => `${path}/`.startsWith(`${entry}/`));
+  const leaving = pages.filter(isShipped).flatMap((page) =>
+    captures(withoutBlocks(page).replace(/`[^`]*`/gu, ''), /\]\((?!https?:)([^)#]+)/gu)
+      .filter((link) => !isShipped(join(dirname(page), link)))
+      .map((link) => `${page}: ${link}`),
+  );
+  expect(leaving).toEqual([]);
+});
+
 it('the link check rejects a missing file and a missing heading', () => {
   const links = ['docs/none.md', 'docs/checking/tlc.md#none', '#none', '#install'];
   expect(links.map((link) => isBroken('README.md', link))).toEqual([true, true, true, false]);
