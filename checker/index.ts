@@ -7,7 +7,7 @@
  */
 
 // Checking and simulation.
-export { check } from './check-files.ts';
+export { check, parseSettings } from './check-files.ts';
 export type { CheckFilesOptions } from './check-files.ts';
 export { checkModel } from './check.ts';
 export type { CheckOptions, Checked } from './check.ts';

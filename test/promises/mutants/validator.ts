@@ -9,6 +9,15 @@ export const validatorMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
+    name: 'given-invariants-ignored',
+    promise: 'Validation judges the invariants of its options.',
+    file: 'checker/validate-trace.ts',
+    edit: ["invariants: extended('invariants'), ", ''],
+    caughtBy: [
+      ['checker/sibling-options.test.ts', 'validation judges the invariants and properties of its options'],
+    ],
+  },
+  {
     name: 'next-label-unchecked',
     promise: 'A wrong next label is rejected.',
     file: 'checker/conformance/search/step-runner.ts',
