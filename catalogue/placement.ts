@@ -88,7 +88,8 @@ export function nodesOf<Process extends Member>(
 ): Map<Process, string> {
   const nodes = new Map<Process, string>();
   for (const group of groupsOf(all, [...ties, ...tiesOfIds(all.filter((one) => !listed.has(one)))])) {
-    const common = group.map((one) => listed.get(one)).find((name) => name !== undefined) ?? nameOf(group);
+    const common =
+      group.map((one) => listed.get(one)).find((name) => name !== undefined) ?? groupName(group, all);
     for (const process of group) nodes.set(process, listed.get(process) ?? common);
   }
   return nodes;
@@ -99,11 +100,13 @@ function tiesOfIds<Process extends Member>(all: readonly Process[]): Tie<Process
   return tiesAmong(all.map((process) => ({ process, variable: 'self', elements: [process.id] })));
 }
 
-/** The name is that of a directory, so it must not change if the group's declaration gets an id that sorts first. */
-function nameOf(group: readonly Member[]): string {
-  const [first] = group as readonly [Member];
-  const isOnlyOne = group.every((one) => one === first || one.declaration !== first.declaration);
-  return isOnlyOne ? first.id : first.declaration;
+/** A group that has all processes of its first declaration is named after that, whichever id comes first. */
+function groupName(group: readonly Member[], all: readonly Member[]): string {
+  const [{ id, declaration }] = group as readonly [Member];
+  const countIn = (some: readonly Member[]): number =>
+    some.filter((one) => one.declaration === declaration).length;
+  const count = countIn(group);
+  return count > 1 && count === countIn(all) ? declaration : id;
 }
 
 /** The connected groups. They and their members keep the order of `all`. */

@@ -162,6 +162,7 @@ export const validationRules: Rules<ValidationOptions> = {
   ...assumptionRules,
   strict: { ...flag, aliases: ['isStrict', 'strictMode', 'strictly'] },
   partial: flag,
+  claimed: internal,
   ids: { ...texts('ClientSet'), resembles: isNames },
   maxAttempts: amount,
   maxUnlogged: amount,

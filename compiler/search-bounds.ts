@@ -1,9 +1,10 @@
 /**
  * A configuration often replaces an infinite set only to keep the search finite, as `Nat <- Small` does. A program must
- * not have that replacement: its types would refuse the number 4. It needs one only if it lists the set's elements, as
- * in `with (n \in Nat)`.
+ * not have that replacement: its types would refuse the number 4. But it needs one if it lists the set's elements, as
+ * in `with (n \in Nat)`. And replacing a definition of the spec is no mere bound if a step decides by it, as with
+ * `Allowed == STRING`, `Allowed <- Staff` and `if (user \in Allowed)`.
  */
-import { archetypeExpressions } from './emit/index.ts';
+import { archetypeExpressions, stepsWithin } from './emit/index.ts';
 import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredSpec } from './lower/index.ts';
 
@@ -16,10 +17,19 @@ export class SearchBounds {
   private readonly spec: LoweredSpec;
   /** The names whose whole value the program computes. */
   private readonly computed: ReadonlySet<string>;
+  /** The names that it uses outside of assertions. */
+  private readonly deciding: ReadonlySet<string>;
 
   constructor(spec: LoweredSpec) {
     this.spec = spec;
-    this.computed = this.usesIn(this.programExpressions(), false).computed;
+    const expressions = this.programExpressions();
+    this.computed = this.usesIn(expressions, false).computed;
+    const assertions = assertionsIn(spec);
+    const { tested, computed } = this.usesIn(
+      expressions.filter((core) => !assertions.has(core)),
+      false,
+    );
+    this.deciding = new Set([...tested, ...computed]);
   }
 
   /** True if the name stands for an infinite set, or for one that is built from such sets. */
@@ -31,9 +41,9 @@ export class SearchBounds {
     return infiniteSets.some((set) => tested.has(set)) && !infiniteSets.some((set) => computed.has(set));
   }
 
-  /** True if the program does more with the name than to test for an element. */
-  isComputed(name: string): boolean {
-    return this.computed.has(name);
+  /** True if the program would not do what was checked without the name's replacement. */
+  isNeeded(name: string): boolean {
+    return this.computed.has(name) || (!infiniteSets.includes(name) && this.deciding.has(name));
   }
 
   /** A built-in model such as `NewEndpoint(Nat, 2)` is left out, since a program has the real resource instead. */
@@ -78,6 +88,12 @@ export class SearchBounds {
     }
     return uses;
   }
+}
+
+function assertionsIn({ algorithm }: LoweredSpec): ReadonlySet<Core> {
+  const bodies = [...(algorithm?.archetypes ?? []), ...(algorithm?.procedures ?? [])];
+  const steps = bodies.flatMap(({ sections }) => sections.flatMap(({ body }) => stepsWithin(body)));
+  return new Set(steps.flatMap((step) => (step.kind === 'assert' ? step.condition : [])));
 }
 
 function nameOf(node: CoreArgument): string | undefined {

@@ -97,13 +97,16 @@ export class RunAudit {
     }
   }
 
-  /** Compares the logged resources with the mappings of each process. */
-  withBindings({ processOf, population, layout }: LoggedSpec): this {
+  /**
+   * Compares the logged resources with the mappings of each process.
+   * @param claimed These parameters are judged by their events alone, and the verdict names their claims.
+   */
+  withBindings({ processOf, population, layout }: LoggedSpec, claimed: readonly string[] = []): this {
     for (const start of this.starts) {
       const { instance } =
         layout.declarations[population.places[processOf(start.context)]?.declaration ?? -1] ?? {};
       for (const { name, parameter, mapping, initial, ...own } of this.assumed.parameters) {
-        if (own.instance !== instance) continue;
+        if (own.instance !== instance || claimed.includes(name)) continue;
         const resources = start.resources?.get(parameter.name) ?? inferred(start, name, mapping.macro);
         if (this.waived.includes(name) || [...this.waived, ...(start.waived ?? [])].includes(parameter.name))
           this.add(bindingFinding(name, mapping, 'waived'), start);

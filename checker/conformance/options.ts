@@ -6,6 +6,8 @@ export interface ValidationOptions extends Assumptions {
   readonly strict?: boolean | undefined;
   /** Accepts a run of which only a part can be judged, for example because a log is missing. */
   readonly partial?: boolean | undefined;
+  /** Command line only: the parameters, such as `AClient.net`, whose resources the settings claim. */
+  readonly claimed?: readonly string[] | undefined;
   /** Constants that take their values from the ids in the logs. */
   readonly ids?: readonly string[] | undefined;
   /** The search gives up after trying this many steps. Default: 500,000, plus 50 for each event. */

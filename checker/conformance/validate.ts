@@ -147,7 +147,10 @@ export function validateLogs(
   });
   const logs = runs.flatMap((run) => run.logs);
   const idNames = typeof loggedIds === 'boolean' ? [] : loggedIds;
-  const audit = new RunAudit(spec.compiled, given, options.waive, idNames).withBindings(spec);
+  const audit = new RunAudit(spec.compiled, given, options.waive, idNames).withBindings(
+    spec,
+    options.claimed,
+  );
   const parts = runs.flatMap((run) => partsOf(spec, run.logs, idNames, run.sharing));
   const judgements: Judgement[] = [];
   let skipped = 0;

@@ -42,12 +42,12 @@ export interface ConfiguredSpec {
   readonly overridden: readonly string[];
   /** The statements of the configuration that only bound the search, and that the code therefore lacks. */
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
-  /** Those that it has nevertheless, because an archetype lists the elements of the set. */
+  /** Those that it has nevertheless, because the archetypes depend on the set. */
   readonly keptBounds: readonly string[];
   /** The subjects that a claim may have. */
   readonly claimable: readonly string[];
-  /** The parameters, such as `AClient.requests`, behind which the settings claim a channel or endpoint of the host. */
-  readonly claimedInputs: readonly string[];
+  /** The parameters with a claim, such as `AClient.requests`. The values of an input come from outside the spec's steps. */
+  readonly claimed: readonly { readonly name: string; readonly isInput: boolean }[];
   /** The ordinary processes that the code was compiled without. */
   readonly removed: readonly string[];
   /** The values of the configuration and of `--const`. */
@@ -88,20 +88,20 @@ export function configureSpec(
     );
   let [derived, overridden, removed]: [readonly Statement[], string[], string[]] = [[], [], []];
   const values: Record<string, Uint8Array> = {};
-  let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimedInputs'> | undefined;
+  let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimed'> | undefined;
   const configure = (written: LoweredSpec): LoweredSpec => {
     const spec = withClaims(written, claims);
     const sets = new SearchBounds(spec);
     const infinite = statements.filter(
       ({ name, span }) => span.source.name !== ofFlag && sets.isInfinite(name.text),
     );
-    const bounds = infinite.filter(({ name }) => !sets.isComputed(name.text));
+    const bounds = infinite.filter(({ name }) => !sets.isNeeded(name.text));
     statements = statements.filter((one) => !bounds.includes(one));
     facts = {
       bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
       keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
       claimable: claimSubjects(spec),
-      claimedInputs: claimedInputsOf(spec),
+      claimed: claimedIn(spec),
     };
     const isConstant = ({ name, module }: Statement): boolean =>
       module === undefined && spec.constants.some((one) => one.name === name.text && one.arity === 0);
@@ -168,13 +168,15 @@ export function configureSpec(
   };
 }
 
-function claimedInputsOf({ algorithm }: LoweredSpec): readonly string[] {
-  return (algorithm ? mappedParameters(algorithm) : [])
-    .filter(
-      ({ mapping }) =>
-        mapping.claim !== undefined && ['InputChannel', 'Endpoint'].includes(mapping.macro ?? ''),
-    )
-    .map(({ instance, parameter }) => `${instance.archetype}.${parameter.name}`);
+function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
+  if (algorithm === undefined) return [];
+  // A macro of the user's leaves the merging of a CRDT to an ordinary process, which has no log.
+  const inputs = ['InputChannel', 'Endpoint', ...(algorithm.processes.length > 0 ? ['Crdt'] : [])];
+  return mappedParameters(algorithm).flatMap(({ instance, parameter, mapping: { claim, macro = '' } }) =>
+    claim === undefined
+      ? []
+      : { name: `${instance.archetype}.${parameter.name}`, isInput: inputs.includes(macro) },
+  );
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

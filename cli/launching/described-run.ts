@@ -13,6 +13,8 @@ export interface DescribedRun {
   readonly config: Source | undefined;
   /** The parameters whose values come from the outside, and not from the spec's macro. */
   readonly inputs: readonly string[];
+  /** All parameters with a claim. */
+  readonly claimed: readonly string[];
   /** Continues the verdict of a run that conforms. */
   readonly caveat: string;
 }
@@ -24,19 +26,15 @@ export async function describeRun(
   config: Source | undefined,
   terminal: Terminal,
 ): Promise<DescribedRun> {
-  if (settings === undefined && config === undefined) return { config, inputs: [], caveat: '' };
+  if (settings === undefined && config === undefined) return { config, inputs: [], claimed: [], caveat: '' };
   const host = await loadHost();
   const description = settings === undefined ? { claims: [], constants: [] } : await host.describe(settings);
   if ('problem' in description) throw new InputProblem(description.problem);
   const { claims } = description;
-  const { bounds, claimable, claimedInputs } = configureSpec(
-    { ...args, warnings: false },
-    { claims },
-    terminal,
-  );
+  const { bounds, claimable, claimed } = configureSpec({ ...args, warnings: false }, { claims }, terminal);
   const problem = host.claimProblem(claims, claimable);
   if (problem !== undefined) throw new InputProblem(problem);
-  const claimed = claims.map(({ subject, model }) => `${model} for ${subject}`);
+  const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
   return {
     config:
       config &&
@@ -45,8 +43,9 @@ export async function describeRun(
         description.constants,
         bounds.map(({ span }) => span),
       ),
-    inputs: [...new Set(claimedInputs)],
-    caveat: claims.length === 0 ? '' : `; the settings claim ${claimed.join(', ')}`,
+    inputs: [...new Set(claimed.flatMap(({ name, isInput }) => (isInput ? name : [])))],
+    claimed: claimed.map(({ name }) => name),
+    caveat: claims.length === 0 ? '' : `; the settings claim ${pairs.join(', ')}`,
   };
 }
 

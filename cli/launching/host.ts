@@ -1,5 +1,6 @@
 /** The parts of `run`, `compile --program` and `state --spec` that execute a compiled spec. */
-import { dirname } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
 import type { Claim } from '../../compiler/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
@@ -10,6 +11,7 @@ import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
+import { standInsAmong } from '../../runtime/launch/planning/stand-ins.ts';
 import { at, Refusal, reportRefusal, requireAmong, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
@@ -21,7 +23,6 @@ import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
 import { encoded, runConstants, withStringsFor } from './run-constants.ts';
-import { standInsAmong } from './stand-ins.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
 
@@ -55,7 +56,7 @@ export async function runSpec(
     for (const [name, { place }] of settings.entries('constants'))
       if (overridden.includes(name) && !(name in values))
         throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
-    const folder = await findDataFolder(settings, archetype.module.name, dirname(spec));
+    const folder = await findDataFolder(settings, archetype.module.name, homeOf(spec, flags.settings));
     const constants = runConstants(configured, archetype, settings, folder.path);
     const { keepsModelValues, standIns } = constants;
     const compiled = { spec, commonJs, removed, constants: encoded(constants.values) };
@@ -105,6 +106,13 @@ function requireClaimable(claims: readonly Claim[], claimable: readonly string[]
     );
 }
 
+/** The folder of the spec, unless that belongs to an installed package, which the next installation would replace. */
+function homeOf(spec: string, settings: string | undefined): string {
+  const own = dirname(realpathSync(spec));
+  const isInstalled = [resolve(spec), own].some((path) => path.split(sep).includes('node_modules'));
+  return isInstalled ? dirname(settings ?? '.') : own;
+}
+
 function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpec): readonly string[] {
   if (config === undefined) return [];
   const replaced = overridden.length > 0 ? `, with replacements for ${overridden.join(', ')}` : '';
@@ -114,7 +122,7 @@ function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpe
     `Using ${config}${replaced}${unbounded}.`,
     ...keptBounds.map(
       (name) =>
-        `warning: the program lists the elements of ${name}, so it keeps the bound of ${config}, also in its types. Give that set a constant of its own.`,
+        `warning: the archetypes depend on the elements of ${name}, so the program keeps the replacement of ${config}, also in its types. If that only bounds the search, give the set a constant of its own.`,
     ),
   ];
 }

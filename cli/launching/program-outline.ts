@@ -61,8 +61,12 @@ export function programOutline(
     constants,
     operators,
     archetypes,
-    settings:
-      ordinary.length === 0 ? [] : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }],
+    settings: [
+      { name: 'dataInProject', code: 'true' },
+      ...(ordinary.length === 0
+        ? []
+        : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }]),
+    ],
   };
 }
 

@@ -2,16 +2,16 @@
 import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
+import { standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import { storedFormOfIds } from '../../runtime/launch/planning/stored-state.ts';
 import { at, listed, Refusal } from '../../runtime/launch/refusal.ts';
-import { encodeValue } from '../../runtime/tla/index.ts';
+import { defaultInitValue, encodeValue, isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { leavesOf, modelValueNamesIn } from '../../runtime/tla/leaves.ts';
 import { setComparableStrings } from '../../runtime/tla/stand-ins.ts';
 import { decoded } from './compiled-module.ts';
 import type { Encoded } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
-import { standInsAmong, withoutStandIns } from './stand-ins.ts';
 
 type Values = Readonly<Record<string, Value>>;
 
@@ -41,29 +41,27 @@ export function runConstants(
   settings: Settings,
   data: string,
 ): RunConstants {
-  const model = decoded(configured.values);
-  const standIns = standInsAmong(model, archetype);
+  const standIns = standInsAmong(decoded(configured.values), archetype);
   const wanted = settings.get<boolean>('keepModelValues');
   const stored = storedFormOfIds(data);
-  if (wanted?.value === true || stored === 'model values') {
-    const kept = withModelValues(configured, archetype, settings);
-    const used = Object.values(kept.values)
-      .flatMap(modelValueNamesIn)
-      .filter((name) => standIns.has(name));
-    if (
-      used.length > 0 &&
-      wanted !== undefined &&
-      stored !== undefined &&
-      wanted.value !== (stored === 'model values')
-    )
-      throw new Refusal(
-        `${wanted.place}: the data in ${data} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
-      );
-    if (wanted?.value === true) return kept;
+  if (wanted?.value !== true && stored !== 'model values')
+    return withStringsFor(standIns, configured, archetype, settings);
+
+  const kept = withModelValues(configured, archetype, settings);
+  const used = Object.values(kept.values)
+    .flatMap(modelValueNamesIn)
+    .filter((name) => standIns.has(name));
+  // The settings have replaced all stand-ins, so both forms store the same.
+  if (used.length === 0)
+    return wanted?.value === true ? kept : withStringsFor(standIns, configured, archetype, settings);
+  if (wanted === undefined) {
     const note = `The stored data have ${listed(used)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`;
-    if (used.length > 0) return { ...kept, notes: [note] };
+    return { ...kept, notes: [note] };
   }
-  return withStringsFor(standIns, configured, archetype, settings);
+  if (wanted.value && stored !== 'strings') return kept;
+  throw new Refusal(
+    `${wanted.place}: the data in ${data} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
+  );
 }
 
 /** The constants of release 0.3.0, for the data that it has stored. */
@@ -102,6 +100,18 @@ export function withStringsFor(
     ofSettings: Object.keys(own),
     keepsModelValues: false,
     standIns: [...comparable],
-    notes: used.length === 0 ? [] : [`The program has strings for the model values ${listed(used)}.`],
+    notes: [
+      ...(used.length === 0 ? [] : [`The program has strings for the model values ${listed(used)}.`]),
+      ...loneMarkerNotes(values, archetype),
+    ],
   };
+}
+
+/** The checker lets `none` of `Nobody = none` pass as an element of STRING, and a program's types do not. */
+function loneMarkerNotes(values: Values, { module }: MPCalArchetype): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    isModelValue(value) && value !== defaultInitValue && !module.constantNames.includes(value.name)
+      ? `${name} = ${value.name} stays a marker, which is no string. If it stands for one, give ${name} in the file of --settings.`
+      : [],
+  );
 }

@@ -1,5 +1,5 @@
 /** `mpcal-ts/launch`: runs the processes of a compiled spec, as `mpcal-ts run` does. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { reasonOf } from '../kernel/errors.ts';
@@ -14,6 +14,7 @@ import type { Deployment } from './planning/deployment.ts';
 import { Settings } from './planning/settings.ts';
 import { loadSettings, readSources } from './planning/sources.ts';
 import type { Sources } from './planning/sources.ts';
+import { storedFormOfIds } from './planning/stored-state.ts';
 import { Refusal, reportRefusal } from './refusal.ts';
 import { isForkedNode, serveSupervisor } from './running/child.ts';
 import { supervise } from './running/supervisor.ts';
@@ -34,13 +35,16 @@ export function launch<Factories extends Record<string, Factory>>(
     const archetypes = archetypesIn({ ...factories }, 'launch');
     const all = await loadSettings(sources, settings);
     const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
-    const folder = await findDataFolder(all, archetypes[0].module.name, projectOf(process.argv[1] as string));
+    const home = all.get('dataInProject')?.value === true ? projectOf(process.argv[1] as string) : '.';
+    const folder = await findDataFolder(all, archetypes[0].module.name, home);
     const keepsModelValues = all.get('keepModelValues')?.value === true;
     const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
     // The check may have had model values in their place.
     const leaves = Object.values(valuesAmong(constants)).flatMap(leavesOf);
     setComparableStrings(new Set(leaves.filter((leaf) => typeof leaf === 'string')));
-    return planDeployment(archetypes, all, constants, { folder, keepsModelValues });
+    const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues });
+    requireStoredForm(deployment, all.get('dataInProject') !== undefined);
+    return deployment;
   };
   if (isForkedNode()) return serveSupervisor(plan);
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -53,11 +57,33 @@ export function launch<Factories extends Record<string, Factory>>(
     .then((code) => process.exit(code));
 }
 
+/**
+ * The program's constants say whether its ids are model values, and a newly written program may differ from the one that
+ * has stored the data. Throws a Refusal.
+ * @param isNew The program was written after release 0.3.0.
+ */
+function requireStoredForm({ data, keepsModelValues, settings }: Deployment, isNew: boolean): void {
+  const stored = storedFormOfIds(data);
+  if (keepsModelValues && stored === 'strings')
+    throw new Refusal(
+      `${data} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, delete the files STRING-IDS there.`,
+    );
+  if (
+    isNew &&
+    !keepsModelValues &&
+    stored === 'model values' &&
+    settings.get('keepModelValues') === undefined
+  )
+    throw new Refusal(
+      `${data} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
+    );
+}
+
 /** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */
 function projectOf(program: string): string {
-  for (let folder = dirname(program); folder !== dirname(folder); folder = dirname(folder))
+  for (let folder = dirname(realpathSync(program)); folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, 'package.json')) && !folder.includes('node_modules')) return folder;
-  return dirname(program);
+  return dirname(realpathSync(program));
 }
 
 function flagsOfProcess(): Flags {

@@ -1,7 +1,7 @@
 /** The JSON form of values, in the standard streams and in the settings. */
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
-import { leavesOf, modelValueNamesIn } from '../tla/leaves.ts';
+import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
 import { isRecord, modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 
@@ -17,20 +17,32 @@ export function jsonLine(fields: object): string {
   );
 }
 
+/** The model values that stand for strings. See planning/stand-ins.ts. */
+export interface StandIns {
+  /** The program has these as model values, because its constants were written or its data stored with them. */
+  readonly kept?: Iterable<string>;
+  /** It has strings for these. */
+  readonly replaced?: Iterable<string>;
+}
+
 /**
  * A text is a string, even if a marker such as `Nil` has that name. It stands for the marker only where the type, or else
  * the model's own inputs, leave no doubt.
  */
 export class JsonReader {
-  /** Model values that the program has for ids, because its constants were written or stored with them. */
   private readonly ids: ReadonlySet<string>;
   private readonly markers: ReadonlySet<string>;
+  private readonly standIns: ReadonlySet<string>;
 
-  /** @param markerNames The model values with these names are markers. */
-  constructor(constants: readonly Value[], markerNames: readonly string[]) {
-    const names = constants.flatMap(modelValueNamesIn);
-    this.ids = new Set(names.filter((name) => !markerNames.includes(name)));
-    this.markers = new Set(names.filter((name) => markerNames.includes(name)));
+  constructor(constants: readonly Value[], { kept = [], replaced = [] }: StandIns = {}) {
+    this.ids = new Set(kept);
+    this.markers = new Set(constants.flatMap(modelValueNamesIn).filter((name) => !this.ids.has(name)));
+    this.standIns = new Set(replaced);
+  }
+
+  /** The author of the settings knows the spec, so there the name of a marker means that marker. */
+  setting(json: unknown, what: string, schema?: Schema<unknown>): Value {
+    return this.value(json, what, schema, Array.from(this.markers, modelValue));
   }
 
   /**
@@ -39,7 +51,8 @@ export class JsonReader {
    * @param examples The values that the model has in its place.
    */
   value(json: unknown, what: string, schema?: Schema<unknown>, examples: readonly Value[] = []): Value {
-    const read = (valueOf: TextReading): Value => typed(plainOf(json, [], valueOf), what, schema);
+    const read = (valueOf: TextReading): Value =>
+      typed(plainOf(json, [], valueOf, this.standIns), what, schema);
     if (schema === undefined) return read((text, fields) => this.untyped(text, fields, examples, what));
     const withNames = (...sets: readonly ReadonlySet<string>[]): Value =>
       read((text) => (sets.some((names) => names.has(text)) ? modelValue(text) : text));
@@ -90,16 +103,22 @@ function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined
   }
 }
 
-function plainOf(json: unknown, fields: readonly string[], valueOf: TextReading): unknown {
-  const inner = (part: unknown): unknown => plainOf(part, fields, valueOf);
+function plainOf(
+  json: unknown,
+  fields: readonly string[],
+  valueOf: TextReading,
+  standIns: ReadonlySet<string>,
+): unknown {
+  const inner = (part: unknown): unknown => plainOf(part, fields, valueOf, standIns);
   if (typeof json === 'string') return valueOf(json, fields);
   if (Array.isArray(json)) return json.map(inner);
   if (json instanceof Set) return new Set([...json].map(inner));
   if (!isPlainObject(json)) return json;
   if (!('#tla' in json))
     return Object.fromEntries(
-      Object.entries(json).map(([key, part]) => [key, plainOf(part, [...fields, key], valueOf)]),
+      Object.entries(json).map(([key, part]) => [key, plainOf(part, [...fields, key], valueOf, standIns)]),
     );
-  if (typeof json['#tla'] === 'string' && Object.keys(json).length === 1) return parseTlaValue(json['#tla']);
+  if (typeof json['#tla'] === 'string' && Object.keys(json).length === 1)
+    return withStrings(parseTlaValue(json['#tla']), standIns);
   throw new TypeError('#tla must be the only key, with a text such as "{1, 2}"');
 }

@@ -51,6 +51,8 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly tls?: TlsFiles;
   /** The folder that has a data directory for each node. */
   readonly data?: string;
+  /** Without `data`, that folder lies beside the program's package.json, and not in the current folder. */
+  readonly dataInProject?: boolean;
   /** Assumptions, and parameters such as `AShop.net`, that are not compared with the check. */
   readonly waive?: readonly string[];
   /** The names of process declarations that do not run. */

@@ -44,6 +44,22 @@ itInBulk('processes that share a variable form one node, and the others stay apa
   expect(error).toMatch(/Node 1 runs A\(1\), A\(3\) [^]*Node 2 runs A\(2\), A\(4\) /);
 });
 
+itInBulk(
+  'a claimed queue of inputs shows their form, and claimed storage validates in a second run',
+  async () => {
+    const store = specOf(`mapping macro Plain { read { yield $variable } write { yield $value } }
+    mapping macro Queue { read { with (one = Head($variable)) { $variable := Tail($variable); yield one } } write { yield $value } }
+    archetype A(ref in, ref total, ref out) { a: while (TRUE) { total := total + in.amount; out := total } }
+    process (P = 1) == instance A(<<[amount |-> 1]>>, 0, 0) mapping @1 via Queue mapping @2 via Plain;`);
+    const macros = 'macros: { Queue: InputChannel, Plain: Persistent, A.out: OutputChannel }';
+    const folder = folderWith({ ...store, 's.yaml': `${macros}\narchetypes: { A: { durable: true } }` });
+    const run = (): Run => new Run(folder, 's.tla --settings s.yaml --validate');
+    expect((await run().ends(1, '{"input":{"amuont":2}}\n{"input":{"amount":2}}')).values).toEqual([2]);
+    const { values, error } = await run().ends(0, '{"input":{"amount":3}}');
+    expect([values, error.includes('Unchecked')]).toEqual([[5], false]);
+  },
+);
+
 async function freeAddresses(count: number): Promise<string[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));

@@ -26,7 +26,7 @@ itInBulk('a message that its mailbox refuses fails the run and its validation', 
 itInBulk('a durable archetype without a type is not given a call that lacks a field', async () => {
   const tally = specOf(`archetype A(ref api) variables total = 0, c; {
       take: while (TRUE) { c := api; add: total := total + c.request.amount; api := [id |-> c.id, reply |-> total] } }
-    process (P = 1) == instance A(NewEndpoint([amount: 1..2], 2)) mapping @1 via Endpoint;`);
+    process (P = 1) == instance A(NewEndpoint([amount: Nat], 2)) mapping @1 via Endpoint;`);
   const calls = [{ amuont: 1 }, { amount: '1' }, { amount: 70, note: 'more' }];
   const run = start(tally, 'archetypes: { A: { durable: true } }', 's.tla');
   const { lines } = await run.ends(1, calls.map((call) => JSON.stringify({ call })).join('\n'));

@@ -50,4 +50,4 @@ export class Run {
 }
 
 export const start = (files: Record<string, string>, yaml = '', words = 's.tla --validate'): Run =>
-  new Run(folderWith({ ...files, 's.yaml': yaml }), `${words} --settings s.yaml`);
+  new Run(folderWith({ ...files, 's.yaml': yaml }), `${words} --settings s.yaml --data s.data`);

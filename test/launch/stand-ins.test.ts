@@ -63,6 +63,17 @@ itInBulk(
   },
 );
 
+itInBulk('a text does not become a marker whose name differs from its constant', async () => {
+  const lock = specOf(
+    `\\* @reads A.api: Calls(STRING)
+    archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.request = Nobody] } }
+    process (P = 1) == instance A(NewEndpoint({"ann"}, 1)) mapping @1 via Endpoint;`,
+    'CONSTANT Nobody',
+  );
+  const run = start({ ...lock, 's.cfg': 'CONSTANT Nobody = none' });
+  expect((await run.ends(0, '{"call":"none"}')).values).toEqual([false]);
+});
+
 itInBulk('a folder in which 0.3.0 has stored model values resumes with them', async () => {
   const folder = folderWith({
     'tally.tla': readFileSync(new URL('specs/tally.tla', import.meta.url), 'utf8'),
@@ -78,7 +89,7 @@ itInBulk('a folder in which 0.3.0 has stored model values resumes with them', as
 });
 
 describe('a text with the name of a marker', () => {
-  const reader = new JsonReader([modelValue('Nobody')], ['Nobody']);
+  const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });
 
   it('is a string where the type takes one', () => {
     expect(reader.value('Nobody', 'the call', anyValue)).toBe('Nobody');
@@ -88,6 +99,10 @@ describe('a text with the name of a marker', () => {
     const example = parseTlaValue('[op |-> Nobody, key |-> "k"]');
     const value = reader.value({ op: 'Nobody', key: 'Nobody' }, 'the call', undefined, [example]);
     expect(toTlaString(value)).toBe('[key |-> "Nobody", op |-> Nobody]');
+  });
+
+  it('is the marker in the settings, while a stand-in is a string even in the notation of TLA+', () => {
+    expect(toTlaString(reader.setting(['Nobody', { '#tla': '{s1}' }], 'First'))).toBe('<<Nobody, {"s1"}>>');
   });
 
   it('is refused if nothing tells, unless it says which it is', () => {
@@ -102,9 +117,11 @@ it.each([
   ['Nat', 'assert [a |-> <<x>>] \\in [a: Seq(Ids)]', true, false],
   ['Ids', 'assert {x} \\subseteq Ids', true, false],
   ['Nat', 'with (n \\in Ids) { x := n }', true, true],
+  ['Ids', 'if (x \\in Ids) { x := 1 }', true, true],
+  ['Nat', 'if (x \\in Nat) { x := 1 }', true, false],
   ['Seq', 'x := CHOOSE s \\in Seq({1}) : TRUE', true, true],
   ['Limit', 'assert x < Limit', false, true],
-])('the replacement of %s in "%s" is told from a bound', (name, statement, isInfinite, isComputed) => {
+])('the replacement of %s in "%s" is told from a bound', (name, statement, isInfinite, isNeeded) => {
   const { 's.tla': text } = specOf(
     `archetype A(ref api) variables x = 0; { a: ${statement} }
     process (P = 1) == instance A(NewEndpoint(Nat, 1)) mapping @1 via Endpoint;`,
@@ -112,5 +129,5 @@ it.each([
   );
   const { value } = checkWithUnits(new Source('s.tla', text), { findModule: () => undefined }, []);
   const bounds = new SearchBounds((value as NonNullable<typeof value>).spec);
-  expect([bounds.isInfinite(name), bounds.isComputed(name)]).toEqual([isInfinite, isComputed]);
+  expect([bounds.isInfinite(name), bounds.isNeeded(name)]).toEqual([isInfinite, isNeeded]);
 });

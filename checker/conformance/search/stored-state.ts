@@ -8,6 +8,7 @@ import {
   exceptPath,
   isFunctionLike,
   isRecord,
+  isTuple,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import type { ProcessPlace } from '../../model/internals.ts';
@@ -70,13 +71,22 @@ export function withFound(
 ): Value | undefined {
   const old = elementOf(whole, indices);
   if (old === undefined || value instanceof Digest) return undefined;
-  let stored: Value | undefined = value;
-  if (macro?.name === 'PersistentLog') {
-    const [entries, dropped] = ['entries', 'dropped'].map((field) => elementOf(value, [field]));
-    if (entries === undefined || dropped === undefined) return undefined;
-    stored = except(except(old, 'entries', entries), 'dropped', dropped);
-  } else if (macro !== undefined && !plainMacros.includes(macro.name)) return undefined;
+  const stored = storedForm(macro, old, value);
+  if (stored === undefined) return undefined;
   return indices.length === 0 ? stored : exceptPath(whole, indices, () => stored);
+}
+
+/** The macro's state for the value of its resource. A log's value is a record with `entries` and `dropped`. */
+function storedForm(macro: SharedVariable['macro'], old: Value, value: Value): Value | undefined {
+  if (macro === undefined || plainMacros.includes(macro.name)) return value;
+  const [entries, dropped] = ['entries', 'dropped'].map((field) => elementOf(value, [field]));
+  const isLog = entries !== undefined && dropped !== undefined;
+  // A macro of the user's whose read gives its whole state has the resource's value as that.
+  const [first] = macro.read;
+  if (first?.kind === 'yield' && first.value.kind === 'special' && first.value.name === 'variable')
+    return isLog && isTuple(old) ? entries : value;
+  if (macro.name !== 'PersistentLog' || !isLog || !isRecord(old)) return undefined;
+  return except(except(old, 'entries', entries), 'dropped', dropped);
 }
 
 /** Interrupts the named tasks, and makes the process's others idle. Returns false if the macro Task lacks one of them. */

@@ -47,7 +47,11 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   const isOfRun = settings !== undefined || request.unbounded === true;
   const run = isOfRun ? await describeRun(files, settings, written.config, terminal) : undefined;
   const texts = run === undefined ? written : { ...written, config: run.config };
-  const options = { ...request, inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])] };
+  const options = {
+    ...request,
+    inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])],
+    claimed: run?.claimed,
+  };
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readText(pathOf(assumptions, terminal)));
   const painter = painterFor(terminal.outColor === true);

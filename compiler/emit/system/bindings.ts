@@ -52,6 +52,13 @@ const passive: readonly unknown[] = [
   'FileSystem',
 ];
 
+/** No model has a use for these accesses, so they would fail in the program. */
+const refusedUses: Readonly<Partial<Record<BindableModel, 'r' | 'w'>>> = {
+  InputChannel: 'w',
+  IntervalChannel: 'w',
+  OutputChannel: 'r',
+};
+
 /** A new resource of these has no `contents`. */
 const startingEmpty = [
   'TcpMailbox',
@@ -225,7 +232,7 @@ export class Bindings {
   }
 
   private examplesOf(one: MappedParameter, model: BindableModel, isOwnElement: boolean): Core | undefined {
-    if (one.instance.keepsExamples !== true || one.mapping.claim !== undefined) return undefined;
+    if (one.instance.keepsExamples !== true) return undefined;
     if (model !== 'Endpoint' && model !== 'InputChannel') return undefined;
     const whole = this.computable.initially(one.argument);
     return whole && isOwnElement ? elementAtSelf(whole) : whole;
@@ -240,6 +247,9 @@ export class Bindings {
     const hasKnownKeys = this.usesOf(one).every(({ keys }) => keys !== undefined);
     const { indices, isLocal, hasState } = modelTraits[model];
     if (indices === 'one' && arity !== 1) return `${model} needs exactly one index`;
+    const refused = refusedUses[model];
+    if (claim !== undefined && refused !== undefined && one.mapping.uses.includes(refused))
+      return `the archetype ${refused === 'w' ? 'writes' : 'reads'} it, which the claimed ${model} does not allow`;
     if (indices === 'none' && arity > Number(isOwnElement === true))
       return `each index would need a ${model} of its own`;
     if (indices === 'self' && (arity > 1 || (arity === 1 && !hasKnownKeys)))

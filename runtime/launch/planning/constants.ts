@@ -6,6 +6,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { JsonReader } from '../json.ts';
 import { at, Refusal, requireAmong } from '../refusal.ts';
 import type { Settings } from './settings.ts';
+import { keptAmong } from './stand-ins.ts';
 
 export type Constants = Readonly<Record<string, Value | PlainOperator>>;
 
@@ -17,13 +18,17 @@ export function valuesAmong(constants: Constants): Record<string, Value> {
 
 /** The constants that the settings give. `model` has the values that they replace, which tell how to read JSON. */
 export function constantsOf(
-  { module, schemas }: MPCalArchetype,
+  archetype: MPCalArchetype,
   settings: Settings,
   model: Constants,
   keepsModelValues = false,
 ): Constants {
+  const { module, schemas } = archetype;
   const { constantNames, constantOperatorNames } = module;
-  const reader = new JsonReader(Object.values(valuesAmong(model)), keepsModelValues ? [] : constantNames);
+  const values = valuesAmong(model);
+  const reader = new JsonReader(Object.values(values), {
+    kept: keptAmong(values, archetype, keepsModelValues),
+  });
   const own: Record<string, Value | PlainOperator> = {};
   for (const [name, { value, place, folder }] of settings.entries('constants')) {
     requireAmong(name, [...constantNames, ...constantOperatorNames], `constant of ${module.name}`, place);
@@ -39,7 +44,7 @@ export function constantsOf(
       const schema = schemas?.(withConstants(module, { ...model, ...own }))[name];
       if (folder === undefined) return schema?.toValue(value, name) ?? toValue(value as Plain, name);
       const isSet = Array.isArray(value) && schema === undefined && !isTuple((model[name] ?? false) as Value);
-      return reader.value(isSet ? new Set(value) : value, name, schema);
+      return reader.setting(isSet ? new Set(value) : value, name, schema);
     });
   }
   return own;

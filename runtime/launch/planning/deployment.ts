@@ -24,6 +24,7 @@ import { Problems } from './problems.ts';
 import type { Settings } from './settings.ts';
 import { holdingsOf, sharingProblem, usesByVariable } from './sharing.ts';
 import type { Use } from './sharing.ts';
+import { keptAmong } from './stand-ins.ts';
 
 export interface PlannedNode {
   readonly name: string;
@@ -43,6 +44,7 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly uses: ReadonlyMap<string, readonly Use[]>;
   /** The folder of the nodes' directories. */
   readonly data: string;
+  /** True if it has model values as ids, as at release 0.3.0, and no strings in their place. */
   readonly keepsModelValues: boolean;
   readonly hasMonitors: boolean;
   /** True if some archetype is durable. */
@@ -60,6 +62,8 @@ export interface PlanningOptions {
   readonly removed?: readonly string[];
   /** See the setting `keepModelValues`. */
   readonly keepsModelValues?: boolean;
+  /** The strings among the constants that were checked as model values. */
+  readonly standIns?: readonly string[];
 }
 
 export type Archetypes = readonly [MPCalArchetype, ...MPCalArchetype[]];
@@ -83,7 +87,12 @@ export function planDeployment(
   options: PlanningOptions = {},
 ): Deployment {
   const [{ module, schemas }] = archetypes;
-  const { folder = noStoredData(`${module.name}.data`), removed = [], keepsModelValues = false } = options;
+  const {
+    folder = noStoredData(`${module.name}.data`),
+    removed = [],
+    keepsModelValues = false,
+    standIns = [],
+  } = options;
   const system = module.system?.() as MPCalSystem;
   const { value: leftOut = [], place = module.name } = settings.get<readonly string[]>('leaveOut') ?? {};
   const declared = [...system.processes, ...system.environment].map(({ name }) => name);
@@ -96,14 +105,13 @@ export function planDeployment(
   if (all.length === 0)
     throw new Refusal(`${place}: no process is left to run. Correct the constants or leaveOut.`);
 
-  const reader = new JsonReader(
-    Object.values(valuesAmong(constants)),
-    keepsModelValues ? [] : module.constantNames,
-  );
+  const values = valuesAmong(constants);
+  const kept = keptAmong(values, archetypes[0], keepsModelValues);
+  const reader = new JsonReader(Object.values(values), { kept, replaced: standIns });
   const planning = { settings, constants, reader, claims: claimsIn(settings), problems: new Problems() };
   const environment = system.environment.filter(({ name }) => !leftOut.includes(name));
   refuseEnvironment(environment, all, planning.problems);
-  const { processes, sharedVariables } = bindAll(all, planning);
+  const { processes, sharedVariables } = bindAll(all, planning, folder);
   const nodes = Array.from(new Set(processes.map(({ node }) => node)), (name) =>
     planNode(
       name,
@@ -126,13 +134,13 @@ export function planDeployment(
     nodes,
     uses,
     data: folder.path,
-    keepsModelValues,
+    keepsModelValues: kept.size > 0 && standIns.length === 0,
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
     hasDurable: processes.some(({ durable }) => durable !== false),
     isComplete: absent.length === 0,
-    notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables })],
+    notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables, standIns })],
   };
 }
 
@@ -143,6 +151,7 @@ export function planDeployment(
 function bindAll(
   all: readonly ListedProcess[],
   planning: Planning,
+  folder: DataFolder,
 ): { readonly processes: readonly BoundProcess[]; readonly sharedVariables: readonly string[] } {
   const homes = listedHomes(all, planning.settings);
   const bind = (nodes: ReadonlyMap<ListedProcess, string>, problems: Problems): BoundProcess[] =>
@@ -157,14 +166,34 @@ function bindAll(
   const ties = tiesAmong(holdings);
   const joining = ties.filter(({ first, second }) => apart.get(first) !== apart.get(second));
   return {
-    processes: bind(nodesOf(all, homes, ties), planning.problems),
+    processes: bind(withStoredNames(nodesOf(all, homes, ties), homes, folder), planning.problems),
     sharedVariables: joining.map(({ variable }) => variable),
   };
 }
 
+/** A node that the settings do not name may grow or shrink. It then keeps the name of its directory. */
+function withStoredNames(
+  nodes: ReadonlyMap<ListedProcess, string>,
+  homes: ReadonlyMap<ListedProcess, string>,
+  { ids }: DataFolder,
+): ReadonlyMap<ListedProcess, string> {
+  const isStored = (name: string): boolean => Object.hasOwn(ids, folderNameOf(name));
+  const taken = new Set(nodes.values());
+  const listedNames = new Set(homes.values());
+  const renamed = new Map<string, string>();
+  for (const [{ id, declaration }, node] of nodes) {
+    if (isStored(node) || listedNames.has(node) || renamed.has(node)) continue;
+    const earlier = [id, declaration].find((name) => isStored(name) && !taken.has(name));
+    if (earlier === undefined) continue;
+    renamed.set(node, earlier);
+    taken.add(earlier);
+  }
+  return new Map([...nodes].map(([process, node]) => [process, renamed.get(node) ?? node]));
+}
+
 function mailboxesOf(node: string, { settings, reader }: Planning): readonly Value[] | undefined {
   const given = settings.get<readonly unknown[]>('nodes', node, 'mailboxes');
-  return given?.value.map((id) => at(given.place, () => reader.value(id, 'the id of a mailbox')));
+  return given?.value.map((id) => at(given.place, () => reader.setting(id, 'the id of a mailbox')));
 }
 
 function refuseEnvironment(
@@ -239,7 +268,7 @@ function planNode(
     ({ durable, references }) =>
       durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
   );
-  const storedId = folder.ids[folderNameOf(name)];
+  const storedId = Object.hasOwn(folder.ids, folderNameOf(name)) ? folder.ids[folderNameOf(name)] : undefined;
   return {
     name,
     self: storedId === undefined ? firstIdOf({ name, processes }) : parseTlaValue(storedId),

@@ -8,12 +8,14 @@ interface Choices {
   readonly absent: readonly string[];
   /** The variables because of which processes with different ids have one node. */
   readonly sharedVariables: readonly string[];
+  /** The strings that were checked as model values. */
+  readonly standIns: readonly string[];
 }
 
 export function notesOn(
   processes: readonly BoundProcess[],
   { settings, claims }: Planning,
-  { absent, sharedVariables }: Choices,
+  { absent, sharedVariables, standIns }: Choices,
 ): readonly string[] {
   const references = processes.flatMap(({ archetype, references: own }) =>
     own.map((reference) => ({ ...reference, title: `${archetype.name}.${reference.name}` })),
@@ -28,7 +30,9 @@ export function notesOn(
   const untyped = references.filter(
     ({ mapping, stream }) => (stream === 'call' || stream === 'input') && mapping.reads === undefined,
   );
-  const kindsOfIds = new Set(processes.map(({ self }) => typeof self));
+  const kindsOfIds = new Set(
+    processes.flatMap(({ self }) => (standIns.includes(self as string) ? [] : typeof self)),
+  );
 
   const notes: string[] = [];
   if (sharedVariables.length > 0)

@@ -87,7 +87,7 @@ export function bindProcess(
       if (given?.folder !== undefined) {
         const isListedSet =
           schema === undefined && Array.isArray(given.value) && isSet(argument?.(iface) ?? false);
-        return reader.value(isListedSet ? new Set(given.value as unknown[]) : given.value, what, schema);
+        return reader.setting(isListedSet ? new Set(given.value as unknown[]) : given.value, what, schema);
       }
       const value = given?.value ?? argument?.(iface);
       if (value === undefined) throw new TypeError(`a program cannot compute the argument for ${what}`);
@@ -191,10 +191,7 @@ function report(
     problems.needEntry(name, parameter, code);
   };
   if (lack === 'resource')
-    return needCode(
-      '{ create: ({ node, self }) => yourResource }',
-      mapping?.isOwnMacro ? claimAdvice(mapping) : '',
-    );
+    return needCode('{ create: ({ node, self }) => yourResource }', claimAdvice(mapping));
   if (lack === 'constant') return add(given === undefined ? constantRemedy : '', given?.place);
   if (given !== undefined) return add(remedy, given.place);
   if (mapping?.macro === 'Task') return needCode('async (input) => result');
@@ -203,7 +200,11 @@ function report(
   add(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
 }
 
-function claimAdvice({ macro = '' }: CompiledMapping): string {
+function claimAdvice(mapping: CompiledMapping | undefined): string {
+  if (mapping?.claim !== undefined)
+    return 'Claim another built-in macro for it. Persistent, for example, takes any indices.';
+  if (mapping?.isOwnMacro !== true) return '';
+  const { macro = '' } = mapping;
   const example = Object.hasOwn(modelTraits, macro) ? macro : 'TcpMailbox';
   return `If a built-in resource behaves like it, name that in the file of --settings, as in macros: { ${macro}: ${example} }.`;
 }

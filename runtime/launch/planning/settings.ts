@@ -28,6 +28,7 @@ const names: Leaf = [isNames, 'a list of names'];
 const values: Form = { '*': [(given) => given !== null, 'a value'] };
 const tls: Form = { ca: path, cert: path, key: path };
 const ids: Leaf = [(given) => Array.isArray(given) && given.length > 0, 'a list of ids'];
+const flag: Leaf = [(given) => typeof given === 'boolean', 'true or false'];
 const durable: Leaf = [(given) => typeof given === 'boolean' || isPlainObject(given), 'true or false'];
 const claim: Leaf = [
   (given) => typeof (isPlainObject(given) ? given['via'] : given) === 'string',
@@ -45,7 +46,8 @@ const whole: Form = {
   module: path,
   waive: names,
   leaveOut: names,
-  keepModelValues: [(given) => typeof given === 'boolean', 'true or false'],
+  keepModelValues: flag,
+  dataInProject: flag,
 };
 
 export class Settings {

@@ -13,8 +13,8 @@ import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
 
 const listFile = 'CONTENTS';
-/** Release 0.3.0 did not write this line, and stored the model values of the configuration as they are. */
-const hasStrings = '# The ids of the configuration are stored as strings.';
+/** An empty file. Release 0.3.0 did not write it, and stored the model values of the configuration as they are. */
+const stringsFile = 'STRING-IDS';
 
 /** Tells whether the resource that a user's `create` gives for a parameter is stored. */
 type StoredTest = (process: BoundProcess, parameter: string) => boolean;
@@ -39,9 +39,8 @@ export function listContents(
 ): void {
   if (node.directory === undefined) return;
   const path = join(node.directory, listFile);
-  const lines = [...(keepsModelValues ? [] : [hasStrings]), ...contentsOf(node, isStored)].map(
-    (entry) => `${entry}\n`,
-  );
+  const lines = contentsOf(node, isStored).map((entry) => `${entry}\n`);
+  if (!keepsModelValues) writeFileSync(join(node.directory, stringsFile), '', { flush: true });
   writeFileSync(`${path}.new`, lines.join(''), { flush: true });
   renameSync(`${path}.new`, path);
 }
@@ -60,7 +59,9 @@ function listsIn(data: string): (readonly [directory: string, lines: readonly st
 export function storedFormOfIds(data: string): 'strings' | 'model values' | undefined {
   const lists = listsIn(data);
   if (lists.length === 0) return undefined;
-  return lists.some(([, lines]) => lines.includes(hasStrings)) ? 'strings' : 'model values';
+  return lists.some(([directory]) => existsSync(join(data, directory, stringsFile)))
+    ? 'strings'
+    : 'model values';
 }
 
 /** Throws a Refusal if the data folder holds something that this run would not read. */
@@ -68,7 +69,7 @@ export function requireAllResumed({ data, nodes }: Deployment): void {
   const problems = listsIn(data).flatMap(([folder, lines]) => {
     const node = nodes.find(({ directory }) => basename(directory ?? '') === folder);
     const resumed = node === undefined ? [] : contentsOf(node, () => true);
-    const left = lines.filter((entry) => entry !== hasStrings && !resumed.includes(entry));
+    const left = lines.filter((entry) => !resumed.includes(entry));
     const path = relative('', join(data, folder, listFile));
     return left.length === 0 ? [] : `${path}: this run would not resume ${listed(left)}.`;
   });

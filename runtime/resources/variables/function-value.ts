@@ -1,11 +1,7 @@
-import { applyFunction, domain, except, isFunctionLike, toTlaString } from '../../tla/index.ts';
+/** Element access for resources that hold a function. As in the checker, a write outside the domain only warns. */
+import { applyFunction, except, isFunctionLike, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
-
-/**
- * Element access for resources that hold a function. Reads fail like function application. Unlike EXCEPT, a write
- * outside the domain also fails, because ignoring it would hide a mistake.
- */
 
 const longestText = 200;
 
@@ -26,7 +22,7 @@ export function readElementPath(holder: Value, indices: readonly Value[], from: 
 
 /** `[holder EXCEPT ![index] = value]`. */
 export function writeElement(holder: Value, index: Value, value: Value): Value {
-  presentElement(holder, index);
+  requireFunction(holder, index);
   return except(holder, index, value);
 }
 
@@ -39,21 +35,14 @@ export function writeElementPath(
 ): Value {
   const index = indices[from] as Value;
   if (from === indices.length - 1) return writeElement(holder, index, value);
-  const inner = presentElement(holder, index);
-  return except(holder, index, writeElementPath(inner, indices, from + 1, value));
+  requireFunction(holder, index);
+  return except(holder, index, (inner) => writeElementPath(inner, indices, from + 1, value));
 }
 
-function presentElement(holder: Value, index: Value): Value {
-  if (!isFunctionLike(holder)) {
-    throw new ResourceError(
-      'RESOURCE_INDEX_OUTSIDE_DOMAIN',
-      `a variable is written at index ${abbreviated(index)}, but its value ${abbreviated(holder)} is no function`,
-    );
-  }
-  const element = holder.get(index);
-  if (element !== undefined) return element;
+function requireFunction(holder: Value, index: Value): void {
+  if (isFunctionLike(holder)) return;
   throw new ResourceError(
     'RESOURCE_INDEX_OUTSIDE_DOMAIN',
-    `a variable is written at index ${abbreviated(index)}, which is outside the domain ${abbreviated(domain(holder))} of its value`,
+    `a variable is written at index ${abbreviated(index)}, but its value ${abbreviated(holder)} is no function`,
   );
 }

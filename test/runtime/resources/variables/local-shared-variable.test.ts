@@ -1,8 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { setWarningHook } from '../../../../runtime/tla/hooks.ts';
 import { newLocalSharedVariable } from '../../../../runtime/resources/variables/local-shared-variable.ts';
 import { makeRecordFromObject, makeTuple, toTlaString } from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { codeOf, Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
+import { Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
 
 resourceSuite(
   it,
@@ -66,20 +67,19 @@ describe('a local shared variable', () => {
     expect(text(variable.value)).toBe('<<1, 2, 3>>');
   });
 
-  it('reports a write outside the domain with the index and the domain', () => {
-    const variable = newLocalSharedVariable(makeTuple(1, 2, 3));
-    const write = (): unknown => variable.writeAt(new Harness().attempt(), 7, 0);
-    expect(codeOf(write)).toBe('RESOURCE_INDEX_OUTSIDE_DOMAIN');
-    expect(write).toThrow(
-      /index 7, which is outside the domain 1\.\.3|index 7, which is outside the domain {1, 2, 3}/,
-    );
-  });
-
-  it('reports a write whose intermediate index is outside the domain', () => {
-    const variable = newLocalSharedVariable(nested());
-    const write = (): unknown => variable.writePath(new Harness().attempt(), [1, 'b', 2], 0);
-    expect(codeOf(write)).toBe('RESOURCE_INDEX_OUTSIDE_DOMAIN');
-  });
+  it.each([[[7]], [[1, 'b', 2]]])(
+    'warns of a write at %j, outside the domain, which changes nothing',
+    (path) => {
+      const warnings: string[] = [];
+      setWarningHook((message) => warnings.push(message));
+      onTestFinished(() => setWarningHook(undefined));
+      const variable = newLocalSharedVariable(nested());
+      const attempt = new Harness().attempt();
+      variable.writePath(attempt, path, 0);
+      expect(text(variable.value)).toBe(text(nested()));
+      expect(warnings).toEqual([expect.stringContaining('the update has no effect at')]);
+    },
+  );
 
   it('reports a read outside the domain', () => {
     const variable = newLocalSharedVariable(makeTuple(1, 2, 3));

@@ -1,13 +1,12 @@
 /**
  * A configuration's model values are of two kinds. A *stand-in*, such as `s1` in `Servers = {s1, s2}`, stands for a string
- * of the program. A *marker*, such as `Nil = Nil`, differs from every string, and stays. The checker tests types by the
- * same rule, which docs/hosting/types.md states.
+ * of the program. A *marker*, such as `Nil = Nil` or `Nobody = none`, differs from every string, and stays.
  */
-import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
-import { withConstants } from '../../runtime/kernel/typed-bindings.ts';
-import { defaultInitValue } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
-import { modelValueNamesIn, withStrings } from '../../runtime/tla/leaves.ts';
+import type { MPCalArchetype } from '../../kernel/archetype.ts';
+import { withConstants } from '../../kernel/typed-bindings.ts';
+import { defaultInitValue, isModelValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { modelValueNamesIn, withStrings } from '../../tla/leaves.ts';
 
 type Values = Readonly<Record<string, Value>>;
 
@@ -24,9 +23,22 @@ export function standInsAmong(values: Values, { module, schemas }: MPCalArchetyp
     unlessUnknown(() => schemas?.(scope)[name]?.accepts(value)) === false ? [value] : [],
   );
   const telling = new Set([...ids, ...typedAsStrings].flatMap(modelValueNamesIn));
+  const wholes = Object.values(values).flatMap((value) => (isModelValue(value) ? value.name : []));
+  const parts = Object.values(values).flatMap((value) =>
+    isModelValue(value) ? [] : modelValueNamesIn(value),
+  );
+  const standsAlone = (name: string): boolean => wholes.includes(name) && !parts.includes(name);
   const isMarker = (name: string): boolean =>
-    name === defaultInitValue.name || (module.constantNames.includes(name) && !telling.has(name));
+    name === defaultInitValue.name ||
+    (!telling.has(name) && (module.constantNames.includes(name) || standsAlone(name)));
   return new Set([...all].filter((name) => !isMarker(name)));
+}
+
+/** The model values among a program's constants for which a text stands. With `keepsAll`, the markers are among them. */
+export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: boolean): ReadonlySet<string> {
+  return keepsAll
+    ? new Set(Object.values(values).flatMap(modelValueNamesIn))
+    : standInsAmong(values, archetype);
 }
 
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {
