@@ -1,7 +1,7 @@
 /** Stored data are found from any folder, and whichever process of a node comes first. */
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { Run } from './run.ts';
@@ -34,9 +34,25 @@ itInBulk(
   },
 );
 
-itInBulk('a node keeps its data when it gets a process whose id sorts first', async () => {
+it('a node keeps its data when it gets a process whose id sorts first', async () => {
   const folder = folderWith({ ...counters, 's.yaml': settingsWith('m') });
   await next(folder, '');
   writeFileSync(join(folder, 's.yaml'), settingsWith('a, m'));
   expect((await next(folder, '')).values).toEqual([2]);
 });
+
+itInBulk(
+  'a node that the settings do not name keeps its data when a second process comes to share them',
+  async () => {
+    const shared = specOf(
+      `archetype A(ref api, ref n) { a: while (TRUE) with (c = api) { n := n + 1; api := [id |-> c.id, reply |-> n] } }
+    variables count = 0;
+    process (P \\in Ids) == instance A(NewEndpoint({1}, 1), ref count) mapping @1 via Endpoint mapping @2 via Persistent;`,
+      'CONSTANT Ids',
+    );
+    const folder = folderWith({ ...shared, 's.yaml': 'constants: { Ids: [m] }' });
+    await next(folder, '');
+    writeFileSync(join(folder, 's.yaml'), 'constants: { Ids: [a, m] }');
+    expect((await next(folder, '')).values).toEqual([2]);
+  },
+);

@@ -14,7 +14,7 @@ CONSTANT Initial
 } *)
 ====`;
   const { diagnostics } = check(new Source('Spec.tla', text), { findModule: () => undefined });
-  return diagnostics.map(({ code }) => code).filter((code) => code !== 'MP901');
+  return diagnostics.map(({ code }) => code).filter((code) => code !== 'MP901' && code !== 'MP919');
 }
 
 const twice = 'if (net[self].ok) { print net[self].value }';

@@ -92,8 +92,17 @@ describe('a recording that starts from stored state', () => {
     expect(verdictOn(logs, specOf('till', edited(text, find, replacement)))[0]).toBe('differs');
   });
 
-  it('gets no verdict if a macro of its own models the stored variable', () => {
+  it('conforms if a macro of its own reads the stored variable as it is', () => {
     const macro = 'mapping macro Disk { read { yield $variable } write { yield $value } }\n  procedure Ask';
+    const own = edited(edited(text, 'procedure Ask', macro), 'via Persistent ', 'via Disk ');
+    expect(validateRun(specOf('till', own), logs, { restarts: { durable: ['books'] } }).result).toBe(
+      'conforms',
+    );
+  });
+
+  it('gets no verdict if a macro of its own may keep the stored variable in another form', () => {
+    const macro =
+      'mapping macro Disk { read { with (kept = <<$variable>>) { yield kept[1] } } write { yield $value } }\n  procedure Ask';
     const own = edited(edited(text, 'procedure Ask', macro), 'via Persistent ', 'via Disk ');
     const report = validateRun(specOf('till', own), logs, { restarts: { durable: ['books'] } });
     expect([report.result, report.notes.at(-1)]).toEqual([

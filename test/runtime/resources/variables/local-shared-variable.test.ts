@@ -76,6 +76,7 @@ describe('a local shared variable', () => {
       const variable = newLocalSharedVariable(nested());
       const attempt = new Harness().attempt();
       variable.writePath(attempt, path, 0);
+      attempt.commitNow();
       expect(text(variable.value)).toBe(text(nested()));
       expect(warnings).toEqual([expect.stringContaining('the update has no effect at')]);
     },
