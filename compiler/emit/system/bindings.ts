@@ -249,7 +249,7 @@ export class Bindings {
     if (indices === 'one' && arity !== 1) return `${model} needs exactly one index`;
     const refused = refusedUses[model];
     if (claim !== undefined && refused !== undefined && one.mapping.uses.includes(refused))
-      return `the archetype ${refused === 'w' ? 'writes' : 'reads'} it, which the claimed ${model} does not allow`;
+      return `the claimed ${model} cannot be ${refused === 'w' ? 'written' : 'read'}`;
     if (indices === 'none' && arity > Number(isOwnElement === true))
       return `each index would need a ${model} of its own`;
     if (indices === 'self' && (arity > 1 || (arity === 1 && !hasKnownKeys)))

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { partsOf } from '../../../runtime/kernel/owned-resources.ts';
@@ -38,9 +39,14 @@ class Census {
   /** The classes of the objects that are still in memory. */
   async survivors(): Promise<string[]> {
     expect(this.references).not.toEqual([]);
-    await settle();
-    collectGarbage();
-    return this.references.flatMap((reference) => reference.deref()?.constructor.name ?? []);
+    // On a busy machine, V8's compiler may still hold an object on its own thread.
+    for (let round = 1; ; round += 1) {
+      await settle();
+      collectGarbage();
+      const names = this.references.flatMap((reference) => reference.deref()?.constructor.name ?? []);
+      if (names.length === 0 || round === 5) return names;
+      await sleep(50);
+    }
   }
 }
 
