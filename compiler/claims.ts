@@ -19,7 +19,7 @@ interface Claimable {
 
 /** The subjects that a claim may have in this spec. */
 export function claimSubjects({ algorithm }: LoweredSpec): readonly string[] {
-  const all = algorithm?.instances.flatMap((instance) => claimablesOf(instance, algorithm)) ?? [];
+  const all = algorithm?.instances.flatMap((instance) => claimableArguments(instance, algorithm)) ?? [];
   const names = all.flatMap((one) => (one === undefined ? [] : [one.macro, one.variable, one.parameter]));
   return [...new Set(names.filter((name) => name !== undefined))];
 }
@@ -30,7 +30,7 @@ export function withClaims(spec: LoweredSpec, claims: readonly Claim[]): Lowered
   if (algorithm === undefined || claims.length === 0) return spec;
   const instances = algorithm.instances.map((instance) => ({
     ...instance,
-    claims: claimablesOf(instance, algorithm).map(
+    claims: claimableArguments(instance, algorithm).map(
       (one) => one && claimFor(claims, one.parameter, one)?.model,
     ),
   }));
@@ -38,7 +38,10 @@ export function withClaims(spec: LoweredSpec, claims: readonly Claim[]): Lowered
 }
 
 /** By position. A built-in macro names its resource already, but a variable in memory may become a stored one. */
-function claimablesOf(instance: LoweredInstance, algorithm: LoweredAlgorithm): (Claimable | undefined)[] {
+function claimableArguments(
+  instance: LoweredInstance,
+  algorithm: LoweredAlgorithm,
+): (Claimable | undefined)[] {
   const { params = [] } = algorithm.archetypes.find(({ name }) => name === instance.archetype) ?? {};
   return params.map(({ name, ref }, position) => {
     const macro = algorithm.mappingMacros.find((one) => one.name === instance.mappings[position]);

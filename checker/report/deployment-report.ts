@@ -123,14 +123,14 @@ function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): re
           leftOut('a still older release'),
         ];
   const missing: string[] = [];
-  const unmigrating: string[] = [];
+  const withoutMigrate: string[] = [];
   // A release migrates only what those before it in the chain have stored.
   let highest = 0;
   for (const { name, version, migrate } of earlier) {
     const first = highest + 1;
     if (first < version)
       missing.push(first === version - 1 ? `version ${first}` : `versions ${first} to ${version - 1}`);
-    if (highest > 0 && version > highest && migrate === undefined) unmigrating.push(name);
+    if (highest > 0 && version > highest && migrate === undefined) withoutMigrate.push(name);
     highest = Math.max(highest, version);
   }
   return [
@@ -139,7 +139,7 @@ function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): re
       (versions) => `${leftOut(versions)}. Add each earlier release with --from, the oldest first`,
     ),
     ...sentence(
-      unmigrating,
+      withoutMigrate,
       (names) =>
         `No migrate was given for ${names}, so the states that it has migrated are left out. Give --from-module`,
     ),
