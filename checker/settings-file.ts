@@ -1,8 +1,13 @@
 /** Reads a file of settings with the launcher's own code, so that a check and a run accept the same files. */
-import { claimsIn, durableIn, listedNodesIn } from '../runtime/launch/planning/description.ts';
+import {
+  claimsIn,
+  durableIn,
+  listedNodesIn,
+  requireKeysOfDurable,
+} from '../runtime/launch/planning/description.ts';
 import { Settings } from '../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../runtime/launch/planning/sources.ts';
-import { Refusal, requireAmong } from '../runtime/launch/refusal.ts';
+import { Refusal } from '../runtime/launch/refusal.ts';
 import { numberFault } from '../runtime/option-faults.ts';
 import { isPlainObject } from '../runtime/tla/host/plain.ts';
 import type { Capacity, ParameterSetting, ProgramSettings, SettingsName } from './config/index.ts';
@@ -47,7 +52,7 @@ function versionIn(settings: Settings, archetype: string): ProgramSettings['vers
   const durable = settings.get('archetypes', archetype, 'durable');
   if (durable === undefined || !isPlainObject(durable.value)) return undefined;
   const { value, place } = durable;
-  for (const key of Object.keys(value)) requireAmong(key, ['version', 'migrate'], 'key of durable', place);
+  requireKeysOfDurable(durable);
   const { version } = value;
   if (version === undefined) return undefined;
   if (!Number.isSafeInteger(version)) throw new Refusal(`${place}: version needs a whole number, such as 2.`);

@@ -8,11 +8,11 @@ import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
-import { claimsIn } from '../../runtime/launch/planning/description.ts';
+import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { standInsAmong } from '../../runtime/launch/planning/stand-ins.ts';
-import { at, Refusal, reportRefusal, requireAmong, say } from '../../runtime/launch/refusal.ts';
+import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
@@ -94,16 +94,6 @@ export function claimProblem(claims: readonly Claim[], claimable: readonly strin
   } catch (error) {
     return reasonOf(error);
   }
-}
-
-function requireClaimable(claims: readonly Claim[], claimable: readonly string[]): void {
-  for (const { subject, place } of claims)
-    requireAmong(
-      subject,
-      claimable,
-      'macro of your own, and no variable or parameter without a built-in one',
-      place,
-    );
 }
 
 /** The folder of the spec, unless that belongs to an installed package, which the next installation would replace. */

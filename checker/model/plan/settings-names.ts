@@ -1,6 +1,7 @@
 /** Refuses settings that name something which the spec lacks, in the words of the launcher. */
 import type { Diagnostic, LoweredSpec } from '../../../compiler/internals.ts';
 import { claimSubjects, errorAt } from '../../../compiler/internals.ts';
+import { requireClaimable } from '../../../runtime/launch/planning/description.ts';
 import { Refusal, requireAmong } from '../../../runtime/launch/refusal.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import { optionSpan } from './restart-plan.ts';
@@ -24,23 +25,22 @@ export function settingsErrors(settings: ProgramSettings, spec: LoweredSpec): re
   if (settings.isOfLaterSpec === true) return [];
   const { archetypes, instances, processes } = algorithm;
   const errors: Diagnostic[] = [];
+  const collect = (test: () => void): void => {
+    try {
+      test();
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      errors.push(settingsError(settings, error.message));
+    }
+  };
   const expectAmong = (
     name: string,
     known: readonly { name: string }[],
     what: string,
     place: string,
   ): void => {
-    try {
-      requireAmong(
-        name,
-        known.map((one) => one.name),
-        what,
-        place,
-      );
-    } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      errors.push(settingsError(settings, error.message));
-    }
+    const names = known.map((one) => one.name);
+    collect(() => requireAmong(name, names, what, place));
   };
   for (const { name, place } of settings.archetypes)
     expectAmong(name, archetypes, `archetype of ${moduleName}`, place);
@@ -50,14 +50,8 @@ export function settingsErrors(settings: ProgramSettings, spec: LoweredSpec): re
   for (const { name, place } of settings.constants)
     if (definitions.every((one) => one.name !== name))
       expectAmong(name, spec.constants, `constant of ${moduleName}`, place);
-  const subjects = claimSubjects(spec).map((name) => ({ name }));
-  for (const { subject, place } of settings.claims)
-    expectAmong(
-      subject,
-      subjects,
-      'macro of your own, and no variable or parameter without a built-in one',
-      place,
-    );
+  const subjects = claimSubjects(spec);
+  for (const claim of settings.claims) collect(() => requireClaimable([claim], subjects));
   for (const { name, place, section, owner } of settings.parameters) {
     const owners = archetypes.filter((one) => section === 'nodes' || one.name === owner);
     const params = owners.flatMap((one) => one.params);

@@ -12,7 +12,7 @@ import type { TlsFiles } from '../types.ts';
 import { requireAssumptions } from './assumptions.ts';
 import { valuesAmong } from './constants.ts';
 import type { Constants } from './constants.ts';
-import { claimsIn } from './description.ts';
+import { claimsIn, requireKeysOfDurable } from './description.ts';
 import { folderNameOf, noStoredData } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import { notesOn } from './notes.ts';
@@ -224,9 +224,7 @@ function requireKnownArchetypes(settings: Settings, archetypes: Archetypes): voi
       name,
       archetypes.filter((one) => one.name === name),
     );
-    const durable = settings.get('archetypes', name, 'durable');
-    for (const key of Object.keys(durable?.value ?? {}))
-      requireAmong(key, ['version', 'migrate'], 'key of durable', durable?.place ?? '');
+    requireKeysOfDurable(settings.get('archetypes', name, 'durable'));
   }
 }
 

@@ -4,7 +4,7 @@ import { modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel, Claim } from '../../../catalogue/resource-models.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { requireAmong } from '../refusal.ts';
-import type { Settings } from './settings.ts';
+import type { Setting, Settings } from './settings.ts';
 
 export interface ClaimWithOptions extends Claim {
   /** The default `params` of each parameter that it applies to. */
@@ -23,6 +23,19 @@ export function claimsIn(settings: Settings): readonly ClaimWithOptions[] {
     );
     return { subject, model: via as BindableModel, place, options };
   });
+}
+
+/** Throws a Refusal for the first claim whose subject is none of `claimable`. */
+export function requireClaimable(claims: readonly Claim[], claimable: readonly string[]): void {
+  const what = 'macro of your own, and no variable or parameter without a built-in one';
+  for (const { subject, place } of claims) requireAmong(subject, claimable, what, place);
+}
+
+/** Throws a Refusal if an archetype's setting `durable` has an unknown key. */
+export function requireKeysOfDurable(durable: Setting | undefined): void {
+  if (durable === undefined || !isPlainObject(durable.value)) return;
+  for (const key of Object.keys(durable.value))
+    requireAmong(key, ['version', 'migrate'], 'key of durable', durable.place);
 }
 
 export function listedNodesIn(settings: Settings): readonly ListedNode[] {
