@@ -57,7 +57,7 @@ export async function runSpec(
       if (overridden.includes(name) && !(name in values))
         throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
     const folder = await findDataFolder(settings, archetype.module.name, homeOf(spec, flags.settings));
-    const constants = runConstants(configured, archetype, settings, folder.path);
+    const constants = runConstants(configured, archetype, settings, folder);
     const { keepsModelValues, standIns } = constants;
     const compiled = { spec, commonJs, removed, constants: encoded(constants.values) };
     const inputs = { ...sources, ...compiled, folder, keepsModelValues, standIns };

@@ -1,6 +1,7 @@
 /** Works out the constants of a run from the configuration, the settings and `--const`. */
 import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
+import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import { storedFormOfIds } from '../../runtime/launch/planning/stored-state.ts';
@@ -33,17 +34,17 @@ export function encoded(values: Values): Encoded {
 
 /**
  * Throws a Refusal.
- * @param data The folder of the stored data, whose ids must keep their form.
+ * @param folder The folder of the stored data, whose ids must keep their form.
  */
 export function runConstants(
   configured: ConfiguredSpec,
   archetype: MPCalArchetype,
   settings: Settings,
-  data: string,
+  folder: DataFolder,
 ): RunConstants {
   const standIns = standInsAmong(decoded(configured.values), archetype);
   const wanted = settings.get<boolean>('keepModelValues');
-  const stored = storedFormOfIds(data);
+  const stored = storedFormOfIds(folder);
   if (wanted?.value !== true && stored !== 'model values')
     return withStringsFor(standIns, configured, archetype, settings);
 
@@ -60,7 +61,7 @@ export function runConstants(
   }
   if (wanted.value && stored !== 'strings') return kept;
   throw new Refusal(
-    `${wanted.place}: the data in ${data} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
+    `${wanted.place}: the data in ${folder.path} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
   );
 }
 

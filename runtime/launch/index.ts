@@ -14,7 +14,7 @@ import type { Deployment } from './planning/deployment.ts';
 import { Settings } from './planning/settings.ts';
 import { loadSettings, readSources } from './planning/sources.ts';
 import type { Sources } from './planning/sources.ts';
-import { storedFormOfIds } from './planning/stored-state.ts';
+import { requireStoredForm } from './planning/stored-state.ts';
 import { Refusal, reportRefusal } from './refusal.ts';
 import { isForkedNode, serveSupervisor } from './running/child.ts';
 import { supervise } from './running/supervisor.ts';
@@ -43,7 +43,7 @@ export function launch<Factories extends Record<string, Factory>>(
     const leaves = Object.values(valuesAmong(constants)).flatMap(leavesOf);
     setComparableStrings(new Set(leaves.filter((leaf) => typeof leaf === 'string')));
     const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues });
-    requireStoredForm(deployment, all.get('dataInProject') !== undefined);
+    requireStoredForm(deployment, folder, all.get('dataInProject') !== undefined);
     return deployment;
   };
   if (isForkedNode()) return serveSupervisor(plan);
@@ -55,28 +55,6 @@ export function launch<Factories extends Record<string, Factory>>(
   void run()
     .catch(reportRefusal)
     .then((code) => process.exit(code));
-}
-
-/**
- * The program's constants say whether its ids are model values, and a newly written program may differ from the one that
- * has stored the data. Throws a Refusal.
- * @param isNew The program was written after release 0.3.0.
- */
-function requireStoredForm({ data, keepsModelValues, settings }: Deployment, isNew: boolean): void {
-  const stored = storedFormOfIds(data);
-  if (keepsModelValues && stored === 'strings')
-    throw new Refusal(
-      `${data} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, delete the files STRING-IDS there.`,
-    );
-  if (
-    isNew &&
-    !keepsModelValues &&
-    stored === 'model values' &&
-    settings.get('keepModelValues') === undefined
-  )
-    throw new Refusal(
-      `${data} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
-    );
 }
 
 /** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */

@@ -5,9 +5,11 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
+import type { SystemNode } from '../../node/index.ts';
 import { toTlaString } from '../../tla/index.ts';
 import { at, listed, Refusal } from '../refusal.ts';
 import { directoriesIn } from './data-folder.ts';
+import type { DataFolder } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
@@ -32,11 +34,12 @@ function contentsOf({ self, processes }: PlannedNode, isStored: StoredTest): rea
 }
 
 /** Call it before the node's first section. */
-export function listContents(
+export async function listContents(
   { keepsModelValues }: Deployment,
   node: PlannedNode,
+  _opened: SystemNode,
   isStored: StoredTest,
-): void {
+): Promise<void> {
   if (node.directory === undefined) return;
   const path = join(node.directory, listFile);
   const lines = contentsOf(node, isStored).map((entry) => `${entry}\n`);
@@ -56,12 +59,38 @@ function listsIn(data: string): (readonly [directory: string, lines: readonly st
 }
 
 /** The form in which a data folder has the model values of the configuration. Undefined if it is new. */
-export function storedFormOfIds(data: string): 'strings' | 'model values' | undefined {
+export function storedFormOfIds({ path: data }: DataFolder): 'strings' | 'model values' | undefined {
   const lists = listsIn(data);
   if (lists.length === 0) return undefined;
   return lists.some(([directory]) => existsSync(join(data, directory, stringsFile)))
     ? 'strings'
     : 'model values';
+}
+
+/**
+ * The program's constants say whether its ids are model values, and a newly written program may differ from the one that
+ * has stored the data. Throws a Refusal.
+ * @param isNew The program was written after release 0.3.0.
+ */
+export function requireStoredForm(
+  { data, keepsModelValues, settings }: Deployment,
+  folder: DataFolder,
+  isNew: boolean,
+): void {
+  const stored = storedFormOfIds(folder);
+  if (keepsModelValues && stored === 'strings')
+    throw new Refusal(
+      `${data} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, delete the files STRING-IDS there.`,
+    );
+  if (
+    isNew &&
+    !keepsModelValues &&
+    stored === 'model values' &&
+    settings.get('keepModelValues') === undefined
+  )
+    throw new Refusal(
+      `${data} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
+    );
 }
 
 /** Throws a Refusal if the data folder holds something that this run would not read. */

@@ -85,7 +85,7 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async run(): Promise<void> {
-    listContents(this.deployment, this.planned, ({ title }, parameter) =>
+    await listContents(this.deployment, this.planned, this.node, ({ title }, parameter) =>
       partsOf(
         (this.processes.find((one) => one.title === title) as Running).resources[parameter] as Resource,
       ).some((part) => part.satisfiedModels?.()?.some((model) => storedModels.includes(model))),
