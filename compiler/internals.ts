@@ -14,6 +14,7 @@ export * from './pluscal/index.ts';
 export * from './claims.ts';
 export * from './compile.ts';
 export * from './constants.ts';
+export * from './stand-in-clashes.ts';
 export * from './evaluation.ts';
 export * from './model.ts';
 export { depthProblem as treeDepthProblem } from './depth.ts';

@@ -13,3 +13,4 @@ export { hasOwnConfig } from './block.ts';
 export { configTokens } from './tokens.ts';
 export { isKeyword as isConfigKeyword } from './parse.ts';
 export { keywords as configKeywords, misspeltKeyword, parseConfig, parseConstant } from './parse.ts';
+export { clashesWithStrings } from './string-clashes.ts';

@@ -9,9 +9,9 @@ import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { loadSettings } from '../../runtime/launch/planning/sources.ts';
 import type { Sources } from '../../runtime/launch/planning/sources.ts';
+import { adoptStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { setComparableStrings } from '../../runtime/tla/stand-ins.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
@@ -51,10 +51,11 @@ export function settingsFrom(sources: Sources): Promise<Settings> {
 
 export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {
   const { spec, commonJs, constants, standIns } = inputs;
-  setComparableStrings(new Set(standIns));
+  const values = decoded(constants);
+  adoptStandIns(standIns, values);
   const operators = settings
     .entries('constants')
     .flatMap(([name, { value }]) => (typeof value === 'function' ? [[name, value]] : []));
-  const all = { ...(Object.fromEntries(operators) as Constants), ...decoded(constants) };
+  const all = { ...(Object.fromEntries(operators) as Constants), ...values };
   return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, inputs);
 }

@@ -1,5 +1,5 @@
 /** Compiles a spec for a run, with the constants and overrides that `check` would use. */
-import { parseConfig, parseConstant } from '../../checker/config/index.ts';
+import { clashesWithStrings, parseConfig, parseConstant } from '../../checker/config/index.ts';
 import { claimSubjects, withClaims } from '../../compiler/claims.ts';
 import type { Claim } from '../../compiler/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
@@ -115,6 +115,7 @@ export function configureSpec(
     const bound = accepted(
       bindConstants(spec, [], given, { defaultInitValue, isStrict: (span) => span.source.name === ofFlag }),
     );
+    printDiagnostics(wantedOf(clashesWithStrings(bound.spec, given.values), args.warnings), terminal);
     for (const [symbol, value] of bound.values) {
       // Each value of `F(1) = 2` has become a constant with the name F, but a program sets constants by name.
       if (bound.constants.find(({ name }) => name === symbol.name) !== symbol)

@@ -129,7 +129,7 @@ export function programFor(
     const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
     const standIns = standInsAmong(decoded(configured.values), archetype);
     const { values } = withStringsFor(standIns, configured, archetype, new Settings([]));
-    return at(spec, () => programOutline(spec, exported, specifier, values));
+    return at(spec, () => programOutline(spec, exported, specifier, values, standIns));
   } catch (error) {
     return { problem: (error as Refusal).message };
   }

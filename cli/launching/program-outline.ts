@@ -14,12 +14,16 @@ interface Imports {
   readonly types: Set<string>;
 }
 
-/** @param specifier That of the compiled module, whose exports are `exported`. */
+/**
+ * @param specifier That of the compiled module, whose exports are `exported`.
+ * @param standIns The strings among the values that the configuration has as model values.
+ */
 export function programOutline(
   spec: string,
   exported: object,
   specifier: string,
   values: Readonly<Record<string, Value>>,
+  standIns: ReadonlySet<string>,
 ): ProgramOutline {
   const [{ module, schemas }] = archetypesIn(exported, spec);
   // This throws if a constant does not fit its annotation.
@@ -63,6 +67,7 @@ export function programOutline(
     archetypes,
     settings: [
       { name: 'dataInProject', code: 'true' },
+      ...(standIns.size === 0 ? [] : [{ name: 'standIns', code: literal([...standIns], imports) }]),
       ...(ordinary.length === 0
         ? []
         : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }]),

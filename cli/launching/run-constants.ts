@@ -3,13 +3,12 @@ import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
-import { standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
+import { adoptStandIns, standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import { storedFormOfIds } from '../../runtime/launch/planning/stored-state.ts';
 import { at, listed, Refusal } from '../../runtime/launch/refusal.ts';
 import { defaultInitValue, encodeValue, isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { leavesOf, modelValueNamesIn } from '../../runtime/tla/leaves.ts';
-import { setComparableStrings } from '../../runtime/tla/stand-ins.ts';
 import { decoded } from './compiled-module.ts';
 import type { Encoded } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
@@ -21,7 +20,7 @@ export interface RunConstants {
   /** The names of those that the settings give. */
   readonly ofSettings: readonly string[];
   readonly keepsModelValues: boolean;
-  /** The strings that stand where the check had model values. */
+  /** The model values of the configuration that have become strings. */
   readonly standIns: readonly string[];
   readonly notes: readonly string[];
 }
@@ -82,15 +81,11 @@ export function withStringsFor(
   archetype: MPCalArchetype,
   settings: Settings,
 ): RunConstants {
-  setComparableStrings(standIns);
   const model = withoutStandIns(decoded(given), standIns);
+  // The types of the settings' constants, and the computed constants, may already compare ids.
+  adoptStandIns(standIns, model);
   const own = valuesAmong(constantsOf(archetype, settings, model));
-  // The settings may give real ids in place of the model's.
-  const replacing = Object.entries(decoded(given))
-    .filter(([, value]) => modelValueNamesIn(value).some((name) => standIns.has(name)))
-    .flatMap(([name]) => leavesOf(own[name] ?? false).filter((leaf) => typeof leaf === 'string'));
-  const comparable = new Set([...standIns, ...replacing]);
-  setComparableStrings(comparable);
+  adoptStandIns(standIns, { ...model, ...own });
   const computed = decoded(constantsWith(encoded({ ...model, ...own })));
   const values = withoutStandIns(computed, standIns);
   const used = Object.entries(values)
@@ -100,7 +95,7 @@ export function withStringsFor(
     values,
     ofSettings: Object.keys(own),
     keepsModelValues: false,
-    standIns: [...comparable],
+    standIns: [...standIns],
     notes: [
       ...(used.length === 0 ? [] : [`The program has strings for the model values ${listed(used)}.`]),
       ...loneMarkerNotes(values, archetype),

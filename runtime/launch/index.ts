@@ -3,8 +3,6 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { reasonOf } from '../kernel/errors.ts';
-import { leavesOf } from '../tla/leaves.ts';
-import { setComparableStrings } from '../tla/stand-ins.ts';
 import { launchFlags } from './flags.ts';
 import type { Flags } from './flags.ts';
 import { constantsOf, valuesAmong } from './planning/constants.ts';
@@ -14,6 +12,7 @@ import type { Deployment } from './planning/deployment.ts';
 import { Settings } from './planning/settings.ts';
 import { loadSettings, readSources } from './planning/sources.ts';
 import type { Sources } from './planning/sources.ts';
+import { adoptStandIns } from './planning/stand-ins.ts';
 import { requireStoredForm } from './planning/stored-state.ts';
 import { Refusal, reportRefusal } from './refusal.ts';
 import { isForkedNode, serveSupervisor } from './running/child.ts';
@@ -39,9 +38,7 @@ export function launch<Factories extends Record<string, Factory>>(
     const folder = await findDataFolder(all, archetypes[0].module.name, home);
     const keepsModelValues = all.get('keepModelValues')?.value === true;
     const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
-    // The check may have had model values in their place.
-    const leaves = Object.values(valuesAmong(constants)).flatMap(leavesOf);
-    setComparableStrings(new Set(leaves.filter((leaf) => typeof leaf === 'string')));
+    adoptStandIns(all.get<readonly string[]>('standIns')?.value ?? [], valuesAmong(constants));
     const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues });
     requireStoredForm(deployment, folder, all.get('dataInProject') !== undefined);
     return deployment;

@@ -1,7 +1,7 @@
 /** The strings and model values inside a value. */
 import { isFunctionLike, isSet } from './coerce.ts';
 import { makeFunctionFromEntries } from './functions/function-literals.ts';
-import { ModelValue } from './model-value.ts';
+import { ModelValue, modelValue } from './model-value.ts';
 import { makeSet } from './sets/enumerated-set.ts';
 import { isListable } from './value.ts';
 import type { Value } from './value.ts';
@@ -17,13 +17,27 @@ export function modelValueNamesIn(value: Value): string[] {
   return leavesOf(value).flatMap((leaf) => (leaf instanceof ModelValue ? leaf.name : []));
 }
 
+export function stringsIn(value: Value): string[] {
+  return leavesOf(value).filter((leaf) => typeof leaf === 'string');
+}
+
 /** The value with a string in place of each model value that has one of these names. */
 export function withStrings(value: Value, names: ReadonlySet<string>): Value {
-  if (!modelValueNamesIn(value).some((name) => names.has(name))) return value;
-  if (value instanceof ModelValue) return value.name;
-  if (isSet(value)) return makeSet([...value].map((element) => withStrings(element, names)));
+  return withLeaves(value, (leaf) => (leaf instanceof ModelValue && names.has(leaf.name) ? leaf.name : leaf));
+}
+
+/** The reverse of `withStrings`. */
+export function withModelValues(value: Value, names: ReadonlySet<string>): Value {
+  if (names.size === 0) return value;
+  return withLeaves(value, (leaf) => (typeof leaf === 'string' && names.has(leaf) ? modelValue(leaf) : leaf));
+}
+
+function withLeaves(value: Value, replace: (leaf: string | ModelValue) => Value): Value {
+  if (typeof value === 'string' || value instanceof ModelValue) return replace(value);
+  if (leavesOf(value).every((leaf) => replace(leaf) === leaf)) return value;
+  if (isSet(value)) return makeSet([...value].map((element) => withLeaves(element, replace)));
   return makeFunctionFromEntries(
-    entriesOf(value).map(([key, part]) => [withStrings(key, names), withStrings(part, names)] as const),
+    entriesOf(value).map(([key, part]) => [withLeaves(key, replace), withLeaves(part, replace)] as const),
   );
 }
 

@@ -1,14 +1,21 @@
 import { DeferredSet } from './sets/deferred-set.ts';
 import { TlaEvaluationError } from './errors.ts';
 import { TlaFunctionLike } from './functions/function-like.ts';
+import { withModelValues } from './leaves.ts';
 import { TlaSet } from './sets/set.ts';
+import { currentStandIns } from './stand-ins.ts';
 import type { Value } from './value.ts';
 import { toTlaString } from './value.ts';
 
 /** A value as a spec prints it. A deferred set is listed first, whereas an error message shows its construction. */
 export function printed(value: Value): string {
   listDeferredSets(value);
-  return toTlaString(value);
+  return textAsChecked(value);
+}
+
+/** The notation of a value, with the model values that the check had in place of a program's strings. */
+export function textAsChecked(value: Value): string {
+  return toTlaString(withModelValues(value, currentStandIns().names));
 }
 
 function listDeferredSets(value: Value): void {

@@ -1,21 +1,37 @@
 /**
- * A model has model values where its program has strings: `Servers = {s1, s2}` runs as `{"s1", "s2"}`. But only a model
- * value may be compared with anything, so a spec that tests `leader = 0` would pass its check and then fail. The strings
- * that replace model values therefore keep that one ability.
+ * A model has model values where its program has strings: `Servers = {s1, s2}` runs as `{"s1", "s2"}`. The program must
+ * still compute what was checked, so those strings keep two abilities of a model value:
+ *
+ * - They may be compared with anything. A spec that tests `leader = 0` would otherwise pass its check, and then fail.
+ * - `ToString` and `print` write them without quotes.
+ *
+ * Values do not know their spec, so this is state of the process. A launched node has one spec, and validation sets the
+ * state only while it runs.
  */
 import { ModelValue } from './model-value.ts';
 import type { Value } from './value.ts';
 
-let comparable: ReadonlySet<string> = new Set();
+export interface StandIns {
+  /** The strings that were checked as the model values of the same names. */
+  readonly names: ReadonlySet<string>;
+  /** These and all other strings among the constants, since a real id may have replaced a model value too. */
+  readonly comparable: ReadonlySet<string>;
+}
+
+let current: StandIns = { names: new Set(), comparable: new Set() };
+
+export function currentStandIns(): StandIns {
+  return current;
+}
+
+/** Returns the earlier ones. */
+export function setStandIns(standIns: StandIns): StandIns {
+  const earlier = current;
+  current = standIns;
+  return earlier;
+}
 
 /** True if comparing the value with one of another type gives FALSE, and no error. */
 export function comparesWithAll(value: Value): boolean {
-  return value instanceof ModelValue || (typeof value === 'string' && comparable.has(value));
-}
-
-/** Sets those strings for the whole process. Returns the earlier ones. */
-export function setComparableStrings(strings: ReadonlySet<string>): ReadonlySet<string> {
-  const earlier = comparable;
-  comparable = strings;
-  return earlier;
+  return value instanceof ModelValue || (typeof value === 'string' && current.comparable.has(value));
 }

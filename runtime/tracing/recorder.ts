@@ -1,5 +1,6 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { currentStandIns } from '../tla/stand-ins.ts';
 import type { Clock } from './clock.ts';
 import { fullDigestOf } from './digest.ts';
 import { bootOf, lifeOf, lifeOfStay, nodeOf } from './lives.ts';
@@ -177,6 +178,7 @@ export class Recorder {
     this.context = `${process}@${this.life}`;
     this.linePrefix = flattened(`{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`);
     this.clockPrefix = flattened(`,"clock":{${JSON.stringify(this.context)}:`);
+    const standIns = currentStandIns().names;
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
@@ -192,6 +194,7 @@ export class Recorder {
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
+      ...(standIns.size > 0 && { standIns: [...standIns] }),
       ...(params.size > 0 && { params: textsOf(params) }),
       ...audit,
     });

@@ -88,6 +88,56 @@ itInBulk('a folder in which 0.3.0 has stored model values resumes with them', as
   expect((await new Run(folder, words).ends(1)).error).toContain('t1, t2 as model values');
 });
 
+const greeter = {
+  ...specOf(
+    `archetype A(ref out) { a: out := <<"key-" \\o ToString(self), ToString([n \\in Nodes |-> "text"]), self = 0>> }
+    process (P \\in Nodes) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'CONSTANT Nodes',
+  ),
+  's.cfg': 'CONSTANT Nodes = {n1}',
+};
+
+itInBulk('ToString gives for an id what it gave in the check, and the run conforms', async () => {
+  const { values, error } = await start(greeter).ends();
+  expect(values).toEqual([['key-n1', '(n1 :> "text")', false]]);
+  expect(error).toContain('explains 1 event');
+});
+
+itInBulk('a real id of the settings may be compared with anything, also in validation', async () => {
+  const { values, error } = await start(greeter, 'constants: { Nodes: [north] }').ends();
+  expect(values).toEqual([['key-"north"', '[north |-> "text"]', false]]);
+  expect(error).toContain('explains 1 event');
+});
+
+describe('a string with the name of a model value', () => {
+  const warning = 'The string "n1" differs from the model value n1';
+  const filesWith = (statement: string, constants: string): Record<string, string> => ({
+    ...specOf(
+      `archetype A() variables r = [n1 |-> 0]; { a: ${statement} }
+      process (P \\in Nodes) == instance A();
+      process (Q = Last) == instance A();`,
+      'CONSTANTS Nodes, Last, Other IsFirst(id) == id = "n1"',
+    ),
+    's.cfg': `CONSTANTS ${constants}`,
+  });
+
+  it.each([
+    ['in a definition', 'await IsFirst(self) \\/ TRUE', 'Nodes = {n1} Last = n2 Other = 0', true],
+    ['beside a single id', 'r.n1 := "n1"', 'Nodes = {n2} Last = n1 Other = 0', true],
+    ['in another constant', 'skip', 'Nodes = {n1} Last = n2 Other = "n1"', true],
+    ['as a field', 'r.n1 := 1', 'Nodes = {n1} Last = n2 Other = 0', false],
+    ['beside a marker', 'r.n1 := "n1"', 'Nodes = {n2} Last = n3 Other = n1', false],
+  ])('%s, with %s and %s, gets a warning from check: %s', async (_, statement, constants, isWarned) => {
+    const { code, out, error } = await runIn(folderWith(filesWith(statement, constants)), 'check', 's.tla');
+    expect([code, (out + error).includes(warning)], error).toEqual([0, isWarned]);
+  });
+
+  itInBulk('gets that warning from run too', async () => {
+    const run = start(filesWith('await IsFirst(self) \\/ TRUE', 'Nodes = {n1} Last = n2 Other = 0'));
+    expect((await run.ends()).error).toContain(warning);
+  });
+});
+
 describe('a text with the name of a marker', () => {
   const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });
 

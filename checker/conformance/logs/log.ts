@@ -110,6 +110,8 @@ export interface LoggedStart {
   readonly place: LogPlace;
   readonly time: number;
   readonly constants: ReadonlyMap<string, string>;
+  /** The strings of the program that its configuration has as model values. Only a launched program names them. */
+  readonly standIns?: readonly string[];
   /** The value parameters, by names such as `ADesk.seats`. Older programs do not log them. */
   readonly params?: ReadonlyMap<string, string>;
   /** The spec that the code was compiled from. Older programs do not name it. */

@@ -1,5 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { makeSet, toTlaString } from '../../../runtime/tla/index.ts';
+import { makeSet } from '../../../runtime/tla/index.ts';
+import { printed } from '../../../runtime/tla/printed.ts';
 import type { ElementUse, ModelledCrash } from '../../model/internals.ts';
 import { Digest } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
@@ -75,7 +76,7 @@ export class MessageFates {
         if (isOpaque(access)) opaque.add(part);
         if (opaque.has(part)) continue;
         const messages = byPart.get(part) ?? new Map<string, Uses>();
-        const text = toTlaString(value as Value);
+        const text = printed(value as Value);
         const uses = messages.get(text) ?? {
           writes: 0,
           isTaken: false,

@@ -20,7 +20,7 @@ import {
 import type { Value } from '../../../runtime/tla/index.ts';
 import { defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Config } from '../../config/index.ts';
-import { misspeltKeyword } from '../../config/index.ts';
+import { clashesWithStrings, misspeltKeyword } from '../../config/index.ts';
 import { writtenExpression } from './names.ts';
 
 export type BoundSpec = BoundSpecOf<Value>;
@@ -80,7 +80,7 @@ export class FrontEnd {
       // A file may serve several specs, but a command-line setting is meant for this one.
       isStrict: (span) => span.source !== config.source,
     });
-    return joined(typedValueWarnings(config.values), bound);
+    return joined([...typedValueWarnings(config.values), ...clashesWithStrings(spec, config.values)], bound);
   }
 }
 

@@ -6,7 +6,8 @@ import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
 import { defaultInitValue, isModelValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { modelValueNamesIn, withStrings } from '../../tla/leaves.ts';
+import { modelValueNamesIn, stringsIn, withStrings } from '../../tla/leaves.ts';
+import { setStandIns } from '../../tla/stand-ins.ts';
 
 type Values = Readonly<Record<string, Value>>;
 
@@ -39,6 +40,12 @@ export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: b
   return keepsAll
     ? new Set(Object.values(values).flatMap(modelValueNamesIn))
     : standInsAmong(values, archetype);
+}
+
+/** Tells the values of this process which strings among a program's constants the check had as model values. */
+export function adoptStandIns(names: Iterable<string>, values: Values): void {
+  const comparable = new Set(Object.values(values).flatMap(stringsIn));
+  setStandIns({ names: new Set([...names].filter((name) => comparable.has(name))), comparable });
 }
 
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {

@@ -56,6 +56,7 @@ export class RecordedLines {
           : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
       isDurable: durable === true,
       isResumed: resumed === true,
+      standIns: namesIn(header['standIns'] ?? [], 'standIns', place),
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
