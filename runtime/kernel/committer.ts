@@ -159,6 +159,12 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.vote(doubtful, failure);
   }
 
+  /** Undoes an attempt whose frame was saved, and runs the section again at once. */
+  protected repeatAttempt(): void {
+    this.vetoes = 0;
+    this.leave(undefined);
+  }
+
   /** An attempt may go on after a locked resource has blocked a read, if a wrapper has a default. */
   private holds({ owner }: Resource): boolean {
     return owner === undefined || owner === this;

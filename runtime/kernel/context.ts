@@ -1,6 +1,7 @@
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
-import { TlaCodecError, TlaValueError, toTlaString } from '../tla/index.ts';
+import { TlaCodecError, TlaValueError } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { textAsChecked } from '../tla/printed.ts';
 import { activityOfSections } from './activity.ts';
 import type { LabelActivity } from './activity.ts';
 import { BLOCKED, DONE } from './archetype.ts';
@@ -19,10 +20,13 @@ import { Forecast } from './forecast.ts';
 import { inspectionOf } from './inspection.ts';
 import type { Inspection } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
+import { failureAfter } from './look-ahead.ts';
+import type { InputScreen } from './look-ahead.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Patience } from './patience.ts';
 import type { Delay } from './patience.ts';
+import { mayReadStale } from './resource.ts';
 import type { Resource, Supervisor, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
@@ -61,6 +65,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   hasBlockedRead = false;
   /** Node only. */
   supervisor: Supervisor | undefined = undefined;
+  /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
+  screen: InputScreen | undefined = undefined;
   private patience: Patience | undefined = undefined;
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. */
@@ -321,23 +327,43 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return waits;
   }
 
-  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw. */
+  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw or its input was refused. */
   protected attempt(section: MPCalCriticalSection): number | undefined {
-    this.beginAttempt(this.savesFrame);
+    this.beginAttempt(this.savesFrame || this.screen !== undefined);
     this.nextFrame = this.delay = undefined;
     this.hasBlockedRead = false;
     this.chooser.beginAttempt();
     this.choices.beginAttempt();
     try {
       const next = section.body(this, this.frame as never);
-      if (next !== BLOCKED) this.keeper?.requireStorable(this.nextFrame ?? this.frame, this.touched);
-      return next;
+      if (next === BLOCKED) return BLOCKED;
+      this.keeper?.requireStorable(this.nextFrame ?? this.frame, this.touched);
+      return this.screen === undefined ? next : this.screened(this.screen, next);
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
       if (error instanceof TlaValueError) return this.refuse(section, error);
-      this.failAttempt(new ArchetypeError(section.name, this.self, error));
+      const failure = new ArchetypeError(section.name, this.self, error);
+      if (!this.blameInput(failure)) this.failAttempt(failure);
       return undefined;
     }
+  }
+
+  /** Returns `nextLabel`, or undefined if the attempt has taken an input that a later step would fail on. */
+  private screened(screen: InputScreen, nextLabel: number): number | undefined {
+    if (!screen.hasTakenInput()) return nextLabel;
+    const { label, touched } = this;
+    const nextFrame = this.nextFrame ?? this.frame;
+    const failure = failureAfter(this, { label, nextLabel, nextFrame, touched }, screen);
+    return failure !== undefined && this.blameInput(failure) ? undefined : nextLabel;
+  }
+
+  /** Refuses the inputs that the attempt has taken, and repeats it without them. False if they are not to blame. */
+  private blameInput(failure: ArchetypeError): boolean {
+    if (this.screen?.hasTakenInput() !== true) return false;
+    if (this.touched.some(mayReadStale)) return false;
+    if (!this.screen.refuse(failure)) return false;
+    this.repeatAttempt();
+    return true;
   }
 
   /** Blocks an attempt that was given a wrong value, because another choice or a later read may work. Warns once. */
@@ -531,7 +557,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   print(value: Value): void {
-    const line = toTlaString(value);
+    const line = textAsChecked(value);
     this.release(() => this.scheduler.environment.print(line));
   }
 }

@@ -10,10 +10,10 @@ import type {
   MPCalCriticalSection,
   MPCalJumpTable,
 } from './archetype.ts';
-import { FairChooser } from './chooser.ts';
 import { Decider } from './decider.ts';
 import { resourceBehind } from './named-resource.ts';
 import type { Attempt, Resource, Waiter } from './resource.ts';
+import { UndoneAttempt } from './undone-attempt.ts';
 
 /** The label and the variables of an archetype or a procedure. */
 export interface InspectedFrame {
@@ -96,7 +96,6 @@ function inspectFrame(
 }
 
 const mostAttempts = 1000;
-const blockedRead = Symbol('blocked');
 
 /**
  * Runs a blocked section again, and undoes each attempt. A parked context knows only the innermost resources, such as
@@ -121,26 +120,16 @@ function awaitedBy(
   return deadline < Infinity ? { waitsFor, deadline } : { waitsFor };
 }
 
-class Probe implements ArchetypeInterface, Attempt {
-  readonly self: Value;
-  readonly constants: ArchetypeInterface['constants'];
-  readonly constantOperators: ArchetypeInterface['constantOperators'];
-  readonly memo: ArchetypeInterface['memo'];
-  readonly choices = { recall: (): undefined => undefined, keep: (value: Value): Value => value };
-  readonly chooser = new FairChooser(() => 0);
+class Probe extends UndoneAttempt {
   /** All reads, and the writes that blocked. */
   readonly accesses = new Set<string>();
   readonly clocks = new Set<Resource>();
-  readonly localRef: ArchetypeInterface['localRef'];
+  private readonly context: ArchetypeInterface;
   private readonly top: Activation;
-  private readonly touched = new Set<Resource>();
 
   constructor(context: ArchetypeInterface, top: Activation) {
-    this.self = context.self;
-    this.constants = context.constants;
-    this.constantOperators = context.constantOperators;
-    this.memo = context.memo;
-    this.localRef = (frame, name) => context.localRef(frame, name);
+    super(context);
+    this.context = context;
     this.top = top;
   }
 
@@ -160,10 +149,7 @@ class Probe implements ArchetypeInterface, Attempt {
 
   readPath(reference: Resource, indices: readonly Value[]): Value | undefined {
     this.note(reference, indices);
-    const resource = resourceBehind(reference);
-    const [first] = indices;
-    if (first === undefined) return resource.read(this);
-    return indices.length === 1 ? resource.readAt(this, first) : resource.readPath(this, indices);
+    return this.readFrom(resourceBehind(reference), indices);
   }
 
   writePath(reference: Resource, indices: readonly Value[], value: Value): boolean {
@@ -179,23 +165,21 @@ class Probe implements ArchetypeInterface, Attempt {
     return isWritten;
   }
 
-  readNested(resource: Resource, indices: readonly Value[]): Value {
-    const value = this.readPath(resource, indices);
-    if (value === undefined) throw blockedRead;
-    return value;
+  localRef(frame: Frame, name: string): Resource {
+    return this.context.localRef(frame, name);
   }
 
-  readonly read = (resource: Resource): Value | undefined => this.readPath(resource, []);
-  readonly readAt = (resource: Resource, index: Value): Value | undefined => this.readPath(resource, [index]);
-  readonly write = (resource: Resource, value: Value): boolean => this.writePath(resource, [], value);
-  readonly writeAt = (resource: Resource, index: Value, value: Value): boolean =>
-    this.writePath(resource, [index], value);
-  readonly touch = (resource: Resource): void => void this.touched.add(resource);
-  readonly choose = (site: number, ceiling: number): number => this.chooser.choose(site, ceiling);
-  readonly call = (_callee: Frame): number => DONE;
-  readonly tailCall = this.call;
-  readonly return = (): number => DONE;
-  readonly print = (): void => undefined;
+  call(): number {
+    return DONE;
+  }
+
+  tailCall(): number {
+    return DONE;
+  }
+
+  return(): number {
+    return DONE;
+  }
 
   private note(resource: Resource, indices: readonly Value[]): void {
     const { routine, frame } = this.top;

@@ -16,8 +16,8 @@ import { hasElements } from './durable-state/tasks.ts';
 import { ContextConfigError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
-import { Resource } from './resource.ts';
-import type { Outlet } from './resource.ts';
+import { mayReadStale } from './resource.ts';
+import type { Outlet, Resource } from './resource.ts';
 import type { QueueLog } from '../tracing/recorder.ts';
 
 /** The resources that any recording context has been given. */
@@ -243,7 +243,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override touch(resource: Resource): void {
     this.recorder.touch(resource);
-    if (resource.doubtsReads !== Resource.prototype.doubtsReads) this.recorder.isDoubtful = true;
+    if (mayReadStale(resource)) this.recorder.isDoubtful = true;
     if (resource.wasOnDisk === true && !found.has(resource)) {
       const value = resource.storedValue?.();
       this.opened = value === undefined ? undefined : [resource, value];

@@ -390,3 +390,8 @@ export interface Supervisor {
     signal: AbortSignal,
   ): Result | PromiseLike<Result>;
 }
+
+/** True if an attempt may fail only because the resource has given it an outdated value. */
+export function mayReadStale(resource: Resource): boolean {
+  return resource.doubtsReads !== Resource.prototype.doubtsReads;
+}

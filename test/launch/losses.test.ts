@@ -1,4 +1,4 @@
-/** A loss fails the run, and a bad line does not end it. */
+/** A loss fails the run, and a line that is too large does not end it. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { InputLines } from '../../runtime/launch/running/input-lines.ts';
@@ -6,7 +6,7 @@ import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
 import { savedFiles } from '../docs/pages.ts';
-import { Run, start } from './run.ts';
+import { Run } from './run.ts';
 import { specOf } from './specs.ts';
 
 itInBulk('a message that its mailbox refuses fails the run and its validation', async () => {
@@ -21,21 +21,6 @@ itInBulk('a message that its mailbox refuses fails the run and its validation', 
   expect((await new Run(folder, 's.tla --record logs').ends(1)).error).toContain('refused a message');
   const { code, out } = await runIn(folder, 'trace', 'validate', 's.tla', join(folder, 'logs'));
   expect([code, out]).toEqual([12, expect.stringContaining('has lost a message')]);
-});
-
-itInBulk('a durable archetype without a type is not given a call that lacks a field', async () => {
-  const tally = specOf(`archetype A(ref api) variables total = 0, c; {
-      take: while (TRUE) { c := api; add: total := total + c.request.amount; api := [id |-> c.id, reply |-> total] } }
-    process (P = 1) == instance A(NewEndpoint([amount: Nat], 2)) mapping @1 via Endpoint;`);
-  const calls = [{ amuont: 1 }, { amount: '1' }, { amount: 70, note: 'more' }];
-  const run = start(tally, 'archetypes: { A: { durable: true } }', 's.tla');
-  const { lines } = await run.ends(1, calls.map((call) => JSON.stringify({ call })).join('\n'));
-  const error = expect.stringContaining('@reads A.api');
-  expect(lines).toMatchObject([
-    { id: 1, error },
-    { id: 2, error },
-    { id: 3, reply: 70 },
-  ]);
 });
 
 itInBulk("the manual's till answers again after it was stopped during its task", async () => {

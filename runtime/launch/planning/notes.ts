@@ -30,9 +30,7 @@ export function notesOn(
   const untyped = references.filter(
     ({ mapping, stream }) => (stream === 'call' || stream === 'input') && mapping.reads === undefined,
   );
-  const kindsOfIds = new Set(
-    processes.flatMap(({ self }) => (standIns.includes(self as string) ? [] : typeof self)),
-  );
+  const kindsOfIds = new Set(processes.map(({ self }) => typeof self));
 
   const notes: string[] = [];
   if (sharedVariables.length > 0)
@@ -50,9 +48,10 @@ export function notesOn(
   }
   if (untyped.length > 0 && processes.some(({ durable }) => durable !== false))
     notes.push(
-      `warning: a durable archetype fails at every start if it has stored a line that it cannot handle. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
+      `warning: a durable archetype may store a malformed line, and fail on it after a wait and at every later start. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
     );
-  if (kindsOfIds.has('number') && kindsOfIds.has('string'))
+  // A model value may be compared with an integer.
+  if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))
     notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
   return notes;
 }

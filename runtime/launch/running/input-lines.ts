@@ -89,7 +89,7 @@ export class InputLines {
         );
       id = fields['id'] ?? id;
       const { node, title, param, kind } = this.portOf(fields, place);
-      await this.outlets.deliver(node, { title, param, id, data: fields[kind] });
+      await this.outlets.deliver(node, { title, param, place, id, data: fields[kind] });
     } catch (cause) {
       const error = cause instanceof Refusal ? cause.message : `${place}: ${reasonOf(cause)}`;
       this.outlets.complain(error);

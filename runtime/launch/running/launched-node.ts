@@ -1,4 +1,5 @@
 /** One node, as the supervisor directs it. */
+import { relative } from 'node:path';
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
@@ -11,9 +12,9 @@ import { isResource } from '../../node/binding/plan.ts';
 import { openNode } from '../../node/index.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { newMonitor } from '../../resources/index.ts';
-import type { Endpoint, InputChannel, Monitor } from '../../resources/index.ts';
+import type { Monitor } from '../../resources/index.ts';
 import { fromValue, sameValue, TlaAssertionError, TlaEvaluationError } from '../../tla/index.ts';
-import type { Plain, Value } from '../../tla/index.ts';
+import type { Plain } from '../../tla/index.ts';
 import { jsonLine } from '../json.ts';
 import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
@@ -25,7 +26,7 @@ import { say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
 import type { Activity, Running } from './idleness.ts';
-import { examplesFor, requireForm } from './input-form.ts';
+import { Inlets, RefusedLine } from './inlets.ts';
 import { link } from './link.ts';
 import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
 import { Wiring } from './wiring.ts';
@@ -40,11 +41,10 @@ export class LaunchedNode implements NodeCalls {
   private readonly processes: Running[] = [];
   private readonly starts: (() => void)[] = [];
   private readonly runs: Promise<void>[] = [];
-  /** The model's inputs for each parameter without a type. */
-  private readonly examples = new Map<Reference, readonly Value[]>();
   private deployment!: Deployment;
   private planned!: PlannedNode;
   private wiring!: Wiring;
+  private inlets!: Inlets;
   private node!: SystemNode;
   private monitor: Monitor | undefined;
   private isWhole = true;
@@ -60,6 +60,7 @@ export class LaunchedNode implements NodeCalls {
     this.deployment = await this.plan(inputs as never);
     this.planned = this.deployment.nodes.find((one) => one.name === name) as PlannedNode;
     this.isWhole = isWhole;
+    this.inlets = new Inlets(this.deployment.reader, (line) => this.skip(line));
     const wiring = (this.wiring = new Wiring(this.deployment));
     const { self, address, listen, monitor, directory, tls } = this.planned;
     this.node = await openNode<Plain>({
@@ -94,19 +95,21 @@ export class LaunchedNode implements NodeCalls {
     await Promise.all(this.runs);
   }
 
-  async deliver({ title, param, id, data }: Delivery): Promise<void> {
-    const running = this.processes.find((one) => one.title === title) as Running;
-    const { self, iface, archetype, references, resources } = running;
-    const reference = references.find(({ name }) => name === param) as Reference;
-    const { mapping, stream } = reference;
-    const examples = this.examples.get(reference) ?? [];
-    const value = this.deployment.reader.value(data, `the ${stream}`, mapping.reads?.(iface), examples);
-    if (this.deployment.hasDurable) requireForm(value, examples, `${archetype.name}.${param}`);
-    if (stream === 'input') return (resources[param] as InputChannel).send(value);
-    const reply = await (resources[param] as Endpoint).call(value).catch((cause: unknown) => {
-      throw this.held === undefined ? new Error(`the run ended before ${title} answered the call`) : cause;
-    });
-    await this.print({ from: self, param, id, reply });
+  async deliver(delivery: Delivery): Promise<void> {
+    const { title, param, id } = delivery;
+    const { self, references } = this.processes.find((one) => one.title === title) as Running;
+    const isCall = references.some(({ name, stream }) => name === param && stream === 'call');
+    try {
+      const reply = await this.inlets.deliver(delivery);
+      if (isCall) await this.print({ from: self, param, id, reply });
+    } catch (error) {
+      if (!(error instanceof RefusedLine))
+        throw isCall && this.held === undefined
+          ? new Error(`the run ended before ${title} answered the call`)
+          : error;
+      this.skip(error);
+      await this.print({ id, error: error.message });
+    }
   }
 
   async activity(): Promise<Activity> {
@@ -136,6 +139,11 @@ export class LaunchedNode implements NodeCalls {
     const text = problem.message.replace(/If it is a node.*/, 'No running process reads it.');
     if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
     else say(`${name}: warning: ${text}`);
+  }
+
+  /** The exit code tells what the line would have caused. */
+  private skip({ message, cause }: RefusedLine): void {
+    void this.supervisor.lose(message, exitCodeOf(cause));
   }
 
   /** The run goes on, but neither it nor its validation will end well. */
@@ -171,8 +179,9 @@ export class LaunchedNode implements NodeCalls {
           ),
         );
       });
-    this.processes.push({ ...bound, context, resources });
-    for (const reference of references) this.examples.set(reference, examplesFor(bound, reference));
+    const started = { ...bound, context, resources };
+    this.processes.push(started);
+    this.inlets.add(started);
     // A failure detector may know a process by its mailbox.
     const mailboxes = references.flatMap(({ plan }) => (isMailbox(plan?.model) ? (plan?.ids ?? []) : []));
     const ids = [
@@ -183,9 +192,15 @@ export class LaunchedNode implements NodeCalls {
     const finish = (): void => {
       if (this.held !== undefined) for (const id of ids) this.monitor?.markFinished(id);
     };
-    this.runs.push(
-      running.then(finish, (error: unknown) => this.supervisor.fail(reasonOf(error), exitCodeOf(error))),
-    );
+    this.runs.push(running.then(finish, (error: unknown) => this.fail(bound, error)));
+  }
+
+  private fail({ title, durable }: BoundProcess, error: unknown): Promise<void> {
+    const exitCode = exitCodeOf(error);
+    const isStoredFault = durable !== false && exitCode !== 1;
+    const directory = relative('', this.planned.directory ?? '');
+    const remedy = `\n  ${title} is durable, so the next start takes this step again. Let the spec handle its values there, and it will go on with its data. To see them, run: mpcal-ts state ${directory}`;
+    return this.supervisor.fail(reasonOf(error) + (isStoredFault ? remedy : ''), exitCode);
   }
 
   /** The plan could not know what `create` would give, or which elements a map would create. */

@@ -12,6 +12,8 @@ export interface Addresses {
 export interface Delivery {
   readonly title: string;
   readonly param: string;
+  /** Such as `stdin:3`. */
+  readonly place: string;
   readonly id: unknown;
   readonly data: unknown;
 }
@@ -33,8 +35,8 @@ export interface NodeCalls {
 export interface SupervisorCalls {
   /** Resolves when the standard output has taken the line. */
   print(line: string): Promise<void>;
-  /** The run goes on, but will not end well. */
-  lose(text: string): Promise<void>;
+  /** The run goes on, but will not end well. The default exit code is 1. */
+  lose(text: string, exitCode?: number): Promise<void>;
   fail(reason: string, exitCode: number): Promise<void>;
   interrupt(signal: NodeJS.Signals): Promise<void>;
 }

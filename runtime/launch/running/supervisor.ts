@@ -75,7 +75,8 @@ class Supervisor implements SupervisorCalls {
   private killer: NodeJS.Timeout | undefined;
   private failureCode: number | undefined;
   private signalCode: number | undefined;
-  private hasLost = false;
+  /** The highest exit code among the losses. */
+  private lossCode = 0;
   private lateLines = 0;
   private isOutputClosed = false;
   private hasRun = false;
@@ -118,7 +119,7 @@ class Supervisor implements SupervisorCalls {
     for (const signal of stopSignals) process.off(signal, interrupt);
     if (this.signalCode === undefined) await this.printed;
     return {
-      exitCode: this.failureCode ?? this.signalCode ?? Number(this.hasLost),
+      exitCode: this.failureCode ?? this.signalCode ?? this.lossCode,
       hasRun: this.hasRun,
       hasResumed,
     };
@@ -159,8 +160,8 @@ class Supervisor implements SupervisorCalls {
       ).unref();
   }
 
-  async lose(text: string): Promise<void> {
-    this.hasLost = true;
+  async lose(text: string, exitCode = 1): Promise<void> {
+    this.lossCode = Math.max(this.lossCode, exitCode);
     say(text);
   }
 

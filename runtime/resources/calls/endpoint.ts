@@ -210,6 +210,23 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     this.skipSettled();
   }
 
+  /** Launcher only: true if the current attempt has read a call. */
+  get hasTaken(): boolean {
+    return this.takenCalls().some(({ isSettled }) => !isSettled);
+  }
+
+  /** Launcher only: rejects the calls that the current attempt has read. That attempt must then abort. */
+  rejectTaken(error: Error): void {
+    for (const call of this.takenCalls()) if (this.settle(call)) call.reject(error);
+  }
+
+  private takenCalls(): Call<Reply>[] {
+    const calls: Call<Reply>[] = [];
+    for (let position = 0; position < this.taken; position += 1)
+      calls.push(this.unread.at(position) as Call<Reply>);
+    return calls;
+  }
+
   protected override readValue(): Value | undefined {
     if (this.closure !== undefined) throw this.closure();
     for (let call = this.unread.at(this.taken); call !== undefined; call = this.unread.at(this.taken)) {

@@ -30,6 +30,8 @@ export class InputChannel<T = Plain> extends Resource {
   private readonly schema: Schema<unknown>;
   private readonly queue = new Deque<Value>();
   private readonly senders = new Deque<WaitingSender>();
+  /** Launcher only: the number of values that have left the channel. */
+  removed = 0;
   private taken = 0;
   private closed = false;
   private hasHostWaited = false;
@@ -85,9 +87,20 @@ export class InputChannel<T = Plain> extends Resource {
     });
   }
 
+  /** Launcher only: true if the current attempt has read a value. */
+  get hasTaken(): boolean {
+    return this.taken > 0;
+  }
+
   override commit(_scope: CommitScope): void {
+    this.dropTaken();
+  }
+
+  /** Launcher only: removes the values that the current attempt has read, whether or not it commits. */
+  dropTaken(): void {
     if (this.taken === 0) return;
     this.queue.drop(this.taken);
+    this.removed += this.taken;
     this.taken = 0;
     this.admitSenders();
     this.wake();

@@ -1,10 +1,11 @@
 /**
- * A durable archetype may store a call in one step, and fail on it in the next, at every start from then on. A `@reads`
- * type keeps a malformed call out. Without one, the calls of the model show the form that the check has covered: if all
- * are like `[amount |-> 1]`, a call needs an `amount` that is an integer.
+ * Without a `@reads` type, the model's own inputs are all that says what a line should look like. They are only examples: a
+ * model often has `1` where the program has a whole document. So they never narrow what a program takes. They tell a marker
+ * from a text, and they show that a field is misspelt.
  */
-import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject, toTlaString } from '../../tla/index.ts';
-import type { TlaSet, Value } from '../../tla/index.ts';
+import { isNearMiss } from '../../../catalogue/near-misses.ts';
+import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject } from '../../tla/index.ts';
+import type { TlaRecord, TlaSet, Value } from '../../tla/index.ts';
 import { isListable } from '../../tla/value.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 
@@ -50,23 +51,32 @@ function formsIn(set: TlaSet): readonly Value[] | undefined {
   return records.map((fields) => makeRecordFromObject(fields));
 }
 
-/** Throws unless the value has the form of an example. `parameter` is such as `ATill.api`. */
-export function requireForm(value: Value, examples: readonly Value[], parameter: string): void {
+/**
+ * Throws if the value lacks a field that all examples have, and has a slip of the keys for it. Looking ahead would miss
+ * that mistake in a line that the archetype only passes on.
+ */
+export function requireSpelling(value: Value, examples: readonly Value[]): void {
   const [first] = examples;
-  if (first === undefined || examples.some((example) => hasForm(value, example))) return;
-  throw new TypeError(
-    `the line has another form than the model's inputs, such as ${toTlaString(first)}, and the run stores data. Correct the line, or give the parameter a type: \\* @reads ${parameter}: ...`,
-  );
+  if (first === undefined || !isRecord(first) || !isRecord(value)) return;
+  for (const field of fieldsOf(first)) {
+    const given = value.get(field);
+    if (given !== undefined && !isRecord(given)) continue;
+    const parts = examples.map((example) => (isRecord(example) ? example.get(field) : undefined));
+    if (!parts.every((part) => part !== undefined)) continue;
+    if (given !== undefined) {
+      requireSpelling(given, parts);
+      continue;
+    }
+    const isKnown = (name: string): boolean =>
+      examples.some((example) => isRecord(example) && example.get(name) !== undefined);
+    const slip = fieldsOf(value).find((name) => isNearMiss(name, field) && !isKnown(name));
+    if (slip !== undefined)
+      throw new TypeError(
+        `the line has the field ${slip}, where all inputs of the model have ${field}. Correct the line.`,
+      );
+  }
 }
 
-/** Further fields do no harm. Model values and collections, which JSON cannot tell apart, are not compared. */
-function hasForm(value: Value, example: Value): boolean {
-  if (typeof example !== 'object') return typeof value === typeof example;
-  if (!isRecord(example) || example.size === 0) return true;
-  if (!isRecord(value)) return false;
-  for (let position = 0; position < example.size; position += 1) {
-    const field = value.get(example.keyAt(position));
-    if (field === undefined || !hasForm(field, example.valueAt(position))) return false;
-  }
-  return true;
+function fieldsOf(record: TlaRecord): string[] {
+  return Array.from({ length: record.size }, (_, position) => record.keyAt(position) as string);
 }

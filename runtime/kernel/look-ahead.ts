@@ -1,0 +1,235 @@
+/**
+ * An archetype may take an input in one step, and fail on it in a later one:
+ *
+ *     take: c := api;
+ *     add:  total := total + c.request.amount;
+ *
+ * Once `take` has committed, nothing can give the input back, and a durable archetype fails at `add` after every restart.
+ * So before `take` commits, the context runs the following steps on a copy of its variables. If one fails, `take` is undone
+ * and the input is refused.
+ *
+ * These steps are a behaviour of the spec in which no other process moves, so a failure is never invented. But one can be
+ * missed: the steps take one choice of several, and end where they would need something from the outside.
+ */
+import { withoutOutput, withoutWarnings } from '../tla/hooks.ts';
+import { toTlaString } from '../tla/index.ts';
+import type { Value } from '../tla/index.ts';
+import { copyOf, valuesIn } from './activations.ts';
+import { BLOCKED, DONE } from './archetype.ts';
+import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
+import { ArchetypeError } from './errors.ts';
+import { resourceBehind } from './named-resource.ts';
+import type { Resource } from './resource.ts';
+import { blockedRead, UndoneAttempt } from './undone-attempt.ts';
+import { FrameVariable, frameVariable } from './variable-resource.ts';
+
+/** What the look-ahead may know of a resource. It writes to none. */
+export interface ResourceView {
+  /** The variable behind it. Two parameters with the same name here see each other's writes. */
+  readonly name: string;
+  /**
+   * A `variable` gives back what was written. A `state`, such as a log, can be read until the first write. Reading an
+   * `opaque` resource, such as a mailbox, would take something from it.
+   */
+  readonly kind: 'variable' | 'state' | 'opaque';
+}
+
+/** Keeps the inputs that an archetype would fail on away from it. */
+export interface InputScreen {
+  /** True if the current attempt has taken an input. */
+  hasTakenInput(): boolean;
+  viewOf(resource: Resource): ResourceView;
+  /** Discards the inputs that the current attempt has taken. Returns false if they cannot be the cause of the failure. */
+  refuse(failure: ArchetypeError): boolean;
+}
+
+/** An attempt whose body has returned, and which has not yet committed. */
+export interface FinishedAttempt {
+  readonly label: number;
+  readonly nextLabel: number;
+  readonly nextFrame: Frame;
+  readonly touched: readonly Resource[];
+}
+
+/** It ends a loop that spins until another process or the clock has moved. */
+const mostAttempts = 1000;
+
+/** The failure that follows the attempt, if the look-ahead finds one. */
+export function failureAfter(
+  context: ArchetypeInterface & { readonly archetype: MPCalArchetype },
+  attempt: FinishedAttempt,
+  screen: InputScreen,
+): ArchetypeError | undefined {
+  if (attempt.nextLabel === DONE) return undefined;
+  const lookAhead = new LookAhead(context, attempt, screen);
+  try {
+    return withoutOutput(() => withoutWarnings(() => lookAhead.run(context.archetype.jumpTable)));
+  } finally {
+    lookAhead.release();
+  }
+}
+
+/** The writes to one variable. */
+interface Writes {
+  /** The number of indices of each. Undefined if a read cannot be answered from them. */
+  arity: number | undefined;
+  readonly values: Map<string, Value>;
+}
+
+class LookAhead extends UndoneAttempt {
+  private readonly start: FinishedAttempt;
+  private readonly screen: InputScreen;
+  /** The copy of each of the context's frames, which must not change. Each frame of the look-ahead stands for itself. */
+  private readonly copies = new Map<Frame, Frame>();
+  private readonly writes = new Map<string, Writes>();
+  private frame: Frame;
+  private nextFrame: Frame;
+  private attempts = 0;
+  private hasWritten = false;
+
+  constructor(context: ArchetypeInterface, start: FinishedAttempt, screen: InputScreen) {
+    super(context);
+    this.start = start;
+    this.screen = screen;
+    this.frame = this.copyStack(start.nextFrame);
+    this.nextFrame = this.frame;
+    for (const resource of start.touched)
+      if (resource instanceof FrameVariable) this.variablesOf(resource)[resource.field] = resource.current;
+  }
+
+  /** A server may only queue the input at first, so it goes round its loop once more. */
+  run(sections: readonly MPCalCriticalSection[]): ArchetypeError | undefined {
+    let label = this.start.nextLabel;
+    let rounds = 0;
+    while (label !== DONE && label !== BLOCKED) {
+      if (label === this.start.label) rounds += 1;
+      if (rounds === 2) break;
+      const section = sections[label] as MPCalCriticalSection;
+      try {
+        label = this.step(section, label);
+      } catch (error) {
+        return new ArchetypeError(section.name, this.self, error);
+      }
+    }
+    return undefined;
+  }
+
+  /** Ends the reads. The context's own attempt still needs the resources that it has touched. */
+  release(): void {
+    for (const resource of this.touched)
+      if (resource.owner === undefined && !this.start.touched.includes(resource)) resource.abort();
+  }
+
+  readPath(reference: Resource, indices: readonly Value[]): Value | undefined {
+    const resource = resourceBehind(reference);
+    if (resource instanceof FrameVariable)
+      return indices.length === 0 ? this.variablesOf(resource)[resource.field] : undefined;
+    const { name, kind } = this.screen.viewOf(resource);
+    if (kind === 'opaque') return undefined;
+    const writes = this.writes.get(name);
+    if (writes !== undefined && writes.arity !== indices.length) return undefined;
+    return writes?.values.get(keyOf(indices)) ?? this.readFrom(resource, indices);
+  }
+
+  writePath(reference: Resource, indices: readonly Value[], value: Value): boolean {
+    const resource = resourceBehind(reference);
+    if (resource instanceof FrameVariable) {
+      if (indices.length > 0) return false;
+      this.variablesOf(resource)[resource.field] = value;
+    } else {
+      const { name, kind } = this.screen.viewOf(resource);
+      const writes = this.writes.get(name) ?? { arity: indices.length, values: new Map() };
+      if (kind !== 'variable' || writes.arity !== indices.length) writes.arity = undefined;
+      else if (this.hasElement(resource, indices)) writes.values.set(keyOf(indices), value);
+      this.writes.set(name, writes);
+    }
+    this.hasWritten = true;
+    return true;
+  }
+
+  localRef(frame: Frame, name: string): Resource {
+    this.copies.set(frame, frame);
+    return frameVariable(frame, name);
+  }
+
+  call(callee: Frame, entry: number, returnLabel: number): number {
+    callee.caller = this.frame;
+    callee.returnLabel = returnLabel;
+    this.nextFrame = callee;
+    return entry;
+  }
+
+  tailCall(callee: Frame, entry: number): number {
+    callee.caller = this.frame.caller;
+    callee.returnLabel = this.frame.returnLabel;
+    this.nextFrame = callee;
+    return entry;
+  }
+
+  return(): number {
+    this.nextFrame = this.frame.caller ?? this.frame;
+    return this.frame.returnLabel;
+  }
+
+  /** Takes the first choice that is not blocked. Returns the next label, or BLOCKED if the look-ahead ends here. */
+  private step(section: MPCalCriticalSection, label: number): number {
+    const saved = copyOf(this.frame);
+    this.chooser.beginEvaluation(label);
+    this.hasWritten = false;
+    while (this.attempts < mostAttempts) {
+      const next = this.attempt(section);
+      if (next !== BLOCKED) {
+        this.frame = this.nextFrame;
+        return next;
+      }
+      // The writes of a blocked attempt would have to be undone.
+      if ((this.hasWritten as boolean) || !this.chooser.advance()) break;
+      Object.assign(this.frame, saved);
+    }
+    return BLOCKED;
+  }
+
+  private attempt(section: MPCalCriticalSection): number {
+    this.attempts += 1;
+    this.nextFrame = this.frame;
+    this.chooser.beginAttempt();
+    try {
+      return section.body(this, this.frame as never);
+    } catch (error) {
+      if (error === blockedRead) return BLOCKED;
+      throw error;
+    }
+  }
+
+  private copyStack(top: Frame): Frame {
+    const copy = this.ownFrameFor(top);
+    for (let frame = copy; frame.caller !== undefined; frame = frame.caller)
+      frame.caller = this.ownFrameFor(frame.caller);
+    return copy;
+  }
+
+  private ownFrameFor(frame: Frame): Frame {
+    const copy = this.copies.get(frame) ?? copyOf(frame);
+    this.copies.set(frame, copy);
+    return copy;
+  }
+
+  /** The variables among which a procedure's `ref` parameter has its value. */
+  private variablesOf({ frame }: FrameVariable): Record<string, Value> {
+    return valuesIn(this.ownFrameFor(frame));
+  }
+
+  /** A write to a missing element changes nothing. */
+  private hasElement(resource: Resource, indices: readonly Value[]): boolean {
+    try {
+      this.readFrom(resource, indices);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
+
+function keyOf(indices: readonly Value[]): string {
+  return indices.map((index) => toTlaString(index)).join();
+}
