@@ -351,9 +351,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   /** Returns `nextLabel`, or undefined if the attempt has taken an input that a later step would fail on. */
   private screened(screen: InputScreen, nextLabel: number): number | undefined {
     if (!screen.hasTakenInput()) return nextLabel;
-    const { label, touched } = this;
+    const { label, touched, evaluation } = this;
     const nextFrame = this.nextFrame ?? this.frame;
-    const failure = failureAfter(this, { label, nextLabel, nextFrame, touched }, screen);
+    const failure = failureAfter(this, { label, nextLabel, nextFrame, touched, evaluation }, screen);
     return failure !== undefined && this.blameInput(failure) ? undefined : nextLabel;
   }
 

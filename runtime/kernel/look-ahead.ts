@@ -49,6 +49,8 @@ export interface FinishedAttempt {
   readonly nextLabel: number;
   readonly nextFrame: Frame;
   readonly touched: readonly Resource[];
+  /** See `Attempt.evaluation`. */
+  readonly evaluation: number;
 }
 
 /** It ends a loop that spins until another process or the clock has moved. */
@@ -77,6 +79,8 @@ interface Writes {
 }
 
 class LookAhead extends UndoneAttempt {
+  /** A clock gives it the time of the context's attempt, and so keeps that time. */
+  readonly evaluation: number;
   private readonly start: FinishedAttempt;
   private readonly screen: InputScreen;
   /** The copy of each of the context's frames, which must not change. Each frame of the look-ahead stands for itself. */
@@ -90,6 +94,7 @@ class LookAhead extends UndoneAttempt {
   constructor(context: ArchetypeInterface, start: FinishedAttempt, screen: InputScreen) {
     super(context);
     this.start = start;
+    this.evaluation = start.evaluation;
     this.screen = screen;
     this.frame = this.copyStack(start.nextFrame);
     this.nextFrame = this.frame;

@@ -5,7 +5,8 @@
 import { Deque } from '../../deque.ts';
 import type { ArchetypeError, Resource } from '../../kernel/index.ts';
 import type { InputScreen, ResourceView } from '../../kernel/look-ahead.ts';
-import { Endpoint, InputChannel, ResourceError } from '../../resources/index.ts';
+import type { InputChannel } from '../../resources/index.ts';
+import { Endpoint, ResourceError } from '../../resources/index.ts';
 import { TlaEvaluationError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { JsonReader } from '../json.ts';
@@ -79,12 +80,12 @@ export class Inlets {
   }
 
   private screenOf(
-    { references, resources }: Running,
+    { references, context }: Running,
     inlets: readonly (Endpoint | InputChannel)[],
   ): InputScreen {
     const views = new Map<Resource | undefined, ResourceView>();
     for (const { name, mapping, plan } of references)
-      views.set(resources[name], {
+      views.set(context.refParams.get(name), {
         name: mapping.variable ?? `.${name}`,
         kind: (plan && kindsOfModels[plan.model]) ?? 'opaque',
       });

@@ -217,7 +217,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
 
   /** Launcher only: rejects the calls that the current attempt has read. That attempt must then abort. */
   rejectTaken(error: Error): void {
-    for (const call of this.takenCalls()) if (this.settle(call)) call.reject(error);
+    for (const taken of this.takenCalls()) if (this.settle(taken)) taken.reject(error);
   }
 
   private takenCalls(): Call<Reply>[] {

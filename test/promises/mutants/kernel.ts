@@ -2,6 +2,42 @@ import type { CodeMutant } from '../mutant.ts';
 
 export const kernelMutants: readonly CodeMutant[] = [
   {
+    name: 'refused-input-keeps-variables',
+    promise: 'The step that has read a bad line is undone.',
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.savesFrame || this.screen !== undefined', 'this.savesFrame'],
+    caughtBy: [
+      [
+        'runtime/kernel/look-ahead.test.ts',
+        'an input that fails a later step leaves no trace in the variables',
+      ],
+    ],
+  },
+  {
+    name: 'look-ahead-misses-own-writes',
+    promise: 'A line that a later step would fail on is skipped.',
+    file: 'runtime/kernel/look-ahead.ts',
+    edit: ['writes?.values.get(keyOf(indices)) ?? ', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/look-ahead.test.ts',
+        'the steps ahead see their own writes to a variable, which does not get them',
+      ],
+    ],
+  },
+  {
+    name: 'look-ahead-changes-caller',
+    promise: 'The look-ahead runs on a copy of the variables.',
+    file: 'runtime/kernel/look-ahead.ts',
+    edit: ['return valuesIn(this.ownFrameFor(frame));', 'return valuesIn(frame);'],
+    caughtBy: [
+      [
+        'runtime/kernel/look-ahead.test.ts',
+        'the steps ahead change only their own copy of a variable that a procedure has by reference',
+      ],
+    ],
+  },
+  {
     name: 'kept-set-replaces-read',
     promise: 'A kept set is valid while an attempt repeats the reads of the last.',
     file: 'runtime/kernel/kept-values.ts',
