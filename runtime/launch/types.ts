@@ -57,6 +57,8 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly waive?: readonly string[];
   /** The names of process declarations that do not run. */
   readonly leaveOut?: readonly string[];
+  /** By the name of a node's directory, the stored things that the run need not resume, in the words of its refusal. */
+  readonly leaveBehind?: Readonly<Record<string, readonly string[]>>;
   /** A text in a line or in the settings stands for the model value of its name, if the constants have one. */
   readonly keepModelValues?: boolean;
 }

@@ -12,8 +12,8 @@ import { RedoLog } from '../resources/files/redo-log.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import { CloseLimit } from './close-limit.ts';
+import { ownedStorage } from './inventory.ts';
 import { SystemNode } from './node.ts';
-import { ownedStorage } from './owned-storage.ts';
 import { addressBookOf } from './peers.ts';
 import type { Peers } from './peers.ts';
 

@@ -58,15 +58,13 @@ itInBulk('a run that would leave stored state behind is refused', async () => {
     return new Run(folder, 's.tla --settings s.yaml').ends(code);
   };
   await run('archetypes: { A: { durable: true } }', 0);
-  expect((await run('', 1)).error).toContain(
-    'CONTENTS: this run would not resume the durable archetype A(2).',
-  );
-  for (const id of [1, 2])
-    writeFileSync(join(folder, `s.data/${id}/CONTENTS`), `the variable disk of ${id}\n`);
+  const { error } = await run('', 1);
+  expect(error).toContain('s.data/2: this run would not resume the durable archetype A(2).');
+  expect((await run(captures(error, /(leaveBehind: .*)/g).join(), 0)).values).toEqual([2, 2]);
   expect((await run('nodes: { 1: { processes: [P] } }', 1)).error).toContain('the variable disk of 2.');
   writeFileSync(join(folder, 's.tla'), spec.replaceAll('disk', 'counts'));
   expect((await run('', 1)).error).toContain('the variable disk of 1.');
-  expect((await run('archetypes: { A: { params: { x: { name: disk } } } }', 0)).values).toEqual([2, 2]);
+  expect((await run('archetypes: { A: { params: { x: { name: disk } } } }', 0)).values).toEqual([3, 3]);
 });
 
 itInBulk('a message that no process can read fails the run', async () => {

@@ -2,23 +2,37 @@
  * Finds the folder with the nodes' directories, and what these say of themselves. Neither may depend on where the command
  * is typed, or on which process of a node comes first.
  */
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { ownerIn } from '../../node/owned-storage.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { readInventory } from '../../node/inventory.ts';
+import type { Inventory } from '../../node/inventory.ts';
 import { openLevelReader } from '../../resources/durable/level-reader.ts';
-import { at } from '../refusal.ts';
+import { hasCode } from '../../resources/errors.ts';
+import { at, Refusal } from '../refusal.ts';
 import type { Settings } from './settings.ts';
+
+/** Release 0.3.0 lists the contents of a directory in this file. */
+const contentsFile = 'CONTENTS';
+/** Each attempt takes a tenth of a second or more. */
+const mostAttempts = 100;
+
+export interface StoredDirectory extends Inventory {
+  readonly name: string;
+  /** The reason why it cannot be read. Its inventory is then unknown. */
+  readonly damage?: string;
+}
 
 /** It is plain data, so the supervisor can send it to each node. */
 export interface DataFolder {
   readonly path: string;
-  /** By the name of each directory, the id of the node that has written it, in the notation of TLA+. */
-  readonly ids: Readonly<Record<string, string>>;
+  /** Those with stored data, sorted by name. */
+  readonly directories: readonly StoredDirectory[];
   readonly notes: readonly string[];
 }
 
 export function noStoredData(path: string): DataFolder {
-  return { path, ids: {}, notes: [] };
+  return { path, directories: [], notes: [] };
 }
 
 /** The name of a node's directory. */
@@ -26,8 +40,9 @@ export function folderNameOf(node: string): string {
   return encodeURIComponent(node).replace(/^\./, '%2E') || '%';
 }
 
-export function directoriesIn(path: string): readonly string[] {
-  return existsSync(path) ? at('--data', () => readdirSync(path), 'Name another folder.').sort() : [];
+export function storedDirectoryOf({ directories }: DataFolder, node: string): StoredDirectory | undefined {
+  const wanted = folderNameOf(node);
+  return directories.find(({ name }) => name === wanted);
 }
 
 /**
@@ -41,21 +56,50 @@ export async function findDataFolder(settings: Settings, module: string, home: s
   const earlier = resolve(`${module}.data`);
   const isEarlier = given === undefined && existsSync(earlier) && realpathSync('.') !== realpathSync(home);
   const path = given ?? (isEarlier ? earlier : usual);
-  const ids: Record<string, string> = {};
-  for (const name of directoriesIn(path)) {
-    const id = await storedIdIn(join(path, name));
-    if (id !== undefined) ids[name] = id;
-  }
+  const directories: StoredDirectory[] = [];
+  for (const name of storesIn(path)) directories.push({ name, ...(await inspect(join(path, name))) });
   const warning = `warning: using ${relative('', earlier)}, which a run from another folder would not find. Name it as data in the file of --settings, or move it to ${relative('', usual)}.`;
-  return { path, ids, notes: isEarlier ? [warning] : [] };
+  return { path, directories, notes: isEarlier ? [warning] : [] };
 }
 
-/** A directory that cannot be read is no node's, or its node says why on opening it. */
-async function storedIdIn(directory: string): Promise<string | undefined> {
-  const reader = await openLevelReader(directory).catch(() => undefined);
+/** The folder may have other things too, such as `lost+found`. Every LevelDB database has the file CURRENT. */
+function storesIn(path: string): readonly string[] {
+  const names = existsSync(path) ? at('--data', () => readdirSync(path), 'Name another folder.') : [];
+  return names
+    .filter((name) => ['CURRENT', contentsFile].some((file) => existsSync(join(path, name, file))))
+    .sort();
+}
+
+/**
+ * Reading needs no lock, but fails if a running node keeps replacing the files. We then try again, since that node has data,
+ * and this run must agree with it on their ids.
+ */
+async function inspect(directory: string): Promise<Omit<StoredDirectory, 'name'>> {
+  for (let attempt = 1; attempt <= mostAttempts; attempt += 1)
+    try {
+      return await inventoryIn(directory);
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      if (!hasCode(error, 'STORAGE_LOCKED'))
+        return { owner: undefined, contents: undefined, damage: reasonOf(error) };
+    }
+  throw new Refusal(
+    `${relative('', directory)}: another process replaces its files too often to read them. Start again when that is less busy.`,
+  );
+}
+
+async function inventoryIn(directory: string): Promise<Inventory> {
+  const file = join(directory, contentsFile);
+  const text = existsSync(file)
+    ? at('--data', () => readFileSync(file, 'utf8'), 'Name another folder.')
+    : undefined;
+  const reader = await openLevelReader(directory);
   try {
-    return reader && (await ownerIn(reader).catch(() => undefined));
+    return await readInventory(
+      reader,
+      text?.split(/\r?\n/).filter((line) => line !== ''),
+    );
   } finally {
-    await reader?.close();
+    await reader.close();
   }
 }

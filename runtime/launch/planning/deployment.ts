@@ -13,7 +13,7 @@ import { requireAssumptions } from './assumptions.ts';
 import { valuesAmong } from './constants.ts';
 import type { Constants } from './constants.ts';
 import { claimsIn, requireKeysOfDurable } from './description.ts';
-import { folderNameOf, noStoredData } from './data-folder.ts';
+import { storedDirectoryOf, folderNameOf, noStoredData } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import { notesOn } from './notes.ts';
 import { bindProcess, isMaker } from './parameters.ts';
@@ -42,8 +42,8 @@ export interface PlannedNode {
 export interface Deployment extends Omit<Planning, 'problems'> {
   readonly nodes: readonly PlannedNode[];
   readonly uses: ReadonlyMap<string, readonly Use[]>;
-  /** The folder of the nodes' directories. */
-  readonly data: string;
+  /** The folder of the nodes' directories, as it was before the run. */
+  readonly folder: DataFolder;
   /** True if it has model values as ids, as at release 0.3.0, and no strings in their place. */
   readonly keepsModelValues: boolean;
   readonly hasMonitors: boolean;
@@ -133,7 +133,7 @@ export function planDeployment(
     ...planning,
     nodes,
     uses,
-    data: folder.path,
+    folder,
     keepsModelValues: kept.size > 0 && standIns.length === 0,
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
@@ -175,9 +175,9 @@ function bindAll(
 function withStoredNames(
   nodes: ReadonlyMap<ListedProcess, string>,
   homes: ReadonlyMap<ListedProcess, string>,
-  { ids }: DataFolder,
+  folder: DataFolder,
 ): ReadonlyMap<ListedProcess, string> {
-  const isStored = (name: string): boolean => Object.hasOwn(ids, folderNameOf(name));
+  const isStored = (name: string): boolean => storedDirectoryOf(folder, name)?.owner !== undefined;
   const taken = new Set(nodes.values());
   const listedNames = new Set(homes.values());
   const renamed = new Map<string, string>();
@@ -266,7 +266,7 @@ function planNode(
     ({ durable, references }) =>
       durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
   );
-  const storedId = Object.hasOwn(folder.ids, folderNameOf(name)) ? folder.ids[folderNameOf(name)] : undefined;
+  const storedId = storedDirectoryOf(folder, name)?.owner;
   return {
     name,
     self: storedId === undefined ? firstIdOf({ name, processes }) : parseTlaValue(storedId),

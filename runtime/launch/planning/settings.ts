@@ -25,6 +25,7 @@ type Form = Leaf | { readonly [key: string]: Form };
 const path: Leaf = [(given) => typeof given === 'string' && given !== '', 'a path'];
 const address: Leaf = [isAddress, 'host:port, such as 10.0.0.1:7400'];
 const names: Leaf = [isNames, 'a list of names'];
+const entries: Leaf = [isNames, "a list such as ['the variable disk of 1']"];
 const values: Form = { '*': [(given) => given !== null, 'a value'] };
 const tls: Form = { ca: path, cert: path, key: path };
 const ids: Leaf = [(given) => Array.isArray(given) && given.length > 0, 'a list of ids'];
@@ -46,6 +47,7 @@ const whole: Form = {
   module: path,
   waive: names,
   leaveOut: names,
+  leaveBehind: { '*': entries },
   keepModelValues: flag,
   dataInProject: flag,
 };

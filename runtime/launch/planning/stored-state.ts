@@ -1,27 +1,27 @@
 /**
- * Each node's directory lists what it holds. Other settings or an edited spec could leave that behind, and the run would
- * then start from the initial values as if it had resumed.
+ * Compares a run with the inventories of its data folder. Other settings or an edited spec could leave stored state behind,
+ * and the run would then start from the initial values as if it had resumed.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
+import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
+import type { FormOfIds } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
-import { at, listed, Refusal } from '../refusal.ts';
-import { directoriesIn } from './data-folder.ts';
+import { listed, Refusal } from '../refusal.ts';
+import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
+import type { Settings } from './settings.ts';
 
-const listFile = 'CONTENTS';
-/** An empty file. Release 0.3.0 did not write it, and stored the model values of the configuration as they are. */
-const stringsFile = 'STRING-IDS';
+type EntriesByDirectory = ReadonlyMap<string, readonly string[]>;
 
 /** Tells whether the resource that a user's `create` gives for a parameter is stored. */
 type StoredTest = (process: BoundProcess, parameter: string) => boolean;
 
-function contentsOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
+function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
   const entries = processes.flatMap((process) => [
     ...(process.durable === false ? [] : [`the durable archetype ${process.title}`]),
     ...process.references.flatMap(({ name, plan, given }) => {
@@ -35,36 +35,23 @@ function contentsOf({ self, processes }: PlannedNode, isStored: StoredTest): rea
 
 /** Call it before the node's first section. */
 export async function listContents(
-  { keepsModelValues }: Deployment,
+  { folder, keepsModelValues }: Deployment,
   node: PlannedNode,
-  _opened: SystemNode,
+  { store }: SystemNode,
   isStored: StoredTest,
 ): Promise<void> {
-  if (node.directory === undefined) return;
-  const path = join(node.directory, listFile);
-  const lines = contentsOf(node, isStored).map((entry) => `${entry}\n`);
-  if (!keepsModelValues) writeFileSync(join(node.directory, stringsFile), '', { flush: true });
-  writeFileSync(`${path}.new`, lines.join(''), { flush: true });
-  renameSync(`${path}.new`, path);
-}
-
-/** Each list in a data folder, by the name of its directory. */
-function listsIn(data: string): (readonly [directory: string, lines: readonly string[]])[] {
-  return directoriesIn(data).flatMap((directory) => {
-    const path = join(data, directory, listFile);
-    if (!existsSync(path)) return [];
-    const text = at('--data', () => readFileSync(path, 'utf8'), 'Name another folder.');
-    return [[directory, text.split(/\r?\n/).filter((line) => line !== '')] as const];
+  if (store === undefined) return;
+  await writeContents(store, {
+    entries: entriesOf(node, isStored),
+    formOfIds: keepsModelValues ? 'model values' : 'strings',
+    fileLines: storedDirectoryOf(folder, node.name)?.contents?.fileLines ?? [],
   });
 }
 
 /** The form in which a data folder has the model values of the configuration. Undefined if it is new. */
-export function storedFormOfIds({ path: data }: DataFolder): 'strings' | 'model values' | undefined {
-  const lists = listsIn(data);
-  if (lists.length === 0) return undefined;
-  return lists.some(([directory]) => existsSync(join(data, directory, stringsFile)))
-    ? 'strings'
-    : 'model values';
+export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefined {
+  const forms = directories.flatMap(({ contents }) => contents?.formOfIds ?? []);
+  return forms.includes('strings') ? 'strings' : forms[0];
 }
 
 /**
@@ -73,41 +60,75 @@ export function storedFormOfIds({ path: data }: DataFolder): 'strings' | 'model 
  * @param isNew The program was written after release 0.3.0.
  */
 export function requireStoredForm(
-  { data, keepsModelValues, settings }: Deployment,
+  { keepsModelValues, settings }: Deployment,
   folder: DataFolder,
   isNew: boolean,
 ): void {
   const stored = storedFormOfIds(folder);
-  if (keepsModelValues && stored === 'strings')
+  const wanted = settings.get<boolean>('keepModelValues')?.value;
+  if (keepsModelValues && stored === 'strings' && wanted !== true)
     throw new Refusal(
-      `${data} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, delete the files STRING-IDS there.`,
+      `${folder.path} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, add keepModelValues: true to the settings.`,
     );
-  if (
-    isNew &&
-    !keepsModelValues &&
-    stored === 'model values' &&
-    settings.get('keepModelValues') === undefined
-  )
+  if (isNew && !keepsModelValues && stored === 'model values' && wanted === undefined)
     throw new Refusal(
-      `${data} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
+      `${folder.path} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
     );
 }
 
-/** Throws a Refusal if the data folder holds something that this run would not read. */
-export function requireAllResumed({ data, nodes }: Deployment): void {
-  const problems = listsIn(data).flatMap(([folder, lines]) => {
-    const node = nodes.find(({ directory }) => basename(directory ?? '') === folder);
-    const resumed = node === undefined ? [] : contentsOf(node, () => true);
-    const left = lines.filter((entry) => !resumed.includes(entry));
-    const path = relative('', join(data, folder, listFile));
-    return left.length === 0 ? [] : `${path}: this run would not resume ${listed(left)}.`;
-  });
+/** Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it. */
+export function requireAllResumed({ folder, nodes, settings }: Deployment): void {
+  // Only a running node can tell which of the user's resources are stored.
+  const resumed = new Map(
+    nodes
+      .filter(({ directory }) => directory !== undefined)
+      .map((node) => [folderNameOf(node.name), entriesOf(node, () => true)]),
+  );
+  const leaveBehind = leaveBehindIn(settings, resumed);
+  const problems: string[] = [];
+  for (const { name, contents, damage } of folder.directories) {
+    const path = relative('', join(folder.path, name));
+    // A node reports the damage to its own directory when it opens that.
+    if (damage !== undefined && !resumed.has(name))
+      throw new Refusal(
+        `${path}: no node of this run uses the directory, and it cannot be read. To go on without it, move it out of the data folder.\n  The cause: ${damage}`,
+      );
+    const named = leaveBehind.get(name) ?? [];
+    const left = entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents);
+    if (left.length === 0) continue;
+    problems.push(`${path}: this run would not resume ${listed(left)}.`);
+    leaveBehind.set(name, [...named, ...left]);
+  }
   if (problems.length > 0)
     throw new Refusal(
       [
         ...problems,
         '  Pass the settings of the earlier run, with the same nodes. Give a renamed variable its old name with the option name.',
-        `  To start afresh, pass --data with a new folder. To go on without an entry, delete its line in ${listFile}.`,
+        '  To start afresh, pass --data with a new folder. To go on without that state, set this key in the file of --settings:',
+        `    leaveBehind: ${yamlOf(leaveBehind)}`,
       ].join('\n'),
     );
+}
+
+/** Throws a Refusal if it names something that the run resumes, since that would stay unguarded in later runs. */
+function leaveBehindIn(settings: Settings, resumed: EntriesByDirectory): Map<string, readonly string[]> {
+  const all = new Map<string, readonly string[]>();
+  for (const [directory, { value, place }] of settings.entries('leaveBehind')) {
+    const named = value as readonly string[];
+    const used = named.filter((entry) => resumed.get(directory)?.includes(entry));
+    if (used.length > 0)
+      throw new Refusal(
+        `${place}: this run keeps ${listed(used)} in the directory ${directory}. Remove that from leaveBehind. To start afresh, also pass --data with a new folder.`,
+      );
+    all.set(directory, named);
+  }
+  return all;
+}
+
+function yamlOf(all: EntriesByDirectory): string {
+  const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+  const fields = [...all].map(
+    ([directory, entries]) => `${quoted(directory)}: [${entries.map(quoted).join(', ')}]`,
+  );
+  return `{ ${fields.join(', ')} }`;
 }

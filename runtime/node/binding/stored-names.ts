@@ -1,9 +1,9 @@
 /** The default names of resources. Stored data have them, so they must never change. */
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore } from '../../kernel/index.ts';
-import { escapedName } from '../../resources/durable/durable-record.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { settleMeaning } from '../inventory.ts';
 import { isAddress } from '../peers.ts';
 import type { Plan, Start } from './plan.ts';
 
@@ -32,14 +32,8 @@ export async function claimName(store: DurableStore, start: Start, plan: Plan, n
   const stem = stemOf(start, plan);
   const part = plan.mapping.isOwnElement === true ? `${stem}[self]` : stem;
   const owner = isPrivate(plan) && !isAddress(node) ? ` on node ${toTlaString(node)}` : '';
-  const [key, meaning] = [
-    `binding:${escapedName(stem)}:`,
-    `${part} of ${start.archetype.module.name}${owner} via ${plan.model}`,
-  ];
-  const [[, stored] = []] = await store.storage.entries(key);
-  if (stored === undefined)
-    return store.markDirty({ collect: (batch) => batch.put(key, new TextEncoder().encode(meaning)) });
-  const earlier = new TextDecoder().decode(stored);
+  const meaning = `${part} of ${start.archetype.module.name}${owner} via ${plan.model}`;
+  const earlier = await settleMeaning(store, stem, meaning);
   if (earlier !== meaning)
     throw new ContextConfigError(
       `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now ${meaning}. ` +

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { EntryReader, instanceNames } from '../../node/instances/entry-table.ts';
 import type { InstanceReader, InstanceRow } from '../../node/instances/table.ts';
-import { ownerKey } from '../../node/owned-storage.ts';
+import { ownerKey } from '../../node/inventory.ts';
 import { corrupt } from '../../resources/durable/durable-record.ts';
 import type { StoredEntry } from '../../resources/durable/durable-record.ts';
 import type { LevelReader } from '../../resources/durable/level-reader.ts';

@@ -1,5 +1,7 @@
 import type { CodeMutant } from '../mutant.ts';
 
+const inventory = 'launch/inventory.test.ts';
+
 // The tests of whole runs use the build, which a mutant does not reach. So these are the parts that run in the test's process.
 export const launchMutants: readonly CodeMutant[] = [
   {
@@ -22,5 +24,40 @@ export const launchMutants: readonly CodeMutant[] = [
     file: 'runtime/launch/running/input-lines.ts',
     edit: ['      requireModest(line, place);\n', ''],
     caughtBy: [['launch/losses.test.ts', 'a line with %s is judged before it can do harm']],
+  },
+  {
+    name: 'stored-state-is-left-behind',
+    promise: 'A run that would not resume something stored is refused.',
+    file: 'runtime/node/inventory.ts',
+    edit: ['earlier === undefined || !sameValue(earlier, value)', 'earlier === undefined'],
+    caughtBy: [[inventory, 'guards what a later run has added']],
+  },
+  {
+    name: 'old-list-is-ignored',
+    promise: 'A folder of 0.3.0 is still guarded.',
+    file: 'runtime/node/inventory.ts',
+    edit: ['{ entries: fileLines, formOfIds', '{ entries: [], formOfIds'],
+    caughtBy: [[inventory, 'has model values, and is guarded before and after the first run']],
+  },
+  {
+    name: 'deleted-line-returns',
+    promise: 'A line that a user has deleted from CONTENTS stays deleted.',
+    file: 'runtime/node/inventory.ts',
+    edit: ['now.has(entry) || !before.has(entry)', 'true'],
+    caughtBy: [[inventory, 'follows the changes to CONTENTS during a rollback']],
+  },
+  {
+    name: 'left-entry-returns',
+    promise: 'An entry can be removed from leaveBehind once a node has run on its directory.',
+    file: 'runtime/node/inventory.ts',
+    edit: ['(line) => !before.has(line)', '() => true'],
+    caughtBy: [[inventory, 'does not bring back an entry of CONTENTS that a run has left behind']],
+  },
+  {
+    name: 'busy-directory-looks-new',
+    promise: 'The directory of a running node is neither refused nor taken for new.',
+    file: 'runtime/launch/planning/data-folder.ts',
+    edit: ["!hasCode(error, 'STORAGE_LOCKED')", 'true'],
+    caughtBy: [[inventory, 'is read while its node holds the lock and replaces the files']],
   },
 ];

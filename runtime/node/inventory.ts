@@ -1,0 +1,161 @@
+/**
+ * The inventory of a store says whose data it holds, and what they are. It lies among the data, so a copy or a backup has
+ * it too. No entry reaches the disk later than the changes of the sections that it describes. Only this module reads and
+ * writes it, and released versions read the same keys.
+ *
+ * | key | says | a start is refused if |
+ * | --- | --- | --- |
+ * | `node:owner` | which node the data belong to | the node has another id |
+ * | `binding:NAME:` | what a default name stands for | the name now stands for something else |
+ * | `node:contents` | all that the launcher keeps there | the launcher would leave some of it behind |
+ *
+ * A host program may open a part of its data, or open it late. So only the launcher, which knows the whole run in advance,
+ * writes and compares the contents.
+ */
+import type { DurableStore, Storage, StorageOperation } from '../kernel/index.ts';
+import { directoryOf } from '../resources/durable/directory-size.ts';
+import { escapedName, openRecord, sealRecord } from '../resources/durable/durable-record.ts';
+import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
+import { ResourceError } from '../resources/errors.ts';
+import { fromValue, sameValue, toTlaString, toValue } from '../tla/index.ts';
+import type { Value } from '../tla/index.ts';
+import { isAddress } from './peers.ts';
+
+export const ownerKey = 'node:owner';
+const contentsKey = 'node:contents';
+const ownerPrefix = 'the node ';
+
+/** The form in which the data have the model values of the configuration. */
+export type FormOfIds = 'strings' | 'model values';
+
+export interface Contents {
+  /** Such as `the variable disk of 2`. Stored data and users' settings have these texts, so they must never change. */
+  readonly entries: readonly string[];
+  readonly formOfIds: FormOfIds;
+  /** The lines that the file CONTENTS had at the time. Release 0.3.0 keeps its entries there, beside the store. */
+  readonly fileLines: readonly string[];
+}
+
+export interface Inventory {
+  /** The id of the node that has written the store, in the notation of TLA+. Undefined if that is unknown, or an address. */
+  readonly owner: string | undefined;
+  /** Undefined if the launcher has never run on the store. */
+  readonly contents: Contents | undefined;
+}
+
+type Reader = Pick<Storage, 'entries'>;
+
+async function valueAt(storage: Reader, key: string): Promise<Value | undefined> {
+  const record = (await storage.entries(key))[0]?.[1];
+  return record && openRecord(key, record);
+}
+
+/**
+ * Rejects with STORAGE_CORRUPT if an entry is damaged.
+ * @param fileLines The present lines of the file CONTENTS, if it exists.
+ */
+export async function readInventory(
+  storage: Reader,
+  fileLines: readonly string[] | undefined,
+): Promise<Inventory> {
+  const owner = await valueAt(storage, ownerKey);
+  const record = await valueAt(storage, contentsKey);
+  const stored = record === undefined ? undefined : (fromValue(record) as unknown as Contents);
+  const hasId = typeof owner === 'string' && owner.startsWith(ownerPrefix);
+  return {
+    owner: hasId ? owner.slice(ownerPrefix.length) : undefined,
+    contents: fileLines === undefined ? stored : withChangesOfFile(stored, fileLines),
+  };
+}
+
+/**
+ * The file stays as it is, because it guards the directory after a rollback to 0.3.0. That release may then add lines, and
+ * its user may delete some. So the changes to the file since our last write count, and the rest of it does not.
+ */
+function withChangesOfFile(stored: Contents | undefined, fileLines: readonly string[]): Contents {
+  if (stored === undefined) return { entries: fileLines, formOfIds: 'model values', fileLines };
+  const before = new Set(stored.fileLines);
+  const now = new Set(fileLines);
+  const kept = stored.entries.filter((entry) => now.has(entry) || !before.has(entry));
+  const added = fileLines.filter((line) => !before.has(line));
+  return { entries: [...new Set([...kept, ...added])], formOfIds: stored.formOfIds, fileLines };
+}
+
+/** Puts the contents into the store's next batch. Rejects with STORAGE_CORRUPT if the earlier ones are damaged. */
+export async function writeContents(store: DurableStore, contents: Contents): Promise<void> {
+  const value = toValue({ ...contents });
+  const earlier = await valueAt(store.storage, contentsKey);
+  if (earlier === undefined || !sameValue(earlier, value))
+    store.markDirty({ collect: (batch) => batch.put(contentsKey, sealRecord(contentsKey, value)) });
+}
+
+/** The entries that a run with only the entries `resumed` would leave behind. */
+export function entriesLeftBy(resumed: Iterable<string>, contents: Contents | undefined): readonly string[] {
+  const known = new Set(resumed);
+  return contents?.entries.filter((entry) => !known.has(entry)) ?? [];
+}
+
+/** Resolves with what a default name stands for. A new name gets `meaning`, in the store's next batch. */
+export async function settleMeaning(store: DurableStore, name: string, meaning: string): Promise<string> {
+  const key = `binding:${escapedName(name)}:`;
+  const stored = (await store.storage.entries(key))[0]?.[1];
+  if (stored !== undefined) return new TextDecoder().decode(stored);
+  store.markDirty({ collect: (batch) => batch.put(key, new TextEncoder().encode(meaning)) });
+  return meaning;
+}
+
+/** An address may change from one start to the next, so all such ids count as one owner. */
+function ownerOf(self: Value | undefined): string {
+  return self === undefined || isAddress(self)
+    ? 'a node whose id is its address'
+    : ownerPrefix + toTlaString(self);
+}
+
+/**
+ * Refuses the directory of another node with STORAGE_IDENTITY_MISMATCH, and then closes it.
+ *
+ * A directory gets its owner with the first write. An earlier version has stored none, and a node that opens such a
+ * directory by mistake must not claim it before its resources have had their chance to refuse the data.
+ */
+export async function ownedStorage(
+  storage: IdentifiedStorage,
+  directory: string,
+  { self, formerSelf }: { readonly self: Value | undefined; readonly formerSelf: Value | undefined },
+): Promise<IdentifiedStorage> {
+  const owner = ownerOf(self);
+  try {
+    const found = await valueAt(storage, ownerKey);
+    if (found === owner) return storage;
+    const claim = { kind: 'put', key: ownerKey, value: sealRecord(ownerKey, owner) } as const;
+    if (found === undefined) return writingFirst(claim, storage);
+    if (formerSelf === undefined || found !== ownerOf(formerSelf))
+      throw new ResourceError(
+        'STORAGE_IDENTITY_MISMATCH',
+        `the directory ${directory} belongs to ${found as string}, but this is ${owner}. Give each node its own directory. If the node has a new id, give the old one as formerSelf.`,
+      );
+    await storage.write([claim]);
+    return storage;
+  } catch (error) {
+    await storage.close();
+    throw error;
+  }
+}
+
+function writingFirst(operation: StorageOperation, storage: IdentifiedStorage): IdentifiedStorage {
+  const unwritten = [operation];
+  const write: Storage['write'] = (batch) =>
+    storage.write(unwritten.length === 0 ? batch : [...unwritten.splice(0), ...batch]);
+  const directory = directoryOf(storage);
+  return {
+    incarnation: storage.incarnation,
+    origin: storage.origin,
+    entries: storage.entries.bind(storage),
+    close: storage.close.bind(storage),
+    write,
+    ...(directory !== undefined && { directory }),
+    ...(storage.keys && { keys: storage.keys.bind(storage) }),
+    ...(storage.page && { page: storage.page.bind(storage) }),
+    ...(storage.get && { get: storage.get.bind(storage) }),
+    ...(storage.onFailure && { onFailure: storage.onFailure.bind(storage) }),
+  };
+}

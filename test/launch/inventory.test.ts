@@ -1,0 +1,202 @@
+/** The list in each store guards its data. These tests plan runs and open their nodes, but start no process. */
+import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Plain } from '../../runtime/index.ts';
+import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
+import { archetypesIn, planDeployment } from '../../runtime/launch/planning/deployment.ts';
+import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { Settings } from '../../runtime/launch/planning/settings.ts';
+import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
+import {
+  listContents,
+  requireAllResumed,
+  requireStoredForm,
+  storedFormOfIds,
+} from '../../runtime/launch/planning/stored-state.ts';
+import { Refusal } from '../../runtime/launch/refusal.ts';
+import { Damage } from '../../runtime/resources/durable/leveldb/damage.ts';
+import { Snapshot } from '../../runtime/resources/durable/leveldb/snapshot.ts';
+import { parseTlaValue } from '../../runtime/tla/index.ts';
+import { temporaryFolder } from '../cli/harness.ts';
+import { testNode } from '../runtime/node/fixtures.ts';
+import { loadCompiled } from '../specs/compiled-spec.ts';
+import { specOf } from './specs.ts';
+
+const { 's.tla': text } = specOf(
+  `archetype A(ref n) { a: n := n + 1 }
+  process (P \\in Ids) == instance A(0) mapping @1 via Persistent;`,
+  'CONSTANT Ids',
+);
+const archetypes = archetypesIn((await loadCompiled('s', text)) as object, 's.tla');
+const durable = 'archetypes: { A: { durable: true } }';
+const archetype = 'the durable archetype A(1)';
+const variable = 'the variable A.n of 1';
+
+/** A data folder, and the steps of the launcher that concern it. */
+class Site {
+  readonly data = temporaryFolder();
+  readonly file = join(this.data, '1/CONTENTS');
+  ids = '{1}';
+
+  async plan(yaml = ''): Promise<Deployment> {
+    const layers = [await yamlLayer('s.yaml', yaml), { data: { data: this.data }, placeOf: () => '--data' }];
+    const settings = new Settings(layers);
+    const folder = await findDataFolder(settings, 's', this.data);
+    return planDeployment(archetypes, settings, { Ids: parseTlaValue(this.ids) }, { folder });
+  }
+
+  async run(yaml = ''): Promise<void> {
+    const deployment = await this.plan(yaml);
+    requireStoredForm(deployment, deployment.folder, false);
+    requireAllResumed(deployment);
+    for (const planned of deployment.nodes) {
+      const node = await testNode({ self: planned.self as Plain, directory: planned.directory });
+      await listContents(deployment, planned, node, () => true);
+      await node.close();
+    }
+  }
+
+  /** Empty if the run may start. */
+  async refusal(yaml = ''): Promise<string> {
+    try {
+      requireAllResumed(await this.plan(yaml));
+      return '';
+    } catch (error) {
+      if (error instanceof Refusal) return error.message;
+      throw error;
+    }
+  }
+
+  /** The line of settings that the refusal prints. */
+  async remedy(yaml = ''): Promise<string> {
+    return /leaveBehind: .*/.exec(await this.refusal(yaml))?.[0] ?? '';
+  }
+
+  async form(): Promise<string | undefined> {
+    return storedFormOfIds((await this.plan()).folder);
+  }
+
+  /** Writes the list as release 0.3.0 does. */
+  writeFile(...lines: readonly string[]): void {
+    mkdirSync(join(this.data, '1'), { recursive: true });
+    writeFileSync(this.file, lines.map((line) => `${line}\n`).join(''));
+  }
+}
+
+describe('the list in a store', () => {
+  it('guards what a later run has added', async () => {
+    const site = new Site();
+    expect(await site.form()).toBeUndefined();
+    await site.run();
+    await site.run(durable);
+    expect(await site.refusal()).toContain(`1: this run would not resume ${archetype}.`);
+    expect(await site.form()).toBe('strings');
+  });
+
+  it('lets a run start with the printed remedy, which is needed only once', async () => {
+    const site = new Site();
+    site.ids = `{"o'neil: a.b", "b"}`;
+    await site.run(durable);
+    await site.run(await site.remedy());
+    expect(await site.refusal()).toBe('');
+  });
+
+  it('prints a remedy that keeps the earlier entries of leaveBehind', async () => {
+    const site = new Site();
+    site.ids = '{1, 2}';
+    await site.run(durable);
+    site.ids = '{1}';
+    const first = await site.remedy(durable);
+    await site.run(`${durable}\n${first}`);
+    expect(await site.refusal(durable)).toContain('2: this run would not resume');
+    expect(await site.refusal(await site.remedy(first))).toBe('');
+  });
+
+  it('refuses to leave behind what the run resumes', async () => {
+    const refusal = await new Site().refusal(`${durable}\nleaveBehind: { 1: ['${archetype}'] }`);
+    expect(refusal).toContain(`s.yaml:2: this run keeps ${archetype} in the directory 1. Remove that`);
+  });
+
+  it('refuses model values on data with strings, unless the settings ask for them', async () => {
+    const site = new Site();
+    await site.run();
+    site.ids = '{1, m}';
+    await expect(site.run()).rejects.toThrow('add keepModelValues: true to the settings');
+    await site.run('keepModelValues: true');
+    expect(await site.form()).toBe('model values');
+  });
+});
+
+describe('a folder of 0.3.0', () => {
+  it('has model values, and is guarded before and after the first run', async () => {
+    const site = new Site();
+    site.writeFile(archetype, variable);
+    expect(await site.form()).toBe('model values');
+    expect(await site.refusal()).toContain(archetype);
+    await site.run(durable);
+    expect(readFileSync(site.file, 'utf8')).toBe(`${archetype}\n${variable}\n`);
+    rmSync(site.file);
+    expect(await site.refusal()).toContain(archetype);
+  });
+
+  it('does not bring back an entry of CONTENTS that a run has left behind', async () => {
+    const site = new Site();
+    site.writeFile(archetype, variable);
+    await site.run(await site.remedy());
+    expect(await site.refusal()).toBe('');
+  });
+
+  it('follows the changes to CONTENTS during a rollback', async () => {
+    const site = new Site();
+    site.writeFile(archetype, variable);
+    await site.run(durable);
+    site.writeFile(variable, 'the variable added of 1');
+    expect(await site.refusal()).toContain('would not resume the variable added of 1.');
+  });
+
+  it('still guards an entry that 0.3.0 has never listed', async () => {
+    const site = new Site();
+    await site.run(durable);
+    site.writeFile(variable);
+    expect(await site.refusal()).toContain(archetype);
+  });
+});
+
+describe('a directory', () => {
+  it('is read while its node holds the lock and replaces the files', async () => {
+    const site = new Site();
+    await site.run(durable);
+    await testNode({ directory: join(site.data, '1') });
+    const spy = vi.spyOn(Snapshot, 'of');
+    onTestFinished(() => spy.mockRestore());
+    for (let failure = 0; failure < 7; failure += 1)
+      spy.mockImplementationOnce((directory) => {
+        appendFileSync(join(directory, 'activity'), '.');
+        return Promise.reject(new Damage('000005.ldb', 'is missing'));
+      });
+    const deployment = await site.plan(durable);
+    requireAllResumed(deployment);
+    expect(storedFormOfIds(deployment.folder)).toBe('strings');
+    expect(spy).toHaveBeenCalledTimes(8);
+  });
+
+  it('that is damaged is left to its node, and is refused if it has none', async () => {
+    const site = new Site();
+    site.ids = '{1, 2}';
+    await site.run();
+    writeFileSync(join(site.data, '2/CURRENT'), 'damaged');
+    expect(await site.refusal()).toBe('');
+    site.ids = '{1}';
+    expect(await site.refusal()).toMatch(/2: no node of this run uses .* move it out[^]*CURRENT is damaged/);
+    renameSync(join(site.data, '2'), join(temporaryFolder(), '2'));
+    expect(await site.refusal()).toBe('');
+  });
+
+  it('without a store is ignored', async () => {
+    const site = new Site();
+    mkdirSync(join(site.data, 'logs'));
+    for (const path of ['notes.txt', 'logs/run.log']) writeFileSync(join(site.data, path), 'text');
+    expect([await site.refusal(), await site.form()]).toEqual(['', undefined]);
+  });
+});
