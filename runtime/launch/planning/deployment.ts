@@ -154,21 +154,21 @@ function bindAll(
   folder: DataFolder,
 ): { readonly processes: readonly BoundProcess[]; readonly sharedVariables: readonly string[] } {
   const homes = listedHomes(all, planning.settings);
-  const bind = (nodes: ReadonlyMap<ListedProcess, string>, problems: Problems): BoundProcess[] =>
-    all.map((one) => {
-      const node = nodes.get(one) as string;
-      return bindProcess({ ...one.process, node }, mailboxesOf(node, planning), { ...planning, problems });
-    });
+  const bind = ({ process }: ListedProcess, node: string, problems: Problems): BoundProcess =>
+    bindProcess({ ...process, node }, mailboxesOf(node, planning), { ...planning, problems });
   const apart = nodesOf(all, homes, []);
-  const holdings = bind(apart, new Problems()).flatMap((bound, position) =>
-    holdingsOf(all[position] as ListedProcess, bound),
-  );
+  const trial = new Problems();
+  const bound = new Map(all.map((one) => [one, bind(one, apart.get(one) as string, trial)]));
+  const holdings = [...bound].flatMap(([one, process]) => holdingsOf(one, process));
   const ties = tiesAmong(holdings);
   const joining = ties.filter(({ first, second }) => apart.get(first) !== apart.get(second));
-  return {
-    processes: bind(withStoredNames(nodesOf(all, homes, ties), homes, folder), planning.problems),
-    sharedVariables: joining.map(({ variable }) => variable),
-  };
+  const nodes = withStoredNames(nodesOf(all, homes, ties), homes, folder);
+  const processes = [...bound].map(([one, process]) => {
+    const node = nodes.get(one) as string;
+    // The settings of the final node may solve a problem, so only a second binding reports it.
+    return node === process.node && trial.isEmpty ? process : bind(one, node, planning.problems);
+  });
+  return { processes, sharedVariables: joining.map(({ variable }) => variable) };
 }
 
 /** A node that the settings do not name may grow or shrink. It then keeps the name of its directory. */

@@ -8,6 +8,10 @@ export class Problems {
   /** By archetype, the code for each parameter that the user's module must have. */
   private readonly entries = new Map<string, Map<string, string>>();
 
+  get isEmpty(): boolean {
+    return this.texts.size === 0;
+  }
+
   add(text: string | undefined): void {
     if (text !== undefined) this.texts.add(text);
   }
