@@ -7,6 +7,7 @@ import type { OptionCheck } from '../option-faults.ts';
  * - `MESSAGE_TOO_LARGE`: a message exceeds the frame limit.
  * - `UNKNOWN_MAILBOX`: an id is not local and has no address.
  * - `MAILBOX_TAKEN`: the hub already has a mailbox with this id.
+ * - `MAILBOXES_SHARED` (a warning): two specs on one node use the same set of mailboxes by default.
  * - `MESSAGE_REFUSED` (a warning): a mailbox rejected an incoming message.
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
  * - `PEER_UNREACHABLE` (a warning): attempts to connect to a peer have failed for five seconds.
@@ -27,6 +28,7 @@ export type NetworkErrorCode =
   | 'MESSAGE_TOO_LARGE'
   | 'UNKNOWN_MAILBOX'
   | 'MAILBOX_TAKEN'
+  | 'MAILBOXES_SHARED'
   | 'MESSAGE_REFUSED'
   | 'MESSAGES_UNDELIVERED'
   | 'PEER_UNREACHABLE'

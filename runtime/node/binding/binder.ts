@@ -5,6 +5,7 @@ import { settingsOf } from '../../kernel/config.ts';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { MPCalContextConfig, Resource } from '../../kernel/index.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
+import { NetworkError } from '../../net/index.ts';
 import { newHashMap, newIncrementalMap } from '../../resources/index.ts';
 import type { Mailboxes } from '../../resources/index.ts';
 import { anyValue } from '../../schema/index.ts';
@@ -69,6 +70,8 @@ export class Binder {
   private readonly storedByProcess = new Pool();
   /** For each shared variable, true if the node creates its resource, and false if the host does. */
   private readonly isBoundByNode = new Map<string, boolean>();
+  /** By the default name of each set of mailboxes, the specs that have used it. */
+  private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
 
   /** @param keep Leaves a resource for the node to close. The context closes all others. */
   constructor(node: Workshop, keep: (resource: Resource) => void) {
@@ -196,7 +199,7 @@ export class Binder {
   /** A spec's only set has no name, so it fits peers that create theirs by hand. */
   private newMailboxes(
     module: MPCalModule,
-    { variable }: CompiledMapping,
+    { variable, place }: CompiledMapping,
     given: NodeMailboxesOptions,
   ): Mailboxes {
     const all = (module.system?.().processes ?? [])
@@ -204,10 +207,26 @@ export class Binder {
       .filter((mapping) => isMailbox(bindableModelOf(mapping)));
     const isAlone = all.every((mapping) => mapping.variable === variable);
     const options = { ...(!isAlone && { name: variable as string }), ...given, local: [] };
+    if (given.name === undefined) this.warnIfShared(options.name, module.name, place);
     const isTcp = all.some((mapping) => mapping.variable === variable && mapping.macro === 'TcpMailbox');
     return isTcp
       ? this.node.tcpMailboxes(undefined, options)
       : this.node.relaxedMailboxes(undefined, options);
+  }
+
+  /** Two specs may mean to talk to each other, and peers know the sets by these names. So we neither refuse nor rename. */
+  private warnIfShared(name: string | undefined, spec: string, place: string): void {
+    const specs = this.specsOfMailboxes.get(name) ?? new Set<string>();
+    const [first] = specs;
+    if (first !== undefined && !specs.has(spec))
+      this.node.environment.warn?.(
+        new NetworkError(
+          'MAILBOXES_SHARED',
+          `${place}: the specs ${first} and ${spec} use one set of mailboxes on this node, so a message of one can reach the other. ` +
+            'Give the mailboxes of each spec their own option name, on every node. To share them on purpose, give both the same name.',
+        ),
+      );
+    this.specsOfMailboxes.set(name, specs.add(spec));
   }
 }
 
