@@ -7,6 +7,7 @@ import { launchFlags } from './flags.ts';
 import type { Flags } from './flags.ts';
 import { constantsOf, valuesAmong } from './planning/constants.ts';
 import { findDataFolder } from './planning/data-folder.ts';
+import type { DataFolder } from './planning/data-folder.ts';
 import { archetypesIn, planDeployment } from './planning/deployment.ts';
 import type { Deployment } from './planning/deployment.ts';
 import { Settings } from './planning/settings.ts';
@@ -30,24 +31,28 @@ export function launch<Factories extends Record<string, Factory>>(
   factories: Factories,
   settings: NoInfer<LaunchSettings<Factories>> = {},
 ): void {
-  const plan = async (sources: Sources): Promise<Deployment> => {
+  const plan = async (sources: Sources & { readonly folder?: DataFolder }): Promise<Deployment> => {
     const archetypes = archetypesIn({ ...factories }, 'launch');
     const all = await loadSettings(sources, settings);
     const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
     const home = all.get('dataInProject')?.value === true ? projectOf(process.argv[1] as string) : '.';
-    const folder = await findDataFolder(all, archetypes[0].module.name, home);
+    // The nodes take the folder as the supervisor has found it, since they change it while they start.
+    const folder = sources.folder ?? (await findDataFolder(all, archetypes[0].module.name, home));
     const keepsModelValues = all.get('keepModelValues')?.value === true;
     const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
     adoptStandIns(all.get<readonly string[]>('standIns')?.value ?? [], valuesAmong(constants));
     const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues });
-    requireStoredForm(deployment, folder, all.get('dataInProject') !== undefined);
+    requireStoredForm(deployment, all.get('dataInProject') !== undefined);
     return deployment;
   };
   if (isForkedNode()) return serveSupervisor(plan);
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const run = async (): Promise<number> => {
     const sources = readSources(flagsOfProcess());
-    return (await supervise(await plan(sources), sources.flags, process.argv[1] as string, sources)).exitCode;
+    const deployment = await plan(sources);
+    const inputs = { ...sources, folder: deployment.folder };
+    const outcome = await supervise(deployment, sources.flags, process.argv[1] as string, inputs);
+    return outcome.exitCode;
   };
   void run()
     .catch(reportRefusal)

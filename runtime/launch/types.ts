@@ -61,4 +61,6 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly leaveBehind?: Readonly<Record<string, readonly string[]>>;
   /** A text in a line or in the settings stands for the model value of its name, if the constants have one. */
   readonly keepModelValues?: boolean;
+  /** The strings among the constants that the check had as model values. `ToString` writes them without quotes. */
+  readonly standIns?: readonly string[];
 }

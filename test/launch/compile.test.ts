@@ -29,6 +29,7 @@ it('compile --program writes the constants, and never overwrites the program', a
   const path = join(folder, 'src/main.ts');
   await runIn(folder, 'compile', 's.tla', '--program', path, '--const', 'Coordinator=boss');
   expect(readFileSync(path, 'utf8')).toMatch(/from '..\/s.js'[^]*Coordinator: 'boss'/);
+  expect(readFileSync(path, 'utf8')).toMatch(/standIns: \['p1', 'p2', 'boss'/);
   writeFileSync(path, 'mine');
   expect((await runIn(folder, 'compile', 's.tla', '--program', path, '--force')).out).toContain('kept');
   expect(readFileSync(path, 'utf8')).toBe('mine');

@@ -48,7 +48,7 @@ class Site {
 
   async run(yaml = ''): Promise<void> {
     const deployment = await this.plan(yaml);
-    requireStoredForm(deployment, deployment.folder, false);
+    requireStoredForm(deployment, false);
     requireAllResumed(deployment);
     for (const planned of deployment.nodes) {
       const node = await testNode({ self: planned.self as Plain, directory: planned.directory });

@@ -47,8 +47,6 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   /** True if it has model values as ids, as at release 0.3.0, and no strings in their place. */
   readonly keepsModelValues: boolean;
   readonly hasMonitors: boolean;
-  /** True if some archetype is durable. */
-  readonly hasDurable: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
   /** What the launcher has chosen or left out. */
@@ -138,7 +136,6 @@ export function planDeployment(
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
-    hasDurable: processes.some(({ durable }) => durable !== false),
     isComplete: absent.length === 0,
     notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables, standIns })],
   };

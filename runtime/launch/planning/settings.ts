@@ -49,6 +49,7 @@ const whole: Form = {
   leaveOut: names,
   leaveBehind: { '*': entries },
   keepModelValues: flag,
+  standIns: names,
   dataInProject: flag,
 };
 

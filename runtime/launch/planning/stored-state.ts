@@ -59,11 +59,7 @@ export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefi
  * has stored the data. Throws a Refusal.
  * @param isNew The program was written after release 0.3.0.
  */
-export function requireStoredForm(
-  { keepsModelValues, settings }: Deployment,
-  folder: DataFolder,
-  isNew: boolean,
-): void {
+export function requireStoredForm({ folder, keepsModelValues, settings }: Deployment, isNew: boolean): void {
   const stored = storedFormOfIds(folder);
   const wanted = settings.get<boolean>('keepModelValues')?.value;
   if (keepsModelValues && stored === 'strings' && wanted !== true)
