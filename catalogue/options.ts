@@ -212,3 +212,18 @@ export function optionCheck(
     }
   };
 }
+
+/**
+ * Warns of options that belong to a sibling of the function `owner`. Callers pass one object to several functions, so
+ * none of these is refused.
+ * @param remedies By option. `false` stands for one that was not given, or that makes no difference.
+ */
+export function warnOfIgnored(
+  check: OptionCheck,
+  owner: string,
+  remedies: Readonly<Record<string, string | false>>,
+): void {
+  const given = Object.entries(remedies).filter((entry): entry is [string, string] => entry[1] !== false);
+  const strays = Object.fromEntries(given);
+  check<object>(owner, strays, {}, { ...lenient, strays });
+}

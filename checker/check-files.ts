@@ -14,6 +14,7 @@ import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
 import type { CheckReport } from './report/report.ts';
+import { optionsFor, warnOfSiblingOptions } from './sibling-options.ts';
 
 /**
  * Starts the worker threads while this thread prepares the spec. Pass the pool to `checkModel`, and always end it.
@@ -56,6 +57,7 @@ interface EarlierFiles extends EarlierOptions {
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   checkFileOptions(options);
+  warnOfSiblingOptions('check', options);
   const { assumptions, deployment, settings } = options;
   const texts: SpecTexts = {
     ...options,
@@ -80,9 +82,10 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   const workerSpill = spillPlanFor();
   const spill = new MemoryGuard(workerSpill);
   try {
-    const { value, diagnostics } = prepareModel(texts);
+    const { value, diagnostics } = prepareModel(optionsFor('prepareModel', texts));
     if (value === undefined) throw new SpecProblem(diagnostics);
-    return (await checkModel(value, { spill, workerSpill, ...options, pool })).report;
+    const search = { spill, workerSpill, ...optionsFor('checkModel', options), pool };
+    return (await checkModel(value, search)).report;
   } finally {
     spill.close();
     await pool?.end();

@@ -8,6 +8,7 @@ import { endsWithin, startSampler } from './host.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
+import { warnOfLateOptions } from './sibling-options.ts';
 import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepare.ts';
@@ -85,6 +86,7 @@ export interface Checked {
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   checkRunOptions('checkModel', prepared, options);
+  warnOfLateOptions('checkModel', prepared, options);
   const { report, graph } = await searched(prepared, options);
   return { report: withProgramCaveats(prepared.model, report), graph };
 }

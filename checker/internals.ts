@@ -34,3 +34,4 @@ export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';
 export type { ReadLogsOptions } from './log-files.ts';
 export { configBeside, counterpartOf, findConfig } from './find-config.ts';
+export { optionsFor } from './sibling-options.ts';

@@ -9,6 +9,7 @@ import { checkOptions } from './errors.ts';
 import type { LogSource } from './log-lines.ts';
 import { fileSource, linesOf } from './log-lines.ts';
 import { readerRules } from './options.ts';
+import { warnOfSiblingOptions } from './sibling-options.ts';
 
 export interface ReadLogsOptions extends LogReaderOptions {
   /**
@@ -30,12 +31,8 @@ const neverLogs = /\.(?:tla|cfg|html|md|[cm]?[jt]s)$|^output\.txt$/i;
 
 /** Reads log files and folders. Throws LogProblem or a file system error. */
 export function readLogs(paths: readonly string[], options: ReadLogsOptions = {}): readonly Log[] {
-  checkOptions(
-    'readLogs',
-    options,
-    { ...readerRules, maxMegabytes: rule.amount, nameOf: rule.callback },
-    guarded,
-  );
+  checkOptions('readLogs', options, { ...readerRules, nameOf: rule.callback }, guarded);
+  warnOfSiblingOptions('readLogs', options);
   checkOptions('readLogs', { paths }, { paths: rule.required(rule.texts('logs')) });
   return readSources(logSourcesIn(paths, options), options);
 }

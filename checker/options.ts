@@ -7,8 +7,8 @@ import { assumptionRules } from './config/assumptions.ts';
 import type { ValidationOptions } from './conformance/index.ts';
 import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
+import type { ReadLogsOptions } from './log-files.ts';
 import type { PreparedModel, SpecTexts } from './prepare.ts';
-import { warnOfLateOptions } from './sibling-options.ts';
 import type { SimulateOptions } from './simulate-model.ts';
 import type { Formulas, TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
 
@@ -98,7 +98,7 @@ const runRules: Rules<Pick<CheckOptions, keyof CheckOptions & keyof SimulateOpti
 /** Only the command line passes these, so no user has meant them. */
 const internal: Rule = { resembles: () => false };
 
-const searchRules: Rules<CheckOptions> = {
+export const searchRules: Rules<CheckOptions> = {
   ...runRules,
   order: {
     expected: "'breadth-first' or 'depth-first'",
@@ -127,7 +127,7 @@ export const specTextRules: Rules<SpecTexts> = { ...traceSpecRules, ...modelRule
 
 const earlierFileRules = { from: specFileRules.spec, config: specFileRules.config };
 
-const checkRules: Rules<CheckFilesOptions> = {
+export const checkRules: Rules<CheckFilesOptions> = {
   ...specFileRules,
   ...modelRules,
   ...searchRules,
@@ -150,7 +150,7 @@ const checkRules: Rules<CheckFilesOptions> = {
   },
 };
 
-const walkRules: Rules<SimulateOptions> = {
+export const walkRules: Rules<SimulateOptions> = {
   ...runRules,
   ...ofSimulate,
   walks: { ...amount, aliases: ['num'] },
@@ -174,7 +174,8 @@ export const formulaRules: Rules<Formulas> = {
   properties: modelRules.properties,
 };
 
-export const readerRules: Rules<Pick<ValidateTraceOptions, 'toSteps' | 'ignoredKeys' | 'stepKey'>> = {
+export const readerRules: Rules<Omit<ReadLogsOptions, 'nameOf'>> = {
+  maxMegabytes: amount,
   toSteps: callback,
   ignoredKeys: texts('level', 'ignoreKey'),
   stepKey: text('the name of a key'),
@@ -189,7 +190,6 @@ export const traceRules: Rules<ValidateTraceOptions> = {
     accepts: (value) => isNames([value].flat()),
   }),
   assumptions: text('the path of a JSON file (pass inputs, restarts and the like as options)'),
-  maxMegabytes: amount,
   ...readerRules,
 };
 
@@ -261,5 +261,4 @@ export function checkRunOptions(
     refuse('the model was prepared without these settings. Pass them to prepareModel.');
   if (typeof given.restarts === 'number' && given.restarts !== (overrides.restarts?.most ?? 0))
     refuse('the model was prepared without these restarts. Pass them to prepareModel.');
-  warnOfLateOptions(owner, prepared, options);
 }

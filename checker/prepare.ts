@@ -12,6 +12,7 @@ import type { BuildModelOptions } from './model/build.ts';
 import { buildModel, durableNames, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import { specTextRules } from './options.ts';
+import { warnOfSiblingOptions } from './sibling-options.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
 import { prepareDeployment } from './prepare-deployment.ts';
@@ -73,6 +74,8 @@ export interface PreparedModel {
   /** The files and environment variables that the spec has read. */
   readonly inputs: Inputs;
   readonly deployment?: Deployment | undefined;
+  /** The argument of `prepareModel`. */
+  readonly texts?: SpecTexts;
   /** The time that the preparation took. */
   readonly seconds?: number;
 }
@@ -82,6 +85,7 @@ const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouc
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
   checkOptions('prepareModel', texts, specTextRules, guarded);
+  warnOfSiblingOptions('prepareModel', texts);
   const begin = performance.now();
   const { deadlock, surroundings } = texts;
   const unused = unusedAssumptions(texts);
@@ -133,6 +137,7 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     deployment,
     surroundings,
     inputs,
+    texts,
     seconds: (performance.now() - begin) / 1000,
     // Only checkpoints need the hash, and Node's crypto is slow to load.
     get identity() {

@@ -1,5 +1,6 @@
 import type { CheckOptions } from './check.ts';
 import { checkRunOptions } from './options.ts';
+import { warnOfLateOptions } from './sibling-options.ts';
 import type { PreparedModel } from './prepare.ts';
 import { traceExpressions } from './check.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
@@ -43,6 +44,7 @@ export interface SimulateOptions extends Pick<
  */
 export async function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
   checkRunOptions('simulateModel', prepared, options);
+  warnOfLateOptions('simulateModel', prepared, options);
   // Output from several threads would be interleaved.
   return inOwnRun(prepared, options, (threads) =>
     simulated(prepared, options, prints(prepared.model) ? 1 : threads),

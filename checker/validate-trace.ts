@@ -9,7 +9,7 @@ import { findConfig } from './find-config.ts';
 import { optionSpan } from './model/index.ts';
 import { formulaRules, traceRules, traceSpecRules, validationRules } from './options.ts';
 import { SpecProblem } from './prepare.ts';
-import { warnOfCheckOptions } from './sibling-options.ts';
+import { warnOfRunOptions, warnOfSiblingOptions } from './sibling-options.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
 import type { Config, ConfigName } from './config/index.ts';
 import {
@@ -55,7 +55,7 @@ export function validateRun(
   checkOptions('validateRun', options, runRules, guarded);
   if (!Array.isArray(logs as unknown) || logs.some((log) => typeof log !== 'object'))
     throw new CheckerError('OPTION_INVALID', 'validateRun: expected an array of logs. Pass readLogs(paths).');
-  warnOfCheckOptions('validateRun', texts, options);
+  warnOfRunOptions(texts, options);
   const report = reportOn(texts, logs, options);
   warnOfLenience('validateRun', report, { ...texts, ...options });
   return report;
@@ -158,7 +158,7 @@ export interface ValidateTraceOptions
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
   checkOptions('validateTrace', options, traceRules, guarded);
   const { texts, options: all } = loadValidation(options);
-  warnOfCheckOptions('validateTrace', texts, all);
+  warnOfSiblingOptions('validateTrace', options);
   const read = readSources(logSourcesIn([options.logs].flat(), options), options, megabytesOfKeptSteps);
   const report = reportOn(texts, read, all);
   warnOfLenience('validateTrace', report, options);

@@ -7,7 +7,7 @@ import {
   validateRun,
 } from '../checker/index.ts';
 import type { ConformanceReport, Log, TraceSpec } from '../checker/index.ts';
-import { loadValidation } from '../checker/internals.ts';
+import { loadValidation, optionsFor } from '../checker/internals.ts';
 import { findingNotes, findingText } from '../runtime/kernel/assumptions/findings.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
@@ -31,7 +31,8 @@ export class Judge {
     const { texts, options: loaded } = loadValidation({ ...options, spec, strict: true });
     this.spec = texts;
     // Without rules, the validator takes a restart for two runs that were mixed up.
-    this.validate = (logs) => validateRun(texts, logs, { restarts: {}, ...loaded });
+    this.validate = (logs) =>
+      validateRun(texts, logs, { restarts: {}, ...optionsFor('validateRun', loaded) });
   }
 
   /** Throws SpecProblem if the spec does not compile. */

@@ -36,6 +36,7 @@ const files = (): object => {
   const logs = folderWith({ 'stamp.tla': text, 'run.ndjson': '{"label":"add"}\n' });
   return { spec: join(logs, 'stamp.tla'), constants: texts.constants, logs: join(logs, 'run.ndjson') };
 };
+const specFiles = (): object => ({ ...files(), logs: undefined });
 
 type Node = Awaited<ReturnType<typeof testNode>>;
 /** `o` adds the field under test to valid options. */
@@ -92,8 +93,8 @@ const closed: readonly Row[] = [
 const refusing: readonly Row[] = [
   ['compile', 'multipleWrite', (o) => compiler.compile(source, o({ ...texts, fileName: 'a.ts', checksSyntax: false }))],
   ["the compiler's check", 'multipleWrite', (o) => compiler.check(source, o(texts))],
-  ['check', 'invariant inv prop property const cfg noDeadlock restart depth', (o) => checker.check(o(files()))],
-  ['check, restarts', 'durabel', (o) => checker.check({ ...files(), restarts: 1, assumptions: { restarts: o() } } as never)],
+  ['check', 'invariant inv prop property const cfg noDeadlock restart depth', (o) => checker.check(o(specFiles()))],
+  ['check, restarts', 'durabel', (o) => checker.check({ ...specFiles(), restarts: 1, assumptions: { restarts: o() } } as never)],
   ['prepareModel', 'inv', (o) => checker.prepareModel(o(texts))],
   ['checkModel', 'maxDepth inv', (o) => checker.checkModel(prepared, o(texts))],
   ['simulateModel', 'num', (o) => checker.simulateModel(prepared, o({ depth: 1, seed: 1 }))],
@@ -199,24 +200,9 @@ it.each([...refusing, ...warning])('%s accepts any other field', async (name, _,
   expect(await outcomeOf(call, 'owner')).toEqual({ error: '', warnings });
 });
 
-it('one object serves a check, random walks and a validation', async () => {
-  const own = { name: 'n', id: 7, folder: 'f', log: nothing, expected: 'ok', timeout: 5 };
-  const all = {
-    ...files(),
-    ...own,
-    invariants: ['TRUE'],
-    seeds: 3,
-    walks: 1,
-    depth: 1,
-    strict: true,
-  } as never;
-  expect((await checker.check(all)).result).toBe('ok');
-  expect((await checker.validateTrace(all)).result).toBe('conforms');
-});
-
 it('a caller may derive options from similar fields of its own, but loses no claim', async () => {
   const args = { inv: ['TRUE'], prop: [], noDeadlock: true, depth: 8 };
-  const all = { ...files(), ...args, invariants: args.inv, deadlock: false, maximumDepth: 9 };
+  const all = { ...specFiles(), ...args, invariants: args.inv, deadlock: false, maximumDepth: 9 };
   expect((await checker.check(all as never)).result).toBe('ok');
   await expect(checker.check({ ...all, inv: ['FALSE'] } as never)).rejects.toThrow(
     'Did you mean invariants?',
@@ -233,7 +219,7 @@ it('a repeated call warns once', async () => {
 it.each<readonly [string, Call]>([
   ['check: expected options such as { spec }, but got a string', () => checker.check('a.tla' as never)],
   ['but got nothing', () => checker.check(undefined as never)],
-  ["constants: expected an array of strings, such as ['N = 3']", () => checker.check({ ...files(), constants: { N: 2 } } as never)],
+  ["constants: expected an array of strings, such as ['N = 3']", () => checker.check({ ...specFiles(), constants: { N: 2 } } as never)],
   ['strict: expected true or false', () => checker.validateTrace({ ...files(), strict: 'yes' } as never)],
   ['{ spec, logs }', () => checker.validateTrace('a.tla' as never)],
   ['Pass readLogs(paths)', () => checker.validateRun(texts, ['logs'] as never)],

@@ -1,5 +1,6 @@
 import { checkModel, prepareModel } from '../../checker/index.ts';
 import type { CheckOptions, CheckReport, SpecTexts } from '../../checker/index.ts';
+import { optionsFor } from '../../checker/internals.ts';
 import { Source, hasErrors } from '../../compiler/index.ts';
 
 /**
@@ -27,7 +28,7 @@ export async function checked(
     } = {},
 ): Promise<CheckReport> {
   const { value, diagnostics } = prepareModel({
-    ...options,
+    ...optionsFor('prepareModel', options),
     source: new Source('Spec.tla', spec),
     findModule: (name) => {
       const text = options.modules?.[name];

@@ -1,5 +1,6 @@
 import { checkModel, prepareModel } from '../../checker/index.ts';
 import type { CheckOptions, CheckReport, SpecTexts } from '../../checker/index.ts';
+import { optionsFor } from '../../checker/internals.ts';
 import { Source } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
 import type { ModelFiles } from './random-models.ts';
@@ -15,7 +16,7 @@ export async function checkFiles(
     source: read('Root.tla') as Source,
     findModule: (name) => read(`${name}.tla`),
     config: read('Root.cfg'),
-    ...options,
+    ...optionsFor('prepareModel', options),
   });
   return { report: value && (await checkModel(value, options)).report, diagnostics };
 }

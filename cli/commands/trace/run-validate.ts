@@ -6,6 +6,7 @@ import {
   validateRun,
   withAssumptions,
 } from '../../../checker/index.ts';
+import { optionsFor } from '../../../checker/internals.ts';
 import type { ReadLogsOptions } from '../../../checker/internals.ts';
 import type { ConformanceReport, Log, ValidationOptions } from '../../../checker/index.ts';
 import { refusePageFile, writePage } from '../../checking/page-file.ts';
@@ -46,9 +47,10 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   const settings = request.settings === undefined ? undefined : pathOf(request.settings, terminal);
   const isOfRun = settings !== undefined || request.unbounded === true;
   const run = isOfRun ? await describeRun(files, settings, written.config, terminal) : undefined;
-  const texts = run === undefined ? written : { ...written, config: run.config };
+  const { source, findModule, constants = [] } = written;
+  const texts = { source, findModule, config: (run ?? written).config, constants };
   const options = {
-    ...request,
+    ...optionsFor('validateRun', request),
     inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])],
     claimed: run?.claimed,
   };

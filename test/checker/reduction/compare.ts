@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import type { CheckReport, PreparedModel } from '../../../checker/index.ts';
 import { checkModel, prepareModel, readTrace, replay, reportToJson } from '../../../checker/index.ts';
+import { optionsFor } from '../../../checker/internals.ts';
 import type { ExecutableModel } from '../../../checker/model/executable-model.ts';
 import type { Model, Reduction, State } from '../../../checker/model/index.ts';
 import {
@@ -21,7 +22,7 @@ export function prepared({
   ...options
 }: Omit<RandomSpec, 'seen' | 'instances'>): PreparedModel {
   const { value, diagnostics } = prepareModel({
-    ...options,
+    ...optionsFor('prepareModel', options),
     source: new Source('Spec.tla', spec),
     findModule: () => undefined,
     config: new Source('Spec.cfg', config),

@@ -1,5 +1,6 @@
 import { checkModel, prepareModel } from '../../../checker/index.ts';
 import type { CheckOptions, CheckReport, PreparedModel, SpecTexts } from '../../../checker/index.ts';
+import { optionsFor } from '../../../checker/internals.ts';
 import { Source } from '../../../compiler/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 
@@ -27,7 +28,7 @@ export const pay = mpcal(
 /** Throws an error with the message and the hint of each problem. */
 export function prepared(spec: string, options: Options = {}): PreparedModel {
   const { value, diagnostics } = prepareModel({
-    ...options,
+    ...optionsFor('prepareModel', options),
     source: new Source('Spec.tla', spec),
     findModule: () => undefined,
     config: new Source('Spec.cfg', options.config ?? ''),
