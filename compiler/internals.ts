@@ -22,6 +22,7 @@ export { builtInModules } from '../catalogue/index.ts';
 export * from '../catalogue/placement.ts';
 export { claimFor } from '../catalogue/resource-models.ts';
 export type { Claim } from '../catalogue/resource-models.ts';
+export { isOfLibrary } from './resolve/index.ts';
 export { Bindings } from './emit/system/bindings.ts';
 export type { BoundParameter } from './emit/system/bindings.ts';
 export { withinStack } from './depth.ts';

@@ -5,6 +5,7 @@ import type { LoggedSpec } from './logged-spec.ts';
 import type { Log } from './logs/log.ts';
 import { placeText } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
+import { withCrashLoss } from './report/crash-losses.ts';
 import { differencesAt } from './report/diagnosis.ts';
 import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
 import {
@@ -62,7 +63,7 @@ export function judgementOf(
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
-  const differences = differencesAt(spec, bound.events, prefixes);
+  const differences = withCrashLoss(differencesAt(spec, bound.events, prefixes), explanation);
   // Taking a message makes room in a queue without appearing in the sender's clock.
   const mayNeedUnjudged = bound.unjudgedReads.some(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,

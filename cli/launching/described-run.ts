@@ -35,6 +35,8 @@ export async function describeRun(
   const problem = host.claimProblem(claims, claimable);
   if (problem !== undefined) throw new InputProblem(problem);
   const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
+  const inputs = [...new Set(claimed.flatMap(({ name, isInput }) => (isInput ? name : [])))];
+  const untested = inputs.length === 0 ? '' : `; the reads of ${inputs.join(', ')} were not tested`;
   return {
     config:
       config &&
@@ -43,9 +45,9 @@ export async function describeRun(
         description.constants,
         bounds.map(({ span }) => span),
       ),
-    inputs: [...new Set(claimed.flatMap(({ name, isInput }) => (isInput ? name : [])))],
+    inputs,
     claimed: claimed.map(({ name }) => name),
-    caveat: claims.length === 0 ? '' : `; the settings claim ${pairs.join(', ')}`,
+    caveat: claims.length === 0 ? '' : `; the settings claim ${pairs.join(', ')}${untested}`,
   };
 }
 

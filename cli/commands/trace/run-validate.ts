@@ -54,8 +54,11 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
     inputs: [...(request.inputs ?? []), ...(run?.inputs ?? [])],
     claimed: run?.claimed,
   };
-  const listed =
+  const assumed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readText(pathOf(assumptions, terminal)));
+  // Without rules or a built-in macro, validation would take a restart for two runs that were mixed up.
+  const hasClaims = run !== undefined && run.claimed.length > 0;
+  const listed = hasClaims ? { ...assumed, restarts: assumed.restarts ?? {} } : assumed;
   const painter = painterFor(terminal.outColor === true);
   let logs: readonly Log[];
   let report: ConformanceReport;
