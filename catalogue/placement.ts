@@ -53,8 +53,39 @@ export function staysOnOneNode(mapping: Mapping, hasElements: boolean): boolean 
   return mapping.isShared === true;
 }
 
+/** What `nodes` in the settings says about the processes of a spec. */
+export interface Listing<Process> {
+  /** The node of each process that it names. */
+  readonly homes: Map<Process, string>;
+  /** The names that stand for no process, each with its entry. */
+  readonly strangers: readonly { readonly name: string; readonly node: ListedNode }[];
+  /** The first process that it puts on two nodes. The caller must refuse that. */
+  readonly conflict:
+    { readonly process: Process; readonly first: string; readonly second: ListedNode } | undefined;
+}
+
+export function listingOf<Process extends Member>(
+  all: readonly Process[],
+  nodes: readonly ListedNode[],
+): Listing<Process> {
+  const homes = new Map<Process, string>();
+  const strangers: Listing<Process>['strangers'][number][] = [];
+  let conflict: Listing<Process>['conflict'];
+  for (const node of nodes)
+    for (const name of node.processes ?? [node.name]) {
+      const members = membersNamed(name, all);
+      if (members.length === 0) strangers.push({ name, node });
+      for (const process of members) {
+        const first = homes.get(process) ?? node.name;
+        if (first !== node.name) conflict ??= { process, first, second: node };
+        homes.set(process, first);
+      }
+    }
+  return { homes, strangers, conflict };
+}
+
 /** The processes that a name in `ListedNode.processes` stands for. An id hides a declaration of the same name. */
-export function membersNamed<Process extends Member>(name: string, all: readonly Process[]): Process[] {
+function membersNamed<Process extends Member>(name: string, all: readonly Process[]): Process[] {
   const byId = all.filter(({ id }) => id === name);
   return byId.length > 0 ? byId : all.filter(({ declaration }) => declaration === name);
 }

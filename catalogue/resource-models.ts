@@ -82,13 +82,30 @@ export interface Claim {
   readonly place: string;
 }
 
+type Claimable = Pick<Mapping, 'macro' | 'isOwnMacro' | 'claim' | 'variable'>;
+
+/**
+ * The names under which a `ref` argument can be claimed, the most specific first. A built-in macro names its resource
+ * already, but a variable in memory may become a stored one.
+ * @param parameter Such as `AClient.timeout`.
+ * @param mapping It may have a claim already.
+ */
+export function subjectsOf(
+  parameter: string,
+  { macro, isOwnMacro, claim, variable }: Claimable,
+): readonly string[] {
+  const ownMacro = isOwnMacro === true ? macro : claim;
+  if (ownMacro === undefined && (macro ?? 'SharedVariable') !== 'SharedVariable') return [];
+  return [parameter, variable ?? '', ownMacro ?? ''].filter((name) => name !== '');
+}
+
 /** The claim that applies to a `ref` argument. The most specific one wins. */
 export function claimFor<Known extends Pick<Claim, 'subject'>>(
   claims: readonly Known[],
   parameter: string,
-  { variable, macro }: { readonly variable: string | undefined; readonly macro: string | undefined },
+  mapping: Claimable,
 ): Known | undefined {
-  return [parameter, variable, macro]
+  return subjectsOf(parameter, mapping)
     .map((name) => claims.find(({ subject }) => subject === name))
     .find((claim) => claim !== undefined);
 }

@@ -1,6 +1,6 @@
 /** Puts the instances of a model on the nodes that `run` would start. catalogue/placement.ts has the rule of both. */
 import type { Holding, Member, ModelLayout, Tie } from '../../../compiler/internals.ts';
-import { membersNamed, nodesOf, staysOnOneNode, tiesAmong } from '../../../compiler/internals.ts';
+import { listingOf, nodesOf, staysOnOneNode, tiesAmong } from '../../../compiler/internals.ts';
 import { nameOf } from '../../../runtime/launch/json.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError, elements, toTlaString } from '../../../runtime/tla/index.ts';
@@ -74,8 +74,17 @@ export function placeProgram(
       holdings.push({ process: one, variable: parameter.variable.name, elements: texts });
     }
   const ties = tiesAmong(holdings);
-  const { listed, strangers } = listedIn(settings, all);
-  const homes = nodesOf(all, listed, ties);
+  const listing = listingOf(all, settings?.nodes ?? []);
+  if (settings !== undefined && listing.conflict !== undefined) {
+    const { process, first, second } = listing.conflict;
+    throw new RestartProblem(
+      optionSpan('--settings', settings.file),
+      `${second.place}: ${process.title} is on the nodes ${first} and ${second.name}.`,
+      'Remove it from one.',
+    );
+  }
+  const strangers = listing.strangers.map(({ name, node }) => ({ name, place: node.place }));
+  const homes = nodesOf(all, listing.homes, ties);
   const parted = ties.find(({ first, second }) => homes.get(first) !== homes.get(second));
   if (settings !== undefined && parted !== undefined) throw partedProblem(settings, parted, homes, strangers);
   const nodes = new Map<string | undefined, number[]>();
@@ -102,31 +111,6 @@ function indicesOf(parameter: PlannedParameter, self: Value, evaluate: Evaluate)
     if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
     throw error;
   }
-}
-
-function listedIn(
-  settings: ProgramSettings | undefined,
-  all: readonly Instance[],
-): { readonly listed: ReadonlyMap<Instance, string>; readonly strangers: readonly SettingsName[] } {
-  const listed = new Map<Instance, string>();
-  const strangers: SettingsName[] = [];
-  if (settings === undefined) return { listed, strangers };
-  for (const { name: node, processes = [node], place } of settings.nodes)
-    for (const name of processes) {
-      const members = membersNamed(name, all);
-      if (members.length === 0) strangers.push({ name, place });
-      for (const one of members) {
-        const other = listed.get(one) ?? node;
-        if (other !== node)
-          throw new RestartProblem(
-            optionSpan('--settings', settings.file),
-            `${place}: ${one.title} is on the nodes ${other} and ${node}.`,
-            'Remove it from one.',
-          );
-        listed.set(one, node);
-      }
-    }
-  return { listed, strangers };
 }
 
 function partedProblem(

@@ -42,10 +42,7 @@ export function capacitiesOf(
   const given = parameters.filter((one) => one.name === parameter.name);
   const ofNodes = given.filter(({ section }) => section === 'nodes').flatMap((one) => one.capacities);
   const own = given.find(({ section, owner }) => section === 'archetypes' && owner === instance.archetype);
-  const claim =
-    mapping.claim === undefined
-      ? undefined
-      : claimFor(claims, name, { variable: mapping.variable, macro: mapping.claim });
+  const claim = claimFor(claims, name, mapping);
   const defaults = claim?.capacities.filter(
     ({ option }) => own?.capacities.some((one) => one.option === option) !== true,
   );

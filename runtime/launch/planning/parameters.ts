@@ -122,13 +122,9 @@ function claimedOptions(
 ): Setting | undefined {
   const mapping = declaration.mappings[parameter];
   if (mapping === undefined) return undefined;
-  const { variable, macro, claim: ownMacro, isOwnMacro } = mapping;
-  const isClaimable =
-    ownMacro !== undefined || isOwnMacro === true || (macro ?? 'SharedVariable') === 'SharedVariable';
-  const names = { variable, macro: isOwnMacro === true ? macro : ownMacro };
-  const claim = isClaimable ? claimFor(claims, `${archetype.name}.${parameter}`, names) : undefined;
+  const claim = claimFor(claims, `${archetype.name}.${parameter}`, mapping);
   if (claim === undefined) return undefined;
-  if (ownMacro === undefined || macro !== claim.model)
+  if (mapping.claim === undefined || mapping.macro !== claim.model)
     throw new Refusal(
       `${claim.place}: the module was compiled without this claim for ${claim.subject}. Pass the same --settings to mpcal-ts compile.`,
     );

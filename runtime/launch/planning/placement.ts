@@ -1,5 +1,5 @@
 /** Lists the processes of a spec, and the nodes that the settings give them. catalogue/placement.ts places the others. */
-import { membersNamed } from '../../../catalogue/placement.ts';
+import { listingOf } from '../../../catalogue/placement.ts';
 import type { Member } from '../../../catalogue/placement.ts';
 import type {
   ArchetypeInterface,
@@ -75,18 +75,18 @@ export function listProcesses(
 
 /** The nodes of the processes that the settings name. */
 export function listedHomes(all: readonly ListedProcess[], settings: Settings): Map<ListedProcess, string> {
+  const { homes, strangers, conflict } = listingOf(all, listedNodesIn(settings));
   const names = all.flatMap(({ id, declaration }) => [id, declaration]);
-  const homes = new Map<ListedProcess, string>();
-  for (const { name: node, processes, place } of listedNodesIn(settings))
-    for (const name of processes ?? [node]) {
-      requireAmong(name, names, processes ? 'process' : 'process, and has no list of processes', place);
-      for (const one of membersNamed(name, all)) {
-        if ((homes.get(one) ?? node) !== node)
-          throw new Refusal(
-            `${place}: ${one.process.title} is on the nodes ${homes.get(one)} and ${node}. Remove it from one.`,
-          );
-        homes.set(one, node);
-      }
-    }
-  return homes;
+  for (const { name, node } of strangers)
+    requireAmong(
+      name,
+      names,
+      node.processes ? 'process' : 'process, and has no list of processes',
+      node.place,
+    );
+  if (conflict === undefined) return homes;
+  const { process, first, second } = conflict;
+  throw new Refusal(
+    `${second.place}: ${process.process.title} is on the nodes ${first} and ${second.name}. Remove it from one.`,
+  );
 }
