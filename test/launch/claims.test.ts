@@ -60,6 +60,22 @@ itInBulk(
   },
 );
 
+it('a claimed FileSystem has a folder for each process that has its own files, and one for shared files', async () => {
+  const files = specOf(`mapping macro Disk { read { yield $variable } write { yield $value } }
+    archetype A(ref own[_], ref common[_]) { a: own["name"] := ToString(self); common[ToString(self)] := "here" }
+    variables all = [key \\in {"1", "2"} |-> ""];
+    process (P \\in 1..2) == instance A([name |-> ""], ref all[_]) mapping @1[_] via Disk mapping @2[_] via Disk;`);
+  const folder = folderWith({ ...files, 's.yaml': 'macros: { Disk: { via: FileSystem, directory: disk } }' });
+  await new Run(folder, 's.tla --settings s.yaml').ends();
+  const paths = ['A.own/1/name', 'A.own/2/name', '1', '2'];
+  expect(paths.map((path) => readFileSync(join(folder, 'disk', path), 'utf8'))).toEqual([
+    '1',
+    '2',
+    'here',
+    'here',
+  ]);
+});
+
 async function freeAddresses(count: number): Promise<string[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));

@@ -8,6 +8,9 @@ import { commit, sharing, specOf, tasked, timed, withEnvironment } from './specs
 const oneMailbox =
   specOf(`archetype A(ref net[_]) { a: await net[self \\div 3] = 1 } variables n = NewMailboxes({0});
   process (P \\in 1..2) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
+const twoDisks = specOf(`mapping macro Disk { read { yield $variable } write { yield $value } }
+  archetype A(ref x[_], ref y[_]) { a: x["k"] := "x"; y["k"] := "y" } variables first = [k |-> ""], second = [k |-> ""];
+  process (P = 1) == instance A(ref first[_], ref second[_]) mapping @1[_] via Disk mapping @2[_] via Disk;`);
 const locksvc = { 's.tla': read('specs/locksvc/locksvc.tla').replace('MODULE locksvc', 'MODULE s') };
 
 const apart = 'nodes: { 1: {}, 2: {} }';
@@ -57,6 +60,13 @@ const cases: readonly [
     'macros: { A.t: Dummy }',
     '',
     /s.yaml:1: A.t is no macro of your own, and no variable/,
+  ],
+  [
+    'two variables in one directory',
+    twoDisks,
+    'macros: { Disk: { via: FileSystem, directory: d } }',
+    '',
+    /s.yaml:1: first and second would have their files in one directory/,
   ],
   ['a task without a function', tasked, '', '', /s.tla:5: [^]*export const A = \{ work: async/],
   ['a spec without instances', specOf('archetype A() { a: skip }'), '', '', /no instance/],

@@ -1,5 +1,5 @@
 /** Works out what `node.start` gets for one process, and words its refusals for the settings. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { bindableModelOf, claimFor, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import { millisecondsIn } from '../../amounts.ts';
 import type { ArchetypeInterface, CompiledMapping } from '../../kernel/archetype.ts';
@@ -11,10 +11,12 @@ import { newPlaceholder } from '../../resources/index.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { isSet, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { nameOf } from '../json.ts';
 import type { JsonReader } from '../json.ts';
 import { at, Refusal } from '../refusal.ts';
 import type { ResourceMaker } from '../types.ts';
 import type { Constants } from './constants.ts';
+import { folderNameOf } from './data-folder.ts';
 import type { ClaimWithOptions } from './description.ts';
 import { constantRemedy } from './placement.ts';
 import type { Placed } from './placement.ts';
@@ -97,7 +99,10 @@ export function bindProcess(
   }
   const mappings = Object.entries(declaration.mappings);
   const params = Object.fromEntries(
-    mappings.map(([name, mapping]) => [name, optionsOf(mapping, settingOf(name), mailboxes)]),
+    mappings.map(([name, mapping]) => [
+      name,
+      optionsOf(mapping, settingOf(name), mailboxes, ownFolderOf(placed, name, mapping)),
+    ]),
   );
   const start = { ...bare, params: { ...values, ...params } };
   const { plans, refusals } = planOf(start);
@@ -128,8 +133,40 @@ function claimedOptions(
     throw new Refusal(
       `${claim.place}: the module was compiled without this claim for ${claim.subject}. Pass the same --settings to mpcal-ts compile.`,
     );
+  if (claim.model === 'FileSystem') requireOneVariable(claim, archetype, claims);
   if (Object.keys(claim.options).length === 0) return undefined;
   return { ...(settings.get('macros', claim.subject) as Setting), value: claim.options };
+}
+
+/** Throws a Refusal if two global variables would have their files in the directory of one claim. */
+function requireOneVariable(
+  claim: ClaimWithOptions,
+  { module }: Placed['archetype'],
+  claims: readonly ClaimWithOptions[],
+): void {
+  const variables = (module.system?.().processes ?? []).flatMap(({ archetype, mappings }) =>
+    Object.entries(mappings).flatMap(([name, mapping]) =>
+      claimFor(claims, `${archetype}.${name}`, mapping) === claim ? (mapping.variable ?? []) : [],
+    ),
+  );
+  const [first, second] = new Set(variables);
+  if (second !== undefined)
+    throw new Refusal(
+      `${claim.place}: ${first} and ${second} would have their files in one directory. Claim each variable with a directory of its own.`,
+    );
+}
+
+/**
+ * The folder of a process inside the directory of a claimed file system. In the model, each process has its own files
+ * unless the argument is a global variable.
+ */
+function ownFolderOf(
+  { archetype, self }: Placed,
+  parameter: string,
+  { claim, variable }: CompiledMapping,
+): string {
+  if (claim === undefined || variable !== undefined) return '';
+  return join(`${archetype.name}.${parameter}`, folderNameOf(nameOf(self)));
 }
 
 function streamOf({ model, options }: Plan): Reference['stream'] {
@@ -143,6 +180,7 @@ function optionsOf(
   mapping: CompiledMapping,
   setting: Setting | undefined,
   mailboxes: readonly Value[] | undefined,
+  ownFolder: string,
 ): unknown {
   const [model, given] = [bindableModelOf(mapping), setting?.value ?? {}];
   if (isMaker(given)) return newPlaceholder('planned');
@@ -153,7 +191,8 @@ function optionsOf(
   for (const [name, value] of Object.entries(options)) {
     if (typeof value !== 'string') continue;
     if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
-    if (name === 'directory' && value !== '') options[name] = resolve(setting?.folder ?? '', value);
+    if (name === 'directory' && value !== '')
+      options[name] = resolve(setting?.folder ?? '', value, ownFolder);
   }
   if (main === 'milliseconds') options[main] ??= defaultMilliseconds;
   if (main === 'consumer' || main === 'monitors') options[main] ??= fromLauncher;
