@@ -2,10 +2,13 @@ import type { TimedProgress } from '../../checker/index.ts';
 import type { Terminal } from '../terminal.ts';
 import { grouped, roughDuration } from './amounts.ts';
 
-/** Shows the progress of a search on one line. Prints nothing unless the output is a terminal. */
+const loggedEveryMilliseconds = 60_000;
+
+/** Shows the progress of a search. A terminal has it on one line, and a pipe or a log gets a new line each minute. */
 export class ProgressLine {
   readonly #terminal: Terminal;
   #isShown = false;
+  #loggedAt = performance.now();
 
   constructor(terminal: Terminal) {
     this.#terminal = terminal;
@@ -22,9 +25,13 @@ export class ProgressLine {
   }
 
   #write(text: string): void {
-    if (this.#terminal.isLive !== true) return;
-    this.#isShown = true;
-    this.#terminal.error(`\r\u001b[K${text}`);
+    if (this.#terminal.isLive === true) {
+      this.#isShown = true;
+      this.#terminal.error(`\r\u001b[K${text}`);
+    } else if (performance.now() - this.#loggedAt >= loggedEveryMilliseconds) {
+      this.#loggedAt = performance.now();
+      this.say(`Progress: ${text}`);
+    }
   }
 
   /** Prints a line of its own, also if the output is not a terminal. */

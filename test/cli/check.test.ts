@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ProgressLine } from '../../cli/checking/progress.ts';
 import { runProgram } from '../../cli/program.ts';
 import { counterConfig, counterSpec, folderWith, jsonOf } from './check-spec.ts';
@@ -381,7 +381,7 @@ describe('mpcal-ts check', () => {
   it.each([
     [true, ['\r\u001b[Kdepth 3, 1,200 distinct, 4,500 generated, 7 queued, 90,000/s', '\r\u001b[K']],
     [false, []],
-  ])('shows progress only on a terminal (%s) and clears the line', (isLive, expected) => {
+  ])('shows early progress only on a terminal (%s) and clears the line', (isLive, expected) => {
     const error: string[] = [];
     const line = new ProgressLine({
       out: () => undefined,
@@ -394,6 +394,24 @@ describe('mpcal-ts check', () => {
     line.show({ ...counts, generatedPerSecond: 90_000, elapsedMilliseconds: 50 });
     line.end();
     expect(error).toEqual(expected);
+  });
+
+  it('writes a line of progress each minute outside a terminal', () => {
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    onTestFinished(() => clock.mockRestore());
+    const error: string[] = [];
+    const line = new ProgressLine({
+      out: () => expect.unreachable(),
+      error: (text) => error.push(text),
+      color: false,
+      workingDirectory: '.',
+    });
+    for (const seconds of [59, 60, 119, 121]) {
+      clock.mockReturnValue(1000 * seconds);
+      line.showWalks(seconds);
+    }
+    line.end();
+    expect(error).toEqual(['Progress: 60 states visited\n', 'Progress: 121 states visited\n']);
   });
 
   it.each([
