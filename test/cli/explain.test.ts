@@ -42,6 +42,16 @@ Right:
     });
   });
 
+  it.each([
+    ['INSTANCE_IN_DOUBT', /^INSTANCE_IN_DOUBT: Resources\n\nThe instance has left its process/],
+    ['deadlock', /^DEADLOCK: Contexts\n[^]*Remedy: fix\s+the\s+spec/],
+    ['MAILBOX_MISSING', /A message cannot arrive\./],
+    ['OPTION_INVALID', /^OPTION_INVALID: The network; The checker\n/],
+    ['not-in-domain', /An\s+index,\s+element\s+or\s+length/],
+  ])('explains the error code %s', async (name, text) => {
+    expect(await explain(name)).toMatchObject({ code: 0, out: expect.stringMatching(text) as string });
+  });
+
   it('prints JSON', async () => {
     expect(JSON.parse((await explain('MP201', '--json')).out)).toMatchObject({
       code: 'MP201',
