@@ -7,8 +7,8 @@ export interface Command<Arguments> {
   readonly usage: string;
   /** One line of the help. */
   readonly summary: string;
-  /** Declares options, positionals and examples. */
-  readonly options: (yargs: Argv) => Argv<Arguments>;
+  /** Declares options, positionals and examples. `words` is the command line, to which the help may adapt. */
+  readonly options: (yargs: Argv, words?: readonly string[]) => Argv<Arguments>;
   /** True if `--json` prints one object even after an InputProblem. */
   readonly alwaysPrintsJson?: boolean;
   /** Throws InputProblem or UsageError for mistakes that the user can fix. Any other error is a bug. */

@@ -40,7 +40,7 @@ export async function runVerbs(
     const problem = switchProblem(args, verbs);
     if (problem !== undefined) throw new UsageError(problem);
     const parser = withoutHelpCache(withoutTypes(yargs([...args])));
-    for (const { addTo } of verbs) addTo(parser, terminal, (result) => (code = result));
+    for (const { addTo } of verbs) addTo(parser, args, terminal, (result) => (code = result));
     parser
       .scriptName('mpcal-ts')
       .usage(`$0 <command>\n\n${summary}`)

@@ -7,16 +7,25 @@ import { optionsKnownTo } from './usage.ts';
 
 /** A command with the type of its arguments hidden, so that all commands fit in one list. */
 export interface Verb extends CommandShape, Pick<Command<never>, 'alwaysPrintsJson'> {
-  /** Registers the verb. `finished` receives its exit code. */
-  readonly addTo: (yargs: Argv, terminal: Terminal, finished: (code: ExitCode) => void) => Argv;
+  /** Registers the verb for the command line `words`. `finished` receives its exit code. */
+  readonly addTo: (
+    yargs: Argv,
+    words: readonly string[],
+    terminal: Terminal,
+    finished: (code: ExitCode) => void,
+  ) => Argv;
 }
 
 export function verb<Arguments>(command: Command<Arguments>): Verb {
-  return { ...command, addTo: (yargs, terminal, finished) => add(yargs, command, terminal, finished) };
+  return {
+    ...command,
+    addTo: (yargs, words, terminal, finished) => add(yargs, words, command, terminal, finished),
+  };
 }
 
 function add<Arguments>(
   yargs: Argv,
+  words: readonly string[],
   command: Command<Arguments>,
   terminal: Terminal,
   finished: (code: ExitCode) => void,
@@ -26,7 +35,7 @@ function add<Arguments>(
     command.usage,
     command.summary,
     (parser) => {
-      const built = command.options(parser);
+      const built = command.options(parser, words);
       const { key, array } = optionsKnownTo(built);
       single = Object.keys(key).filter((name) => name.length > 1 && !array.includes(name));
       return built;

@@ -17,6 +17,15 @@ describe('mpcal-ts', () => {
     expect(out).toContain('mpcal-ts compile raftkvs.tla');
   });
 
+  it('lists only the options and examples of the named action of trace', async () => {
+    const help = async (...words: string[]): Promise<string> =>
+      (await runIn(temporaryFolder(), 'trace', ...words, '--help')).out;
+    expect(await help('validate')).toMatch(/--strict[^]*--html[^]*trace validate locksvc/);
+    expect(await help('validate')).not.toMatch(/--runs|--walks|--output|trace show logs/);
+    expect(await help('harvest')).not.toContain('--strict');
+    expect(await help()).toMatch(/--strict[^]*--runs[^]*--walks/);
+  });
+
   it('prints the package version', async () => {
     const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
       readonly version: string;

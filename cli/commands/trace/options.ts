@@ -116,37 +116,49 @@ export interface TraceArguments extends ModulePathArgument, InferredOptionTypes<
   readonly files: string[];
 }
 
-export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
+const examples = [
+  ['$0 trace validate locksvc.tla logs/ --strict', 'Find a behaviour of the spec that explains all logs'],
+  ['$0 trace show logs/ -o run.html', 'Draw the run'],
+  ['$0 trace harvest --runs 20 -- node main.js', 'Record distinct runs under seeded delays'],
+  ['$0 trace generate Cache.tla --format itf', 'Write paths that cover every transition'],
+] as const;
+
+/** If the command line names an action, the help has only its options. The others still parse, so that their refusal can name the action. */
+export function withTraceOptions(yargs: Argv, words: readonly string[] = []): Argv<TraceArguments> {
+  const parser = withModulePath(yargs)
+    .positional('action', {
+      type: 'string',
+      describe: 'validate SPEC LOGS..., show [SPEC] LOGS..., harvest -- COMMAND, or generate SPEC',
+    })
+    .positional('files', {
+      type: 'string',
+      array: true,
+      default: [] as string[],
+      describe: 'LOGS are the files of one run, their folders, or - for standard input',
+    })
+    .options(allOptions)
+    .epilogue(
+      'To record a program, run it with MPCAL_TRACE_DIR=logs.\n' +
+        'Exit codes of validate: 0 the logs conform, 12 they do not, 1 no verdict.',
+    );
+  const [, named] = words.filter((word) => !word.startsWith('-'));
+  const own = Object.entries(optionsOfAction).find(([action]) => action === named)?.[1];
+  if (own === undefined) return withExamples(withGroups(parser), examples);
+  for (const option of Object.values(optionsOfAction).flat()) if (!own.includes(option)) parser.hide(option);
   return withExamples(
-    withModulePath(yargs)
-      .positional('action', {
-        type: 'string',
-        describe: 'validate SPEC LOGS..., show [SPEC] LOGS..., harvest -- COMMAND, or generate SPEC',
-      })
-      .positional('files', {
-        type: 'string',
-        array: true,
-        default: [] as string[],
-        describe: 'LOGS are the files of one run, their folders, or - for standard input',
-      })
-      .options(allOptions)
-      .group(['module-path'], 'For validate, show and generate:')
-      .group(Object.keys(specOptions), 'For validate and generate:')
-      .group(Object.keys(validateOptions), 'For validate:')
-      .group(Object.keys(readingOptions), 'For validate and show:')
-      .group(Object.keys(writingOptions), 'For show, harvest and generate:')
-      .group(Object.keys(seedOptions), 'For harvest and generate:')
-      .group(Object.keys(harvestOptions), 'For harvest:')
-      .group(Object.keys(generateOptions), 'For generate:')
-      .epilogue(
-        'To record a program, run it with MPCAL_TRACE_DIR=logs.\n' +
-          'Exit codes of validate: 0 the logs conform, 12 they do not, 1 no verdict.',
-      ),
-    [
-      ['$0 trace validate locksvc.tla logs/ --strict', 'Find a behaviour of the spec that explains all logs'],
-      ['$0 trace show logs/ -o run.html', 'Draw the run'],
-      ['$0 trace harvest --runs 20 -- node main.js', 'Record distinct runs under seeded delays'],
-      ['$0 trace generate Cache.tla --format itf', 'Write paths that cover every transition'],
-    ],
+    parser,
+    examples.filter(([line]) => line.startsWith(`$0 trace ${named} `)),
   );
+}
+
+function withGroups(parser: Argv<TraceArguments>): Argv<TraceArguments> {
+  return parser
+    .group(['module-path'], 'For validate, show and generate:')
+    .group(Object.keys(specOptions), 'For validate and generate:')
+    .group(Object.keys(validateOptions), 'For validate:')
+    .group(Object.keys(readingOptions), 'For validate and show:')
+    .group(Object.keys(writingOptions), 'For show, harvest and generate:')
+    .group(Object.keys(seedOptions), 'For harvest and generate:')
+    .group(Object.keys(harvestOptions), 'For harvest:')
+    .group(Object.keys(generateOptions), 'For generate:');
 }
