@@ -6,6 +6,7 @@ import { withClassNames } from './class-names.ts';
 import { withConstantBindings } from './constants.ts';
 import { inlinePageScript } from './page-script.ts';
 import { bundleLauncher, bundleModule, bundleProgram, licencesOf } from './program.ts';
+import { writeTutorialPrograms } from './tutorials.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -74,3 +75,4 @@ await bundleLauncher('dist/cli/main.js', false);
 writeFileSync('dist/cli/package.json', '{ "type": "commonjs" }\n');
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
 await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);
+writeTutorialPrograms();

@@ -137,7 +137,7 @@ describe('the npm package, in an empty folder', () => {
     const installed = join(folder, 'node_modules/mpcal-ts');
     expect(readdirSync(join(installed, 'systems/raftkvs/configs'))).toContain('local-3.yaml');
     // docs/orders.md copies from these.
-    for (const file of ['systems/orders/host.ts', 'specs/orders/models/LIVE.cfg'])
+    for (const file of ['dist/tutorials/orders/host.ts', 'specs/orders/models/LIVE.cfg'])
       expect(readFileSync(join(installed, file), 'utf8')).not.toBe('');
     const shipped = readdirSync(join(installed, 'specs/raftkvs'));
     expect(shipped).toEqual(expect.arrayContaining(['README.md', 'models', 'recorded.json', 'v1']));
