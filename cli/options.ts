@@ -25,7 +25,9 @@ export const severalValues = {
 } as const;
 
 export const configOption = {
-  ...textOption("Configuration in TLC's format; by default <spec>.cfg, models/<spec>.cfg or models/MC.cfg"),
+  ...textOption(
+    "Configuration in TLC's format; by default <spec>.cfg, the spec's CONFIG block, models/<spec>.cfg or models/MC.cfg",
+  ),
   alias: 'c',
 } as const;
 
