@@ -192,6 +192,11 @@ export type OptionCheck = <Options extends object>(
   warner?: Warner,
 ) => void;
 
+/** Lets the process hear each warning once more. Test files that share a process need that. */
+export function forgetProcessWarnings(): void {
+  warned.delete(processWarner);
+}
+
 /** The check of one part of the package, with its class of errors. The default policy is `lenient`. */
 export function optionCheck(
   errorOf: (message: string) => Error,

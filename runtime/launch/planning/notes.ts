@@ -37,7 +37,7 @@ export function notesOn(
     notes.push(`Processes run on one node where they share ${listed(sharedVariables)}.`);
   if (claims.length > 0) {
     const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
-    notes.push(`As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that.`);
+    notes.push(`As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that, except for inputs.`);
   }
   if (hasClock && !hasOwnDurations)
     notes.push('The clock counts milliseconds, so the durations of a small model pass at once.');
