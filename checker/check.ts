@@ -165,10 +165,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
-  const reached =
-    shown.result === 'ok'
-      ? reachedBy(model, outcome.statistics, { now: () => performance.now(), endsWithin })
-      : undefined;
+  const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
   const shortfall = options.requireCoverage === true ? reached?.shortfall : undefined;
   const told: Finding =
     shortfall === undefined

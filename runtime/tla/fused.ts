@@ -2,6 +2,7 @@
  * Common pairs of operators, fused to avoid building the intermediate value. Results and errors match the unfused pair.
  * Each function takes the sites of both expressions, the outer one last.
  */
+import { noteEnumeration } from './enumeration-meter.ts';
 import { EnumeratedSet, makeSet } from './sets/enumerated-set.ts';
 import { TlaFunction } from './functions/function.ts';
 import { singletonFunction } from './functions/function-literals.ts';
@@ -68,6 +69,7 @@ export function countWhere(
   let count = 0;
   const { listed } = base;
   if (listed !== null) {
+    noteEnumeration(listed.length);
     for (let i = 0; i < listed.length; i++) {
       if (isTrue(predicate(listed[i] as Value), FILTER, filterAt)) count++;
     }

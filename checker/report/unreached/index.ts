@@ -42,78 +42,122 @@ const harmless = new Set(['Print', 'PrintT', 'AssertEq', 'TLCGet']);
 const MOST_NOTES = 4;
 const MOST_IN_NOTE = 3;
 
+/** A note that doubts a verdict, or only qualifies it. */
+interface Remark {
+  readonly kind: 'never ran' | 'clock too short' | 'cut short' | 'skipped' | 'assumed';
+  readonly text: string;
+}
+
+/** For each kind of note that fails `--require-coverage`, the problem and its remedy. The first kind that occurs is named. */
+const shortfalls: readonly (readonly [Remark['kind'], string])[] = [
+  ['never ran', 'some code never ran\n  Widen the model or shorten its waits.'],
+  ['clock too short', 'a clock ends too early\n  Widen the model or shorten its waits.'],
+  [
+    'cut short',
+    'a search past the bounds was cut short\n  Use smaller sets in the steps, and none that grows with the time, such as 0..clock.',
+  ],
+  ['skipped', 'the search past the bounds was skipped\n  Check a variant that uses no files or registers.'],
+];
+
 export function reachedBy(
   model: BuiltModel,
   statistics: SearchStatistics,
-  time: Pick<Effort, 'now' | 'endsWithin'>,
+  endsWithin: Effort['endsWithin'],
 ): Reached | undefined {
   if (model.isContinuation === true || !(model instanceof ExecutableModel)) return undefined;
   const { branches, coverage, generated, depth } = statistics;
   // Without a record, a step that was taken stands for all its branches.
   const gaps = gapsOf(model, branches?.map(BigInt) ?? coverage.map(({ taken }) => (taken > 0 ? -1n : 0n)));
-  const effort = { ...time, states: FEWEST_STATES + generated / 1000, depth };
-  const causes = causesOf(model, gaps, effort);
+  const scouts = new Scouts(model, { endsWithin, states: FEWEST_STATES + generated / 1000, depth });
+  const causes = scouts.causesOf(gaps);
   const unreached = gaps.flatMap((gap): UnreachedCode[] => {
     const { kind, label, text, span, needsBound } = gap;
     const bounds = (causes.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
     return needsBound && bounds.length === 0 ? [] : [{ kind, label, text, place: placeOf(span), bounds }];
   });
-  const doubt = 'Some branches may never have run: the version that saved this search did not record them';
-  const notesBy = (
-    Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours,
-    share = 1,
-  ): readonly string[] =>
-    beyond(model, () => {
-      const copy = copyOf(model);
-      return scouted(copy, new Kind(copy), { ...effort, states: effort.states * share }).notes;
-    }) ?? [];
+  const remarks: Remark[] = [];
+  const add = (kind: Remark['kind'], texts: readonly string[]): void => {
+    remarks.push(...texts.map((text) => ({ kind, text })));
+  };
+  add('never ran', notesOf(unreached));
+  if (branches === undefined)
+    add('never ran', [
+      'Some branches may never have run: the version that saved this search did not record them',
+    ]);
+
   const isClock = ({ kind }: ModelBound): boolean => kind === 'clock';
   const hasClock = boundsOf(model).some(isClock);
-  const late = [
-    ...(hasClock && !unreached.some(({ bounds }) => bounds.some(isClock))
-      ? notesBy(LateFailures, 1 / 3)
-      : []),
-    ...(hasClock && model.parts.waiting.checksProgress ? notesBy(ClosingWaits) : []),
-  ];
+  if (hasClock && !unreached.some(({ bounds }) => bounds.some(isClock)))
+    add('clock too short', scouts.notesOf(LateFailures, 1 / 3));
+  if (hasClock && model.parts.waiting.checksProgress) add('clock too short', scouts.notesOf(ClosingWaits));
   const mayAssume = !new Favours(model).isSatisfied;
-  const assumed = mayAssume ? notesBy(Favours) : [];
+  if (mayAssume) add('assumed', scouts.notesOf(Favours));
+
   const effect = hasClock || mayAssume ? effectOf(model) : undefined;
-  const skipped = `Skipped: the search for what the models of resources hide, because it would run ${effect} again`;
-  const missed = [...notesOf(unreached), ...(branches === undefined ? [doubt] : [])];
-  const problem = missed.length > 0 ? 'some code never ran' : 'a clock ends too early';
-  const remedy = unreached.some(({ bounds }) => bounds.length === 0)
-    ? 'Widen the model or shorten its waits. Begin code that must not run with assert FALSE.'
-    : 'Widen the model or shorten its waits.';
-  const shortfall = missed.length + late.length === 0 ? undefined : `${problem}\n  ${remedy}`;
-  const notes = [...missed, ...late, ...assumed, ...(effect === undefined ? [] : [skipped])];
-  return { unreached, notes, shortfall };
+  if (effect !== undefined)
+    add('skipped', [
+      `Skipped: the search for what the models of resources hide, because it would run ${effect} again`,
+    ]);
+  if (scouts.wereCutShort)
+    add('cut short', [
+      'Cut short: the search for what the bounds hide, because some steps past them are too costly',
+    ]);
+  return { unreached, notes: remarks.map(({ text }) => text), shortfall: shortfallOf(remarks, unreached) };
 }
 
-function copyOf({ parts }: ExecutableModel): ExecutableModel {
-  return newModel({ ...parts, profiler: undefined });
+function shortfallOf(remarks: readonly Remark[], unreached: readonly UnreachedCode[]): string | undefined {
+  const [, shortfall] = shortfalls.find(([kind]) => remarks.some((remark) => remark.kind === kind)) ?? [];
+  const isUnexplained = unreached.some(({ bounds }) => bounds.length === 0);
+  return isUnexplained ? `${shortfall} Begin code that must not run with assert FALSE.` : shortfall;
 }
 
-function scouted<Kind extends Lookout>(model: ExecutableModel, lookout: Kind, effort: Effort): Kind {
-  new Scout(model, lookout, effort).search();
-  return lookout;
-}
+/** The searches past the bounds of one model. */
+class Scouts {
+  /** True if one of them has left out steps. */
+  wereCutShort = false;
+  private readonly model: ExecutableModel;
+  private readonly effort: Effort;
 
-function causesOf(
-  searched: ExecutableModel,
-  gaps: readonly Gap[],
-  effort: Effort,
-): ReadonlyMap<Gap, readonly ModelBound[]> {
-  if (gaps.length === 0) return new Map();
-  const search = (): ReadonlyMap<Gap, readonly ModelBound[]> => {
-    const copy = boundsOf(searched).length === 0 ? undefined : copyOf(searched);
-    const causes = new Map(copy && scouted(copy, new Causes(copy, gaps), effort).found);
-    const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
-    const crashing = others.length === 0 ? undefined : withRestart(searched);
-    return crashing === undefined
-      ? causes
-      : new Map([...causes, ...scouted(crashing, new Causes(crashing, others, 'restarts'), effort).found]);
-  };
-  return beyond(searched, search) ?? new Map();
+  constructor(model: ExecutableModel, effort: Effort) {
+    this.model = model;
+    this.effort = effort;
+  }
+
+  /** @param share The part of the usual effort that it gets. */
+  notesOf(Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours, share = 1): readonly string[] {
+    const search = (): readonly string[] => this.scouted(this.model, (copy) => new Kind(copy), share).notes;
+    return beyond(this.model, search) ?? [];
+  }
+
+  causesOf(gaps: readonly Gap[]): ReadonlyMap<Gap, readonly ModelBound[]> {
+    const { model } = this;
+    const causes = new Map<Gap, readonly ModelBound[]>();
+    const search = (searched: ExecutableModel, open: readonly Gap[], raised?: ModelBound['kind']): void => {
+      const { found } = this.scouted(searched, (copy) => new Causes(copy, open, raised));
+      for (const [gap, bounds] of found) causes.set(gap, bounds);
+    };
+    if (gaps.length === 0) return causes;
+    beyond(model, () => {
+      if (boundsOf(model).length > 0) search(model, gaps);
+      const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
+      const crashing = others.length === 0 ? undefined : withRestart(model);
+      if (crashing !== undefined) search(crashing, others, 'restarts');
+    });
+    return causes;
+  }
+
+  private scouted<Kind extends Lookout>(
+    { parts }: ExecutableModel,
+    lookoutOn: (copy: ExecutableModel) => Kind,
+    share = 1,
+  ): Kind {
+    // Packed code has loops of its own, whose elements the scout could not count.
+    const copy = newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
+    const lookout = lookoutOn(copy);
+    const isWhole = new Scout(copy, lookout, { ...this.effort, states: this.effort.states * share }).search();
+    this.wereCutShort ||= !isWhole;
+    return lookout;
+  }
 }
 
 /** An operator of the spec that uses files or sets registers. */

@@ -1,7 +1,11 @@
 /**
  * Makes short random depth-first searches that may pass the bounds of a model, and shows their steps to a lookout. The
  * seed is fixed, and nothing depends on how the real search went about it.
+ *
+ * Beyond its bounds, the steps of a spec may get ever more costly, as with `\A t \in 0..clock`. So the scout counts states
+ * and the elements of the sets that it walks through, and gives the same result on every machine.
  */
+import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Branches } from '../../model/branches.ts';
 import { DID_NOT_RUN, RAN } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
@@ -17,9 +21,7 @@ export interface Effort {
   readonly states: number;
   /** The depth of the real search. */
   readonly depth: number;
-  /** In milliseconds. Beyond its bounds, the steps of a spec may get ever more costly. */
-  readonly now: () => number;
-  /** One of them may not end at all, as with `\A t \in 0..clock`. */
+  /** Ends an evaluation whose cost the counts do not show, such as a recursion that branches. */
   readonly endsWithin: (milliseconds: number, work: () => void) => boolean;
 }
 
@@ -49,11 +51,14 @@ export interface Lookout {
 }
 
 const MOST_SUCCESSORS = 256;
-/** A step that takes this long ends its trip, and a few of them end all trips. */
-const SLOW_MILLISECONDS = 100;
-const MOST_SLOW_STEPS = 5;
-const MOST_MILLISECONDS = 3000;
+/** The search ends after walking through this many elements, which takes a few seconds. */
+const MOST_ELEMENTS = 30_000_000;
+/** A step with a larger set is left out, and the search goes on. */
+const MOST_ELEMENTS_OF_SET = 1_000_000;
+/** Far more than the counts allow on any machine. */
+const HANG_MILLISECONDS = 120_000;
 const ENOUGH = new Error('model: enough states');
+const TOO_COSTLY = new Error('model: a costly step');
 
 export class Scout {
   private readonly model: ExecutableModel;
@@ -61,7 +66,8 @@ export class Scout {
   private readonly effort: Effort;
   private readonly random = new Random(0);
   private statesLeft: number;
-  private slowSteps = 0;
+  private elementsLeft = MOST_ELEMENTS;
+  private hasLeftOut = false;
 
   /** The model may be left in the middle of a step, so nothing else may use it. */
   constructor(model: ExecutableModel, lookout: Lookout, effort: Effort) {
@@ -72,8 +78,20 @@ export class Scout {
     this.statesLeft = effort.states * (1 + 2 * new Set(widening.map(({ kind }) => kind)).size);
   }
 
-  search(): void {
-    this.effort.endsWithin(MOST_MILLISECONDS, () => this.makeTrips());
+  /** Returns false if it has left out steps which might have shown the lookout more. */
+  search(): boolean {
+    const hasEnded = withEnumerationMeter(
+      (size) => this.count(size),
+      () => this.effort.endsWithin(HANG_MILLISECONDS, () => this.makeTrips()),
+    );
+    return this.lookout.isSatisfied === true || (hasEnded && !this.hasLeftOut);
+  }
+
+  private count(elements: number): void {
+    if (elements <= MOST_ELEMENTS_OF_SET) this.elementsLeft -= elements;
+    if (elements <= MOST_ELEMENTS_OF_SET && this.elementsLeft > 0) return;
+    this.hasLeftOut = true;
+    throw TOO_COSTLY;
   }
 
   private makeTrips(): void {
@@ -96,18 +114,16 @@ export class Scout {
   }
 
   private get isOver(): boolean {
-    if (this.statesLeft <= 0 || this.slowSteps >= MOST_SLOW_STEPS) return true;
-    return this.lookout.isSatisfied === true;
+    return this.statesLeft <= 0 || this.elementsLeft <= 0 || this.lookout.isSatisfied === true;
   }
 
   private trip(start: Position, lifted: readonly Bound[], length: number): void {
-    const { model, effort, slowSteps } = this;
+    const { model } = this;
     const initial = model.valuesOf(start.state).slice();
     const seen = new Set<string>();
     const pending: (readonly [before: State | undefined, Position])[] = [[undefined, start]];
-    while (pending.length > 0 && seen.size < length && this.slowSteps === slowSteps && !this.isOver) {
+    while (pending.length > 0 && seen.size < length && !this.isOver) {
       const [before, next] = pending.pop() as (typeof pending)[number];
-      const begin = effort.now();
       this.statesLeft -= 1;
       this.attempt(() => {
         const position = this.entered(before, next, lifted, initial);
@@ -115,7 +131,6 @@ export class Scout {
         for (const state of this.successorsOf(position))
           pending.push([position.state, { ...position, state }]);
       });
-      if (effort.now() - begin > SLOW_MILLISECONDS) this.slowSteps += 1;
     }
   }
 
@@ -164,7 +179,8 @@ export class Scout {
     try {
       return void work();
     } catch (error) {
-      if (error !== ENOUGH && !isFailureOfSpec(error) && !(error instanceof RangeError)) throw error;
+      const isOwn = error === ENOUGH || error === TOO_COSTLY;
+      if (!isOwn && !isFailureOfSpec(error) && !(error instanceof RangeError)) throw error;
       return error;
     }
   }

@@ -1,4 +1,5 @@
 /** Constructors for tuple, record and function expressions. */
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { TlaEvaluationError, fail } from '../errors.ts';
 import { canonicalFunction, recordOf } from './function.ts';
 import { IntervalSet } from '../sets/interval.ts';
@@ -79,11 +80,13 @@ export function makeFunction(
     }
   }
   if (domainSet instanceof IntervalSet && domainSet.low === 1) {
+    noteEnumeration(domainSet.size);
     const values: Value[] = [];
     for (let i = 1; i <= domainSet.high; i++) values.push(body(i));
     return TlaTuple.of(values);
   }
   const keys = domainSet.toArray(at);
+  noteEnumeration(keys.length);
   const values: Value[] = [];
   for (const key of keys) values.push(body(key));
   return canonicalFunction(keys, values);

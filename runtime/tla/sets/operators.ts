@@ -1,3 +1,4 @@
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
 import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
@@ -291,6 +292,7 @@ function filtered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaS
   const kept: Value[] = [];
   const { listed } = base;
   if (listed !== null) {
+    noteEnumeration(listed.length);
     for (let i = 0; i < listed.length; i++) {
       const x = listed[i] as Value;
       if (isTrue(predicate(x), FILTER, at)) kept.push(x);
@@ -318,6 +320,7 @@ export function mappedValues(set: Value, body: (x: Value) => Value, at?: Site): 
   const values: Value[] = [];
   const { listed } = base;
   if (listed !== null) {
+    noteEnumeration(listed.length);
     for (let i = 0; i < listed.length; i++) values.push(body(listed[i] as Value));
   } else {
     // Only the results are stored, not the elements.
@@ -360,6 +363,7 @@ function firstWhere(
 ): Value | undefined {
   const { listed } = base;
   if (listed !== null) {
+    noteEnumeration(listed.length);
     for (let i = 0; i < listed.length; i++) {
       const x = listed[i] as Value;
       if (isTrue(predicate(x), form, at) === wanted) return x;
@@ -367,6 +371,7 @@ function firstWhere(
     return undefined;
   }
   if (base instanceof IntervalSet) {
+    noteEnumeration(base.size);
     for (let x = base.low; x <= base.high; x++) if (isTrue(predicate(x), form, at) === wanted) return x;
     return undefined;
   }
@@ -403,7 +408,9 @@ export function choose(set: Value, predicate: (x: Value) => Value, at?: Site): V
 
 /** All elements in canonical order. */
 export function elements(set: Value, at?: Site): readonly Value[] {
-  return operand(set, 'an enumeration', at).toArray(at);
+  const all = operand(set, 'an enumeration', at).toArray(at);
+  noteEnumeration(all.length);
+  return all;
 }
 
 /** Number of elements to choose from. */

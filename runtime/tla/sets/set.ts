@@ -1,3 +1,4 @@
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
 import { combine, hashInLane, mix } from '../hash.ts';
@@ -69,6 +70,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
   some(visit: (x: Value) => boolean, at?: Site): boolean {
     this.checkEnumerable(at);
     const size = this.size;
+    noteEnumeration(size);
     for (let i = 0; i < size; i++) if (visit(this.elementAt(i))) return true;
     return false;
   }
@@ -78,6 +80,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     if (this.array === null) {
       this.checkEnumerable(at);
       this.checkListable(this.size, at);
+      noteEnumeration(this.size);
       this.array = this.makeArray();
     }
     return this.array;

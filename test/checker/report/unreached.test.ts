@@ -1,9 +1,8 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CheckOptions, CheckReport, SpecTexts } from '../../../checker/index.ts';
 import { SpecProblem, checkModel, prepareModel, reportToJson } from '../../../checker/index.ts';
 import { Source } from '../../../compiler/index.ts';
 import { itInBulk } from '../../bulk.ts';
-import { stopTheClock } from '../../waiting.ts';
 
 const tla = String.raw;
 
@@ -17,7 +16,6 @@ async function reportOf(
   { body, units = '', config = '', ...others }: Case,
   options: CheckOptions = {},
 ): Promise<CheckReport> {
-  stopTheClock();
   const algorithm =
     body === undefined
       ? ''
@@ -304,6 +302,31 @@ describe('while an output is unsent', () => {
 });
 
 it('says that it did not look past a clock if the spec sets a register', async () => {
-  const { notes } = await reportOf(using('Clock', 'NewClock(2)', 'a: await TLCSet(1, r);'));
+  const given = using('Clock', 'NewClock(2)', 'a: await TLCSet(1, r);');
+  const { result, notes } = await reportOf(given, { requireCoverage: true });
+  expect(result).toBe('incomplete');
   expect(notes).toContainEqual(expect.stringMatching(/^Skipped: the search .* would run TLCSet again/));
+});
+
+describe('a search past a clock', () => {
+  it('finds the same on a machine on which each step seems to take a second', async () => {
+    let now = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 1000));
+    onTestFinished(() => clock.mockRestore());
+    const given = using('Clock', 'NewClock(2)', 'a: n := r + 60 * 1000; b: skip; c: assert r < n;');
+    expect((await reportOf(given)).notes).toContainEqual(expect.stringMatching(/^Never reached.*A\.c/));
+  });
+
+  it('says that it has left out steps that are too costly, which fails a check that requires coverage', async () => {
+    const given = using(
+      'Clock',
+      'NewClock(2)',
+      tla`a: n := 3000000; b: with (now = r) { await \A t \in 0..now : t >= 0 };`,
+    );
+    expect(await reportOf(given, { requireCoverage: true })).toMatchObject({
+      result: 'incomplete',
+      message: expect.stringContaining('was cut short'),
+      notes: expect.arrayContaining([expect.stringMatching(/^Cut short/)]),
+    });
+  });
 });

@@ -1,0 +1,23 @@
+/**
+ * Most of a step's cost lies in walking through sets, as `\A t \in 0..clock` does. A caller that must bound its work, and
+ * come to the same result on every machine, counts their elements instead of the time.
+ */
+
+/** Gets the size of each set before its first element is visited. It may throw, which ends the evaluation. */
+export type EnumerationMeter = (size: number) => void;
+
+let meter: EnumerationMeter | undefined;
+
+export function noteEnumeration(size: number): void {
+  meter?.(size);
+}
+
+export function withEnumerationMeter<T>(own: EnumerationMeter, evaluate: () => T): T {
+  const outer = meter;
+  meter = own;
+  try {
+    return evaluate();
+  } finally {
+    meter = outer;
+  }
+}
