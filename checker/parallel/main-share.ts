@@ -1,4 +1,10 @@
-import type { FingerprintSet, SearchProgress, Supervised, Supervision } from '../search/index.ts';
+import type {
+  FingerprintSet,
+  GrowingVariable,
+  SearchProgress,
+  Supervised,
+  Supervision,
+} from '../search/index.ts';
 import type { Control } from './control.ts';
 import type { DoneMessage } from './messages.ts';
 import type { Member } from './saving.ts';
@@ -37,6 +43,10 @@ export class MainShare implements Supervised<Members> {
   get progress(): SearchProgress {
     this.#searcher.publish();
     return { ...this.#control.published(), distinct: this.#visited.size, depth: this.#control.level };
+  }
+
+  growing(): readonly GrowingVariable[] {
+    return this.#searcher.growth.growing();
   }
 
   advance(states: number, generated: number): boolean {

@@ -179,8 +179,10 @@ export async function parallelSearch(
     const done = members.filter((member) => member !== undefined);
     const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, pool, numbering }, id);
     const ended = await verdictOf(model, trace, done, control.isStopped, visited.size);
-    const verdict: Verdict =
+    const found: Verdict =
       shortage === undefined || 'path' in ended ? ended : { kind: 'incomplete', reason: 'stopped', shortage };
+    const isStopped = found.kind === 'incomplete' && found.reason === 'stopped';
+    const verdict = isStopped ? { ...found, growing: share.growing() } : found;
     const statistics = statisticsAt(members, verdict.kind === 'ok');
     if (monitor?.hasFound === true) return { verdict, statistics, graph: undefined };
     if (checkpoint !== undefined) await saveAtEnd(checkpoint, verdict, recordsGraph, () => saved(members));

@@ -5,6 +5,7 @@ import {
   Ancestry,
   Explorer,
   FingerprintSet,
+  GrowthWatch,
   NO_PARENT,
   NumberList,
   StateDeque,
@@ -35,6 +36,8 @@ export class Searcher {
   /** Empty unless the task records the graph. */
   readonly graph: GraphShare;
   readonly collecting: StateCollector;
+  /** Only that of the main thread is asked. Its states are a fair sample of all. */
+  readonly growth: GrowthWatch;
   readonly #model: Model;
   readonly #task: WorkerTask;
   readonly #spill: Spill | undefined;
@@ -64,6 +67,7 @@ export class Searcher {
       numbered: task.recordsGraph,
     });
     this.graph = new GraphShare(model);
+    this.growth = new GrowthWatch(model);
     this.#level = new StateDeque(model, spill);
     this.#nextLevel = new StateDeque(model, spill);
     this.collecting = collectorOf(model, (visit) => {
@@ -213,8 +217,11 @@ export class Searcher {
     const { wantsAttention } = control;
     const most = explorer.counters.generated + generated;
     let expanded = 0;
-    do explorer.expand(this.#level.shift() as State, this.#level.id);
-    while (
+    do {
+      const state = this.#level.shift() as State;
+      this.growth.see(state);
+      explorer.expand(state, this.#level.id);
+    } while (
       ++expanded < count &&
       explorer.counters.generated < most &&
       explorer.finding === undefined &&

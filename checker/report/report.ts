@@ -3,6 +3,7 @@ import type { CheckedFormulas } from './checked.ts';
 import type { ExplainedPart, ExplainedProcess, Explanation } from './explain.ts';
 import type { Counterexample, LivenessResult, LivenessWarning } from '../liveness/index.ts';
 import type { Model, ModelStep } from '../model/index.ts';
+import { growthAdvice } from '../search/index.ts';
 import type {
   IncompleteReason,
   SearchStatistics,
@@ -200,7 +201,11 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
       return {
         ...base,
         result: 'incomplete',
-        message: [incompleteness[verdict.reason], ...(verdict.shortage?.split('\n') ?? [])].join('\n  '),
+        message: [
+          incompleteness[verdict.reason],
+          ...(verdict.shortage?.split('\n') ?? []),
+          ...growthAdvice(verdict.growing ?? []),
+        ].join('\n  '),
         ...(verdict.shortage === undefined ? {} : { ranOutOfRoom: true }),
       };
     case 'assumption': {

@@ -56,3 +56,5 @@ export { blockCodecOf } from './block-codec.ts';
 export { END_OF_EDGES, GraphBuilder, addEdges } from './graph-builder.ts';
 export type { GraphRecorder } from './graph-builder.ts';
 export { UNOPTIMIZED } from './checkpoint.ts';
+export { GrowthWatch, growthAdvice } from './growth.ts';
+export type { GrowingVariable } from './growth.ts';

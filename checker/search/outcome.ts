@@ -1,5 +1,6 @@
 import type { State, ViolatedAssumption } from '../model/index.ts';
 import type { StateGraph } from './state-graph.ts';
+import type { GrowingVariable } from './growth.ts';
 
 /** A prefix of a behaviour. `steps[i]`, an index into `Model.steps`, leads from `states[i]` to `states[i + 1]`. */
 export interface StatePath {
@@ -39,6 +40,8 @@ export type Verdict =
       readonly kind: 'incomplete';
       readonly reason: IncompleteReason;
       readonly shortage?: string | undefined;
+      /** Only for a search that was stopped. */
+      readonly growing?: readonly GrowingVariable[];
     };
 
 /** The number of times a step was taken, and the number of states that it discovered. */

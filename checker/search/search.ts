@@ -18,6 +18,8 @@ import {
 import { pathOfFinding } from './counterexample.ts';
 import { Explorer } from './explorer.ts';
 import { FingerprintSet } from './fingerprint-set.ts';
+import { GrowthWatch } from './growth.ts';
+import type { GrowingVariable } from './growth.ts';
 import { GraphBuilder } from './graph-builder.ts';
 import { isShortage, shortageOf } from './memory.ts';
 import type {
@@ -64,6 +66,7 @@ export class Search {
   /** Depth-first search only. */
   readonly #depths: NumberList | undefined;
   readonly #explorer: Explorer;
+  readonly #growth: GrowthWatch;
   readonly #maximumDepth: number;
   /** Only for a breadth-first search with no graph to process afterwards. */
   readonly #remaining: Remaining | undefined;
@@ -84,6 +87,7 @@ export class Search {
 
   constructor(model: Model, options: SearchOptions = {}) {
     this.model = model;
+    this.#growth = new GrowthWatch(model);
     this.#maximumDepth = options.maximumDepth ?? Infinity;
     const isDepthFirst = options.order === 'depth-first';
     const revisits = isDepthFirst && this.#maximumDepth < Infinity;
@@ -121,6 +125,11 @@ export class Search {
       queued: this.#queue.length,
       left: this.#remaining?.estimate(this.#leftInLevel),
     };
+  }
+
+  /** Empty if the end of the search is in sight. */
+  growing(): readonly GrowingVariable[] {
+    return this.#remaining?.estimate(this.#leftInLevel) === undefined ? this.#growth.growing() : [];
   }
 
   /** The depth of the deepest state found. As in TLC, a violating state counts even though it is not expanded. */
@@ -163,7 +172,7 @@ export class Search {
   /** Stops the search with an incomplete outcome. */
   stop(shortage?: string): void {
     if (this.#isFinished) return;
-    this.#verdict = { kind: 'incomplete', reason: 'stopped', shortage };
+    this.#verdict = { kind: 'incomplete', reason: 'stopped', shortage, growing: this.growing() };
     this.#isFinished = true;
   }
 
@@ -280,6 +289,7 @@ export class Search {
     const { id } = this.#queue;
     this.#records?.set(id, recordOfState(this.model, state));
     this.#expanding = id;
+    this.#growth.see(state);
     this.#explorer.expand(state, id);
     if (!this.#usesRegisters) return;
     this.#graph?.noteStatistics(id, this.#queue.length, this.#level);

@@ -1,4 +1,5 @@
 import type { StateCollector } from '../model/index.ts';
+import type { GrowingVariable } from './growth.ts';
 import type { SearchProgress, Snapshot } from './outcome.ts';
 
 /** The progress and speed of a search. */
@@ -8,6 +9,8 @@ export interface TimedProgress extends SearchProgress {
   readonly elapsedMilliseconds: number;
   /** The estimated time remaining if no violation is found. Undefined if there is no reliable estimate. */
   readonly secondsLeft?: number | undefined;
+  /** The variables that have kept growing with the search, and may be the reason that it does not end. */
+  readonly growing?: readonly GrowingVariable[];
 }
 
 /** Runs a stretch of synchronous work. It may end the work by an exception, after which the model is unusable. */
@@ -35,6 +38,7 @@ export interface Supervised<Outcome> {
   readonly progress: SearchProgress;
   /** Does a slice of the work. Returns true when the search is over. */
   advance(states: number, generated: number): boolean;
+  growing?(): readonly GrowingVariable[];
   /** Called after each pause. */
   tend?(elapsedMilliseconds: number): void;
   stop(): void;
@@ -128,7 +132,8 @@ export async function supervise<Outcome>(
     const generatedPerSecond = ((progress.generated - generatedBefore) * 1000) / (now - reportedAt);
     const elapsedMilliseconds = now - start;
     const secondsLeft = pace.secondsFor(progress, elapsedMilliseconds);
-    supervision.onProgress?.({ ...progress, generatedPerSecond, elapsedMilliseconds, secondsLeft });
+    const growing = search.growing?.() ?? [];
+    supervision.onProgress?.({ ...progress, generatedPerSecond, elapsedMilliseconds, secondsLeft, growing });
     reportedAt = now;
     generatedBefore = progress.generated;
   };

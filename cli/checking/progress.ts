@@ -14,10 +14,12 @@ export class ProgressLine {
     this.#terminal = terminal;
   }
 
-  show({ distinct, generated, depth, queued, generatedPerSecond, secondsLeft }: TimedProgress): void {
+  show(progress: TimedProgress): void {
+    const { distinct, generated, depth, queued, generatedPerSecond, secondsLeft, growing = [] } = progress;
     const found = `depth ${grouped(depth)}, ${grouped(distinct)} distinct, ${grouped(generated)} generated`;
     const left = secondsLeft === undefined ? '' : `, about ${roughDuration(secondsLeft)} left`;
-    this.#write(`${found}, ${grouped(queued)} queued, ${grouped(generatedPerSecond)}/s${left}`);
+    const growth = growing[0] === undefined ? '' : `, ${growing[0].name} keeps growing`;
+    this.#write(`${found}, ${grouped(queued)} queued, ${grouped(generatedPerSecond)}/s${left}${growth}`);
   }
 
   showWalks(states: number): void {
