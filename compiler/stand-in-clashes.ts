@@ -51,7 +51,7 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
 function clashAt(string: Span, text: string, constant: Span): Diagnostic {
   const message = `The string "${text}" differs from the model value ${text} in a check, but a program has one value for both.`;
   return warningAt('MP110', string, message, {
-    hint: `If they should be equal, write "${text}" in the configuration too. If not, rename the model value.`,
+    hint: `Rename the model value, or write "${text}" in the configuration too if they should be equal.`,
     related: relatedAt(constant, 'the model value'),
   });
 }

@@ -146,7 +146,8 @@ describe('mpcal-ts check --checkpoint', () => {
     let time = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => (time += 60_000));
     onTestFinished(() => clock.mockRestore());
-    expect(await runIn(folder, 'check', 'Counter.tla', ...args)).toMatchObject({ code: 0, error: message });
+    const { code, error } = await runIn(folder, 'check', 'Counter.tla', ...args);
+    expect([code, error.replace(/^Progress: .*\n/gm, '')]).toEqual([0, message]);
   });
 
   it.each([
