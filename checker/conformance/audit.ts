@@ -19,6 +19,7 @@ import type { CompiledSpec } from '../model/internals.ts';
 import type { LoggedSpec } from './logged-spec.ts';
 import { LogProblem } from './logs/log.ts';
 import type { Log, LoggedStart, LogPlace } from './logs/log.ts';
+import { counted } from './report/report.ts';
 import type { ConformanceReport } from './report/report.ts';
 
 interface Assumed {
@@ -139,12 +140,20 @@ export class RunAudit {
     const broken =
       report.result === 'differs' ? undefined : all.find(({ finding }) => finding.status === 'broken');
     const others = all.filter((one) => one !== broken).map(({ finding }) => finding);
-    const notes = [...findingNotes(others), ...report.notes];
+    const skips = this.starts.flatMap(({ skipped }) => skipped ?? []);
+    const firstSkip = skips
+      .slice(0, 1)
+      .map(({ first }) => `The program skipped a line, since with it ${first.replace(/\s+/g, ' ')}`);
+    const notes = [...findingNotes(others), ...firstSkip, ...report.notes];
     if (broken === undefined) {
       const waived = new Set(others.flatMap(({ status, subject }) => (status === 'waived' ? subject : [])));
-      const caveat =
-        waived.size > 0 && report.result === 'conforms' ? `; waived: ${[...waived].join('; ')}` : '';
-      return { ...report, notes, message: report.message + caveat };
+      const skipped = skips.reduce((sum, { count }) => sum + count, 0);
+      const caveats = [
+        ...(waived.size > 0 ? [`waived: ${[...waived].join('; ')}`] : []),
+        ...(skipped > 0 ? [`the program skipped ${counted(skipped, 'line')} on which the spec fails`] : []),
+      ];
+      const message = [report.message, ...(report.result === 'conforms' ? caveats : [])].join('; ');
+      return { ...report, notes, message };
     }
     const { finding, start } = broken;
     const message = `${finding.place}: the check does not cover this run, which breaks ${finding.subject}`;

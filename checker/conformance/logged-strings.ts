@@ -23,6 +23,12 @@ export function withLoggedStrings<Result>(
   // A host program names no stand-ins, but its constants show them.
   const modelValues = new Set(logged.flatMap(modelValueNamesIn));
   const replaced = new Set([...comparable].filter((name) => !modelValues.has(name)));
+  const configured = config.values.flatMap(({ value }) => modelValueNamesIn(value));
+  if (
+    starts.every(({ standIns }) => standIns === undefined) &&
+    !configured.some((name) => replaced.has(name))
+  )
+    return validate(config);
   const earlier = setStandIns({ names, comparable });
   try {
     const values = config.values.map((one) => ({ ...one, value: withStrings(one.value, replaced) }));

@@ -1,12 +1,12 @@
 /** The parts of `run`, `compile --program` and `state --spec` that execute a compiled spec. */
 import { realpathSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
 import type { Claim } from '../../compiler/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
-import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
+import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
@@ -117,11 +117,30 @@ function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpe
   ];
 }
 
-/** The outline of the program for the module `typescript`, which it imports as `specifier`. */
+/** Where a program of `compile --program` finds its parts. */
+export interface ProgramPlaces {
+  /** That of the compiled module. */
+  readonly specifier: string;
+  /** The absolute paths of the program's folder and of the spec. */
+  readonly folder: string;
+  readonly spec: string;
+  /** The module was compiled with a file of settings. */
+  readonly needsSettings: boolean;
+}
+
+/** The program keeps its data where `run` does, if that is inside its project. */
+function dataInProjectOf({ folder, spec }: Pick<ProgramPlaces, 'folder' | 'spec'>): string | true {
+  const path = relative(projectOf(folder), dirname(spec));
+  const names = path.split(sep);
+  const isElsewhere = isAbsolute(path) || names.includes('..') || names.includes('node_modules');
+  return path === '' || isElsewhere ? true : names.join('/');
+}
+
+/** The outline of the program for the module `typescript`. */
 export function programFor(
   spec: string,
   typescript: string,
-  specifier: string,
+  { specifier, ...program }: ProgramPlaces,
   configured: ConfiguredSpec,
 ): ProgramOutline | { readonly problem: string } {
   try {
@@ -129,7 +148,12 @@ export function programFor(
     const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
     const standIns = standInsAmong(decoded(configured.values), archetype);
     const { values } = withStringsFor(standIns, configured, archetype, new Settings([]));
-    return at(spec, () => programOutline(spec, exported, specifier, values, standIns));
+    const own = {
+      dataInProject: dataInProjectOf(program),
+      needsSettings: program.needsSettings,
+      standIns: [...standIns],
+    };
+    return at(spec, () => programOutline(spec, exported, specifier, values, own));
   } catch (error) {
     return { problem: (error as Refusal).message };
   }

@@ -5,7 +5,7 @@ import type { Claim } from '../../compiler/claims.ts';
 import { moduleFileText, needsModule, programFileText } from '../../compiler/emit/index.ts';
 import { InputProblem } from '../failures.ts';
 import { writing } from '../files.ts';
-import { shownPath } from '../inputs.ts';
+import { pathOf, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 import { configureSpec } from './configured-spec.ts';
 import type { ConfiguredArguments } from './configured-spec.ts';
@@ -57,7 +57,12 @@ export async function writeProgram(
   const outline = host.programFor(
     args.spec,
     compiled.typescript,
-    specifierOf(compiled.path, path),
+    {
+      specifier: specifierOf(compiled.path, path),
+      folder: dirname(path),
+      spec: pathOf(args.spec, terminal),
+      needsSettings: args.settings !== undefined,
+    },
     configured,
   );
   if ('problem' in outline) throw new InputProblem(outline.problem);
@@ -69,7 +74,7 @@ export async function writeProgram(
   const program = create(path, () => programFileText(outline, moduleSpecifier, args.settings));
   if (program.isNew && configured.overridden.length > 0)
     terminal.error(
-      `warning: ${shownPath(path, terminal)} lacks the configuration's replacements for ${configured.overridden.join(', ')}. It uses the spec's definitions, and needs a function for each constant operator.\n`,
+      `warning: ${shownPath(path, terminal)} lacks the configuration's replacements for ${configured.overridden.join(', ')}. It uses the spec's definitions, and needs a function for each constant operator. To give it another value for a definition, such as Nobody == CHOOSE x : x \\notin S, declare that name as a CONSTANT.\n`,
     );
   return { program, module };
 }

@@ -4,6 +4,7 @@ import type { CompiledMapping, MPCalArchetype } from '../../runtime/kernel/arche
 import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bindings.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { defaultMilliseconds, hasDuration } from '../../runtime/launch/planning/parameters.ts';
+import type { LaunchSettings } from '../../runtime/launch/types.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import { fromValue, ModelValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -14,16 +15,15 @@ interface Imports {
   readonly types: Set<string>;
 }
 
-/**
- * @param specifier That of the compiled module, whose exports are `exported`.
- * @param standIns The strings among the values that the configuration has as model values.
- */
+type OwnSettings = Required<Pick<LaunchSettings, 'dataInProject' | 'needsSettings' | 'standIns'>>;
+
+/** @param specifier That of the compiled module, whose exports are `exported`. */
 export function programOutline(
   spec: string,
   exported: object,
   specifier: string,
   values: Readonly<Record<string, Value>>,
-  standIns: ReadonlySet<string>,
+  { dataInProject, needsSettings, standIns }: OwnSettings,
 ): ProgramOutline {
   const [{ module, schemas }] = archetypesIn(exported, spec);
   // This throws if a constant does not fit its annotation.
@@ -66,8 +66,9 @@ export function programOutline(
     operators,
     archetypes,
     settings: [
-      { name: 'dataInProject', code: 'true' },
-      ...(standIns.size === 0 ? [] : [{ name: 'standIns', code: literal([...standIns], imports) }]),
+      { name: 'dataInProject', code: literal(dataInProject, imports) },
+      ...(needsSettings ? [{ name: 'needsSettings', code: 'true' }] : []),
+      ...(standIns.length === 0 ? [] : [{ name: 'standIns', code: literal(standIns, imports) }]),
       ...(ordinary.length === 0
         ? []
         : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }]),

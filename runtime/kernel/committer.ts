@@ -11,6 +11,7 @@ import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError } from './errors.ts';
 import type { Phase } from './inspection.ts';
+import type { InputScreen } from './look-ahead.ts';
 import { PendingEffects } from './pending-effects.ts';
 import type { Attempt, CommitScope, DurableParticipant, Outlet, Resource, Verdict } from './resource.ts';
 import type { Run } from './run.ts';
@@ -45,6 +46,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   abstract readonly archetype: MPCalArchetype;
   protected abstract readonly scheduler: Scheduler;
   protected abstract frame: Frame;
+  /** If it is set, any attempt that touches a resource may be undone, like one that is vetoed. */
+  protected abstract readonly screen: InputScreen | undefined;
   protected phase: Phase = 'new';
   protected stopRequested = false;
   protected underWay: Run | undefined = undefined;
@@ -128,7 +131,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     resource.touchMark = this.touchMark;
     this.touched.push(resource);
     // Unless `savesFrame` is set, a body stores its variables after its last access.
-    if (resource.mayVeto) this.saved ??= copyOf(this.frame);
+    if (resource.mayVeto || this.screen !== undefined) this.saved ??= copyOf(this.frame);
   }
 
   /** Undoes a blocked attempt. Its only effects are prints. */

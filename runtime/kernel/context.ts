@@ -329,7 +329,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw or its input was refused. */
   protected attempt(section: MPCalCriticalSection): number | undefined {
-    this.beginAttempt(this.savesFrame || this.screen !== undefined);
+    this.beginAttempt(this.savesFrame);
     this.nextFrame = this.delay = undefined;
     this.hasBlockedRead = false;
     this.chooser.beginAttempt();
@@ -350,7 +350,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /** Returns `nextLabel`, or undefined if the attempt has taken an input that a later step would fail on. */
   private screened(screen: InputScreen, nextLabel: number): number | undefined {
-    if (!screen.hasTakenInput()) return nextLabel;
+    if (this.touched.length === 0 || !screen.hasTakenInput()) return nextLabel;
     const { label, touched, evaluation } = this;
     const nextFrame = this.nextFrame ?? this.frame;
     const failure = failureAfter(this, { label, nextLabel, nextFrame, touched, evaluation }, screen);

@@ -8,8 +8,11 @@
  * So before `take` commits, the context runs the following steps on a copy of its variables. If one fails, `take` is undone
  * and the input is refused.
  *
- * These steps are a behaviour of the spec in which no other process moves, so a failure is never invented. But one can be
- * missed: the steps take one choice of several, and end where they would need something from the outside.
+ * It must invent no failure. So these steps are a behaviour of the spec in which no other process moves, until one writes
+ * to a resource that is no variable. That write may wait for others, as it does if a channel serves as a lock. From then on,
+ * the steps may use only what no other process can change: the archetype's own variables.
+ *
+ * A failure can be missed: the steps take one choice of several, and end where they would need something from the outside.
  */
 import { withoutOutput, withoutWarnings } from '../tla/hooks.ts';
 import { toTlaString } from '../tla/index.ts';
@@ -28,8 +31,8 @@ export interface ResourceView {
   /** The variable behind it. Two parameters with the same name here see each other's writes. */
   readonly name: string;
   /**
-   * A `variable` gives back what was written. A `state`, such as a log, can be read until the first write. Reading an
-   * `opaque` resource, such as a mailbox, would take something from it.
+   * A `variable` takes any write at once, and gives back what was written. A `state`, such as a log, can only be read.
+   * Reading an `opaque` resource, such as a mailbox, would take something from it.
    */
   readonly kind: 'variable' | 'state' | 'opaque';
 }
@@ -73,8 +76,8 @@ export function failureAfter(
 
 /** The writes to one variable. */
 interface Writes {
-  /** The number of indices of each. Undefined if a read cannot be answered from them. */
-  arity: number | undefined;
+  /** The number of indices of each. The look-ahead ends at an access with another number. */
+  readonly arity: number;
   readonly values: Map<string, Value>;
 }
 
@@ -89,7 +92,11 @@ class LookAhead extends UndoneAttempt {
   private frame: Frame;
   private nextFrame: Frame;
   private attempts = 0;
+  /** What the current attempt has done to resources. */
+  private hasRead = false;
   private hasWritten = false;
+  /** An earlier write may have waited, while other processes changed the resources. */
+  private mayHaveWaited = false;
 
   constructor(context: ArchetypeInterface, start: FinishedAttempt, screen: InputScreen) {
     super(context);
@@ -130,25 +137,30 @@ class LookAhead extends UndoneAttempt {
     if (resource instanceof FrameVariable)
       return indices.length === 0 ? this.variablesOf(resource)[resource.field] : undefined;
     const { name, kind } = this.screen.viewOf(resource);
-    if (kind === 'opaque') return undefined;
+    if (kind === 'opaque' || this.mayHaveWaited) return undefined;
     const writes = this.writes.get(name);
     if (writes !== undefined && writes.arity !== indices.length) return undefined;
+    this.hasRead = true;
     return writes?.values.get(keyOf(indices)) ?? this.readFrom(resource, indices);
   }
 
   writePath(reference: Resource, indices: readonly Value[], value: Value): boolean {
     const resource = resourceBehind(reference);
-    if (resource instanceof FrameVariable) {
-      if (indices.length > 0) return false;
-      this.variablesOf(resource)[resource.field] = value;
-    } else {
-      const { name, kind } = this.screen.viewOf(resource);
-      const writes = this.writes.get(name) ?? { arity: indices.length, values: new Map() };
-      if (kind !== 'variable' || writes.arity !== indices.length) writes.arity = undefined;
-      else if (this.hasElement(resource, indices)) writes.values.set(keyOf(indices), value);
-      this.writes.set(name, writes);
-    }
     this.hasWritten = true;
+    if (resource instanceof FrameVariable) {
+      if (indices.length === 0) this.variablesOf(resource)[resource.field] = value;
+      return indices.length === 0;
+    }
+    const { name, kind } = this.screen.viewOf(resource);
+    if (kind !== 'variable') {
+      this.mayHaveWaited = true;
+      // A step that waits starts again, and may then read other values.
+      return !this.hasRead;
+    }
+    const writes = this.writes.get(name) ?? { arity: indices.length, values: new Map() };
+    if (writes.arity !== indices.length) return false;
+    if (this.hasElement(resource, indices)) writes.values.set(keyOf(indices), value);
+    this.writes.set(name, writes);
     return true;
   }
 
@@ -196,6 +208,7 @@ class LookAhead extends UndoneAttempt {
 
   private attempt(section: MPCalCriticalSection): number {
     this.attempts += 1;
+    this.hasRead = false;
     this.nextFrame = this.frame;
     this.chooser.beginAttempt();
     try {

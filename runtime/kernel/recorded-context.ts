@@ -1,6 +1,6 @@
 import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
-import { Disruption, Recorder, tracingFault } from '../tracing/index.ts';
+import { Disruption, Recorder, tracingFault, VariableText } from '../tracing/index.ts';
 import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
 import { referencesIn, valuesIn } from './activations.ts';
 import { BLOCKED, DONE } from './archetype.ts';
@@ -19,6 +19,11 @@ import { partsOf } from './owned-resources.ts';
 import { mayReadStale } from './resource.ts';
 import type { Outlet, Resource } from './resource.ts';
 import type { QueueLog } from '../tracing/recorder.ts';
+
+/** A map with a fixed set of elements has this method. */
+interface MapOfResources {
+  existing?(index: Value): Resource | undefined;
+}
 
 /** The resources that any recording context has been given. */
 const bound = new WeakSet<Resource>();
@@ -116,6 +121,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     this.recorder.note({ lost: cause });
   }
 
+  /** Logs that the node has kept an input from the archetype, which would have failed on it. */
+  noteSkipped(failure: string): void {
+    this.recorder.note({ skipped: failure });
+  }
+
   override run(): Promise<void> {
     const { home, keeper, recorder } = this;
     this.isResuming = home !== undefined && home.variable.value !== false;
@@ -129,9 +139,27 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   private beginLog(): void {
     const { home, keeper, recorder } = this;
     recorder.start(this.valuesOf(home === undefined ? [] : this.archetype.locals));
+    if (home?.instance === undefined) this.logStoredValues();
     // A migrated state has replaced the stored one by now.
     if (this.isResuming && home !== undefined)
       recorder.resumes(home.variable.value, keeper?.isMigrated === true);
+  }
+
+  /**
+   * An invariant may read a stored variable that no step of this run touches. So a variable, or the process's own element
+   * of one, is logged at once. Other elements, and the many variables of instances, wait for their first access.
+   */
+  private logStoredValues(): void {
+    for (const [parameter, whole] of this.refParams) {
+      const own = (whole as MapOfResources).existing?.(this.self);
+      const resource = own ?? whole;
+      const value =
+        resource.wasOnDisk === true && !found.has(resource) ? resource.storedValue?.() : undefined;
+      if (value === undefined) continue;
+      found.add(resource);
+      const name = new VariableText(`${this.archetype.name}.${parameter}`);
+      this.recorder.found(name, own === undefined ? [] : [this.self], value);
+    }
   }
 
   /** The values of parameters or variables of the archetype, by their names in the log. */

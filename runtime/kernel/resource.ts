@@ -157,7 +157,7 @@ export abstract class Resource {
   /** Set it if the resource keeps nothing between sections and never wakes one. An instance that has it may then leave memory. */
   declare readonly isStateless?: boolean;
   /**
-   * The committed state of a resource that `wasOnDisk`, as the spec's variable has it. A recording logs it at the first
+   * The committed state of a resource that `wasOnDisk`, as the spec's variable has it. A recording logs it by the first
    * access, so that validation can start there.
    */
   storedValue?(): Value;

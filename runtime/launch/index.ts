@@ -1,12 +1,12 @@
 /** `mpcal-ts/launch`: runs the processes of a compiled spec, as `mpcal-ts run` does. */
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { reasonOf } from '../kernel/errors.ts';
 import { launchFlags } from './flags.ts';
 import type { Flags } from './flags.ts';
 import { constantsOf, valuesAmong } from './planning/constants.ts';
-import { findDataFolder } from './planning/data-folder.ts';
+import { findDataFolder, projectOf } from './planning/data-folder.ts';
 import type { DataFolder } from './planning/data-folder.ts';
 import { archetypesIn, planDeployment } from './planning/deployment.ts';
 import type { Deployment } from './planning/deployment.ts';
@@ -35,13 +35,28 @@ export function launch<Factories extends Record<string, Factory>>(
     const archetypes = archetypesIn({ ...factories }, 'launch');
     const all = await loadSettings(sources, settings);
     const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
-    const home = all.get('dataInProject')?.value === true ? projectOf(process.argv[1] as string) : '.';
+    if (all.get('needsSettings')?.value === true && sources.yaml === undefined)
+      throw new Refusal(
+        'This program has the constants of the model, and its real ones are in a file of settings. Pass that file with --settings.',
+        2,
+      );
+    const inProject = all.get<boolean | string>('dataInProject')?.value ?? false;
+    const home =
+      inProject === false
+        ? '.'
+        : join(
+            projectOf(dirname(realpathSync(process.argv[1] as string))),
+            inProject === true ? '' : inProject,
+          );
     // The nodes take the folder as the supervisor has found it, since they change it while they start.
     const folder = sources.folder ?? (await findDataFolder(all, archetypes[0].module.name, home));
     const keepsModelValues = all.get('keepModelValues')?.value === true;
     const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
-    adoptStandIns(all.get<readonly string[]>('standIns')?.value ?? [], valuesAmong(constants));
-    const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues });
+    const standIns = adoptStandIns(
+      all.get<readonly string[]>('standIns')?.value ?? [],
+      valuesAmong(constants),
+    );
+    const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues, standIns });
     requireStoredForm(deployment, all.get('dataInProject') !== undefined);
     return deployment;
   };
@@ -57,13 +72,6 @@ export function launch<Factories extends Record<string, Factory>>(
   void run()
     .catch(reportRefusal)
     .then((code) => process.exit(code));
-}
-
-/** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */
-function projectOf(program: string): string {
-  for (let folder = dirname(realpathSync(program)); folder !== dirname(folder); folder = dirname(folder))
-    if (existsSync(join(folder, 'package.json')) && !folder.includes('node_modules')) return folder;
-  return dirname(realpathSync(program));
 }
 
 function flagsOfProcess(): Flags {

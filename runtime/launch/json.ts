@@ -1,6 +1,7 @@
 /** The JSON form of values, in the standard streams and in the settings. */
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
+import { stepTo, TlaValueError } from '../tla/host/refusal.ts';
 import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
 import { isRecord, modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -42,53 +43,75 @@ export class JsonReader {
 
   /** The author of the settings knows the spec, so there the name of a marker means that marker. */
   setting(json: unknown, what: string, schema?: Schema<unknown>): Value {
-    return this.value(json, what, schema, Array.from(this.markers, modelValue));
+    return this.value(json, what, schema, { examples: Array.from(this.markers, modelValue) });
   }
 
   /**
    * Throws if the data is no value, or does not fit the schema.
    * @param what Begins the message.
-   * @param examples The values that the model has in its place.
    */
-  value(json: unknown, what: string, schema?: Schema<unknown>, examples: readonly Value[] = []): Value {
+  value(json: unknown, what: string, schema?: Schema<unknown>, evidence: Evidence = {}): Value {
     const read = (valueOf: TextReading): Value =>
       typed(plainOf(json, [], valueOf, this.standIns), what, schema);
-    if (schema === undefined) return read((text, fields) => this.untyped(text, fields, examples, what));
+    if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
+    const pathsOfMarkers = new Set<string>();
     const withNames = (...sets: readonly ReadonlySet<string>[]): Value =>
-      read((text) => (sets.some((names) => names.has(text)) ? modelValue(text) : text));
-    try {
-      return withNames(this.ids);
-    } catch (error) {
-      for (const sets of [[], [this.ids, this.markers]])
-        try {
-          return withNames(...sets);
-        } catch {
-          // The first error is the one to report.
-        }
-      throw error;
-    }
+      read((text, fields) => {
+        if (this.markers.has(text)) pathsOfMarkers.add(fields.map(stepTo).join(''));
+        return sets.some((names) => names.has(text)) ? modelValue(text) : text;
+      });
+    const errors: unknown[] = [];
+    for (const sets of [[this.ids], [], [this.ids, this.markers]])
+      try {
+        return withNames(...sets);
+      } catch (error) {
+        errors.push(error);
+      }
+    // A text that should have been read as a marker is not the user's mistake, so the error of that reading counts.
+    const [first] = errors;
+    const isAtMarker =
+      first instanceof TlaValueError && pathsOfMarkers.has(first.path.replace(/\[\d+\]/g, ''));
+    throw isAtMarker ? errors.at(-1) : first;
   }
 
-  private untyped(text: string, fields: readonly string[], examples: readonly Value[], what: string): Value {
+  private untyped(
+    text: string,
+    fields: readonly string[],
+    { examples = [], onDoubt }: Evidence,
+    what: string,
+  ): Value {
     if (this.ids.has(text)) return modelValue(text);
     if (!this.markers.has(text)) return text;
-    const leaves = examples.flatMap((example) => leavesAt(example, fields));
+    const parts = examples.flatMap((example) => partAt(example, fields) ?? []);
+    const leaves = parts.flatMap(leavesOf);
     const hasMarker = leaves.includes(modelValue(text));
-    const hasStrings = leaves.some((leaf) => typeof leaf === 'string');
-    if (hasMarker !== hasStrings) return hasMarker ? modelValue(text) : text;
-    throw new TypeError(
-      `${what} has the text "${text}", and the spec has a model value of that name. Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text.`,
-    );
+    // A model often has an integer where the program has a name.
+    const hasData = [...parts, ...leaves].some((part) => typeof part !== 'object');
+    if (hasMarker !== hasData) return hasMarker ? modelValue(text) : text;
+    const doubt = `${what} has the text "${text}", and the spec has a model value of that name.`;
+    const remedy = `Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text, or give the parameter a type with @reads.`;
+    if (onDoubt === undefined) throw new TypeError(`${doubt} ${remedy}`);
+    onDoubt(`${doubt} It is read as the model value. ${remedy}`);
+    return modelValue(text);
   }
+}
+
+/** What tells a marker from a text of the same name, in data without a type. */
+interface Evidence {
+  /** The values that the model has in their place. */
+  readonly examples?: readonly Value[];
+  /** If it is given, a text that could be either is read as the marker, and not refused. */
+  readonly onDoubt?: ((warning: string) => void) | undefined;
 }
 
 /** Gives the value of a text that lies under these fields. */
 type TextReading = (text: string, fields: readonly string[]) => Value;
 
-function leavesAt(value: Value, [field, ...inner]: readonly string[]): ReturnType<typeof leavesOf> {
-  if (field === undefined || !isRecord(value)) return leavesOf(value);
+/** The part under these fields, as far as the value has records. */
+function partAt(value: Value, [field, ...inner]: readonly string[]): Value | undefined {
+  if (field === undefined || !isRecord(value)) return value;
   const part = value.get(field);
-  return part === undefined ? [] : leavesAt(part, inner);
+  return part === undefined ? undefined : partAt(part, inner);
 }
 
 /** A function on `1..n` is printed as an array, which its schema would not take. */

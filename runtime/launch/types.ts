@@ -51,8 +51,10 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly tls?: TlsFiles;
   /** The folder that has a data directory for each node. */
   readonly data?: string;
-  /** Without `data`, that folder lies beside the program's package.json, and not in the current folder. */
-  readonly dataInProject?: boolean;
+  /** Without `data`, that folder lies beside the program's package.json, or in this folder from there, and not in the current one. */
+  readonly dataInProject?: boolean | string;
+  /** The program refuses to start without `--settings`, because its own constants are those of the model. */
+  readonly needsSettings?: boolean;
   /** Assumptions, and parameters such as `AShop.net`, that are not compared with the check. */
   readonly waive?: readonly string[];
   /** The names of process declarations that do not run. */

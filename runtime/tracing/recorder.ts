@@ -178,7 +178,7 @@ export class Recorder {
     this.context = `${process}@${this.life}`;
     this.linePrefix = flattened(`{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`);
     this.clockPrefix = flattened(`,"clock":{${JSON.stringify(this.context)}:`);
-    const standIns = currentStandIns().names;
+    const standIns = currentStandIns();
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
@@ -194,7 +194,7 @@ export class Recorder {
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
-      ...(standIns.size > 0 && { standIns: [...standIns] }),
+      ...(standIns.comparable.size > 0 && { standIns: [...standIns.names] }),
       ...(params.size > 0 && { params: textsOf(params) }),
       ...audit,
     });

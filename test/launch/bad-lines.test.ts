@@ -33,7 +33,7 @@ it('a durable archetype never stores a call that its next step would fail on', a
     skipped(4, 'A.add'),
     { id: 5, reply: 40 },
   ]);
-  expect(run.error).toContain('explains all');
+  expect(run.error).toMatch(/explains all.*; the program skipped 3 lines/);
   expect((await new Run(folder, words).ends(0, linesOf('call', { parts: 1 }))).values).toEqual([100]);
 });
 
@@ -108,7 +108,7 @@ itInBulk('a durable archetype that fails after a wait says how it can go on with
   const folder = folderWith(relayFiles);
   const words = 's.tla --settings s.yaml';
   const failed = await new Run(folder, words).ends(75, linesOf('call', { op: 'put', item: 'tea' }));
-  expect(failed.error).toContain('Let the spec handle its values there');
+  expect(failed.error).toContain('is durable, so the next start takes this step again. Let the spec handle');
   const mended = relay['s.tla']?.replace('c.request.op = "put"', '"count" \\in DOMAIN c.request');
   writeFileSync(join(folder, 's.tla'), mended?.replace('done.value', 'done.ok') ?? '');
   const run = await new Run(folder, words).ends(0, linesOf('call', { op: 'put', item: 'tea', count: 1 }));

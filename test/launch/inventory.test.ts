@@ -129,6 +129,27 @@ describe('the list in a store', () => {
 });
 
 describe('a folder of 0.3.0', () => {
+  it('is refused by a new program with strings, unless the settings say that it has no model values', async () => {
+    const site = new Site();
+    site.writeFile(variable);
+    const problemWith = async (yaml: string): Promise<unknown> =>
+      site
+        .plan(yaml)
+        .then((deployment) => requireStoredForm(deployment, true))
+        .catch(String);
+    for (const yaml of ['', 'keepModelValues: true'])
+      expect(await problemWith(yaml)).toContain('was written by release 0.3.0');
+    expect(await problemWith('keepModelValues: false')).toBeUndefined();
+  });
+
+  it('still has model values if its file CONTENTS is gone', async () => {
+    const site = new Site();
+    const node = await testNode({ self: 1, directory: join(site.data, '1') });
+    await node.store?.storage.write([{ kind: 'put', key: 'any', value: new Uint8Array(1) }]);
+    await node.close();
+    expect(await site.form()).toBe('model values');
+  });
+
   it('has model values, and is guarded before and after the first run', async () => {
     const site = new Site();
     site.writeFile(archetype, variable);

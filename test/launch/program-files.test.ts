@@ -7,6 +7,7 @@ import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
+import { Run } from './run.ts';
 import { specOf, timed } from './specs.ts';
 
 const needy = specOf(
@@ -117,4 +118,34 @@ itInBulk('the files pass tsc, refuse to start until they are filled in, and also
   expect(node(join(root, 'dist/cli/main.js'), 'run', 's.tla', '--module', 'main.module.ts').stdout).toBe(
     output,
   );
+});
+
+itInBulk('a program that was compiled with settings needs them, and has the data of run', async () => {
+  const root = fileURLToPath(new URL('../..', import.meta.url));
+  const { 's.tla': text } = specOf(
+    `archetype A(ref n, ref out) { a: n := n + Step; out := n }
+    process (P = 1) == instance A(0, <<>>) mapping @1 via Persistent mapping @2 via OutputChannel;`,
+    'CONSTANT Step',
+  );
+  const folder = folderWith({ 's.yaml': 'constants: { Step: 5 }', 'package.json': '{ "type": "module" }' });
+  for (const name of ['node_modules', 'spec']) mkdirSync(join(folder, name));
+  symlinkSync(root, join(folder, 'node_modules/mpcal-ts'));
+  writeFileSync(join(folder, 'spec/s.tla'), text);
+  const settings = ['--settings', 's.yaml'];
+  await runIn(
+    folder,
+    'compile',
+    'spec/s.tla',
+    '--program',
+    join(folder, 'main.ts'),
+    '--const',
+    'Step=1',
+    ...settings,
+  );
+  const program = ['--import', import.meta.resolve('tsx'), 'main.ts'];
+  expect((await new Run(folder, 'spec/s.tla --settings s.yaml').ends()).values).toEqual([5]);
+  expect((await new Run(folder, '--until done', program).ends(2)).error).toContain(
+    'Pass that file with --settings',
+  );
+  expect((await new Run(folder, settings.join(' '), program).ends()).values).toEqual([10]);
 });

@@ -138,6 +138,18 @@ describe('a string with the name of a model value', () => {
   });
 });
 
+itInBulk('a line with a marker as its tag is refused for its real mistake', async () => {
+  const bank = specOf(
+    `\\* @reads A.api: Calls([op: {Deposit}, amount: Nat] \\cup [op: {Close}])
+    archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.request.op] } }
+    process (P = 1) == instance A(NewEndpoint([op: {Deposit}, amount: {1}], 1)) mapping @1 via Endpoint;`,
+    'CONSTANTS Deposit, Close',
+  );
+  const run = start({ ...bank, 's.cfg': 'CONSTANTS Deposit = Deposit Close = Close' }, '', 's.tla');
+  const { lines } = await run.ends(1, '{"call":{"op":"Deposit","amount":"5"}}');
+  expect(lines).toEqual([{ id: 1, error: expect.stringContaining('the value at .amount') }]);
+});
+
 describe('a text with the name of a marker', () => {
   const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });
 
@@ -147,12 +159,23 @@ describe('a text with the name of a marker', () => {
 
   it("is the marker only where the model's inputs have that", () => {
     const example = parseTlaValue('[op |-> Nobody, key |-> "k"]');
-    const value = reader.value({ op: 'Nobody', key: 'Nobody' }, 'the call', undefined, [example]);
+    const value = reader.value({ op: 'Nobody', key: 'Nobody' }, 'the call', undefined, {
+      examples: [example],
+    });
     expect(toTlaString(value)).toBe('[key |-> "Nobody", op |-> Nobody]');
   });
 
   it('is the marker in the settings, while a stand-in is a string even in the notation of TLA+', () => {
     expect(toTlaString(reader.setting(['Nobody', { '#tla': '{s1}' }], 'First'))).toBe('<<Nobody, {"s1"}>>');
+  });
+
+  it('is the marker, with a warning, in a program that release 0.3.0 could run', () => {
+    const warnings: string[] = [];
+    const value = reader.value('Nobody', 'the call', undefined, { onDoubt: (text) => warnings.push(text) });
+    expect([value, warnings]).toEqual([
+      modelValue('Nobody'),
+      [expect.stringContaining('is read as the model value')],
+    ]);
   });
 
   it('is refused if nothing tells, unless it says which it is', () => {

@@ -15,12 +15,15 @@ import { describe, expect, it } from 'vitest';
 import * as rt from '../../runtime/index.ts';
 import { unpack } from '../archive.ts';
 import { itInBulk } from '../bulk.ts';
+import { folderWith } from '../cli/check-spec.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { root } from '../docs/pages.ts';
 import { testNode } from '../runtime/node/fixtures.ts';
 import type { Factory } from '../runtime/node/fixtures.ts';
 import { loadCompiled, loadReleased } from '../specs/compiled-spec.ts';
 import { hangMilliseconds } from '../waiting.ts';
+import { Run } from './run.ts';
+import { specOf } from './specs.ts';
 
 const text = readFileSync(new URL('specs/depot.tla', import.meta.url), 'utf8');
 
@@ -141,4 +144,20 @@ describe('a large persistent variable of 0.3.0', () => {
     expect(rt.sameValue(second.rows.value, valueAfter(7))).toBe(true);
     await second.node.close();
   });
+});
+
+itInBulk('validation judges an invariant on stored data that the run does not touch', async () => {
+  const { 's.tla': text } = specOf(`archetype A(ref api, ref disk[_]) {
+      a: while (TRUE) with (c = api) { disk[self] := c.request; api := [id |-> c.id, reply |-> TRUE] } }
+    variables d = [n \\in 1..2 |-> 0];
+    process (P \\in 1..2) == instance A(NewEndpoint({0}, 1), ref d[_]) mapping @1 via Endpoint mapping d[_] via Persistent;`);
+  const folder = folderWith({
+    's.tla': text.replace('====', 'Inv == d[1] + d[2] <= 3 /\\ d[2] <= d[1]\n===='),
+    's.cfg': 'INVARIANT Inv',
+  });
+  const put = async (to: number, call: number, code: number): Promise<string> =>
+    (await new Run(folder, 's.tla --validate').ends(code, JSON.stringify({ to, call }))).error;
+  await put(1, 2, 0);
+  expect(await put(2, 1, 0)).toContain('The run satisfies Inv');
+  expect(await put(2, 2, 12)).toContain('is FALSE where d[1] = 2, d[2] = 2');
 });

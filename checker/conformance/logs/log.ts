@@ -110,8 +110,8 @@ export interface LoggedStart {
   readonly place: LogPlace;
   readonly time: number;
   readonly constants: ReadonlyMap<string, string>;
-  /** The strings of the program that its configuration has as model values. Only a launched program names them. */
-  readonly standIns?: readonly string[];
+  /** The strings of the program that its configuration has as model values. Only a launched program names them. Empty if its settings have replaced them all. */
+  readonly standIns?: readonly string[] | undefined;
   /** The value parameters, by names such as `ADesk.seats`. Older programs do not log them. */
   readonly params?: ReadonlyMap<string, string>;
   /** The spec that the code was compiled from. Older programs do not name it. */
@@ -134,6 +134,8 @@ export interface LoggedStart {
   resources?: Map<string, readonly ResourceDescription[]>;
   /** The first message that its node has refused, as a clause. */
   loss?: string;
+  /** The reads of lines that were undone because the spec fails on them, and the first such failure. */
+  skipped?: { readonly count: number; readonly first: string };
   /** The entries of the host's option `waive`. */
   readonly waived?: readonly string[];
   /** The text, the status and the reason of each ASSUME that the program found broken, or could not evaluate. */

@@ -153,6 +153,7 @@ export class LineParser {
       else if ('found' in fields) recorded.find(fields, place);
       else if ('resources' in fields) recorded.bind(fields, place);
       else if ('lost' in fields) recorded.lose(fields, place);
+      else if ('skipped' in fields) recorded.skip(fields, place);
       else if ('unchanged' in fields) recorded.keep(fields, place);
       else if ('queued' in fields) recorded.queue('queued', fields, place);
       else if ('taken' in fields) recorded.queue('taken', fields, place);

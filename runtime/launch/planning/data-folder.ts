@@ -3,7 +3,7 @@
  * is typed, or on which process of a node comes first.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { readInventory } from '../../node/inventory.ts';
 import type { Inventory } from '../../node/inventory.ts';
@@ -54,12 +54,25 @@ export async function findDataFolder(settings: Settings, module: string, home: s
   const usual = resolve(home, `${module}.data`);
   // Release 0.3.0 kept the data in the current folder.
   const earlier = resolve(`${module}.data`);
-  const isEarlier = given === undefined && existsSync(earlier) && realpathSync('.') !== realpathSync(home);
+  const isEarlier = given === undefined && existsSync(earlier) && !isSameFolder(earlier, usual);
   const path = given ?? (isEarlier ? earlier : usual);
   const directories: StoredDirectory[] = [];
   for (const name of storesIn(path)) directories.push({ name, ...(await inspect(join(path, name))) });
-  const warning = `warning: using ${relative('', earlier)}, which a run from another folder would not find. Name it as data in the file of --settings, or move it to ${relative('', usual)}.`;
+  const warning = existsSync(usual)
+    ? `warning: using ${relative('', earlier)}, but a run from another folder would use the other data in ${relative('', usual)}. Name the right one as data in the file of --settings.`
+    : `warning: using ${relative('', earlier)}, which a run from another folder would not find. Name it as data in the file of --settings, or move it to ${relative('', usual)}.`;
   return { path, directories, notes: isEarlier ? [warning] : [] };
+}
+
+function isSameFolder(existing: string, other: string): boolean {
+  return existsSync(other) && realpathSync(existing) === realpathSync(other);
+}
+
+/** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */
+export function projectOf(folderOfProgram: string): string {
+  for (let folder = folderOfProgram; folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, 'package.json')) && !folder.includes('node_modules')) return folder;
+  return folderOfProgram;
 }
 
 /** The folder may have other things too, such as `lost+found`. Every LevelDB database has the file CURRENT. */

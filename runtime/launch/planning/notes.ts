@@ -37,7 +37,9 @@ export function notesOn(
     notes.push(`Processes run on one node where they share ${listed(sharedVariables)}.`);
   if (claims.length > 0) {
     const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
-    notes.push(`As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that, except for inputs.`);
+    notes.push(
+      `As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that, except for inputs.`,
+    );
   }
   if (hasClock && !hasOwnDurations)
     notes.push('The clock counts milliseconds, so the durations of a small model pass at once.');
@@ -46,9 +48,11 @@ export function notesOn(
     const names = listed(timers.map(({ title }) => title));
     notes.push(`Using ${defaultMilliseconds} ms for ${names}. The file of --settings can change that.`);
   }
-  if (untyped.length > 0 && processes.some(({ durable }) => durable !== false))
+  const stores =
+    processes.some(({ durable }) => durable !== false) || references.some(({ plan }) => plan?.isStored);
+  if (untyped.length > 0 && stores)
     notes.push(
-      `warning: a durable archetype may store a malformed line, and fail on it after a wait and at every later start. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
+      `warning: the run may store a malformed line, and fail on it later, also after a restart. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
     );
   // A model value may be compared with an integer.
   if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))

@@ -240,6 +240,7 @@ function claimAdvice(mapping: CompiledMapping | undefined): string {
     return 'Claim another built-in macro for it. Persistent, for example, takes any indices.';
   if (mapping?.isOwnMacro !== true) return '';
   const { macro = '' } = mapping;
-  const example = Object.hasOwn(modelTraits, macro) ? macro : 'TcpMailbox';
-  return `If a built-in resource behaves like it, name that in the file of --settings, as in macros: { ${macro}: ${example} }.`;
+  const advice = 'If a built-in resource behaves like it, name that in the file of --settings';
+  if (Object.hasOwn(modelTraits, macro)) return `${advice}, as in macros: { ${macro}: ${macro} }.`;
+  return `${advice}: macros: { ${macro}: NAME }, where NAME is such as TcpMailbox, Persistent, InputChannel or Timer.`;
 }

@@ -50,7 +50,8 @@ const whole: Form = {
   leaveBehind: { '*': entries },
   keepModelValues: flag,
   standIns: names,
-  dataInProject: flag,
+  dataInProject: [(given) => typeof given === 'boolean' || path[0](given), 'true, false or a path'],
+  needsSettings: flag,
 };
 
 export class Settings {

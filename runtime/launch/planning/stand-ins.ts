@@ -42,10 +42,16 @@ export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: b
     : standInsAmong(values, archetype);
 }
 
-/** Tells the values of this process which strings among a program's constants the check had as model values. */
-export function adoptStandIns(names: Iterable<string>, values: Values): void {
-  const comparable = new Set(Object.values(values).flatMap(stringsIn));
-  setStandIns({ names: new Set([...names].filter((name) => comparable.has(name))), comparable });
+/**
+ * Tells the values of this process which strings among a program's constants the check had as model values. Returns those of
+ * `names` that the constants have.
+ */
+export function adoptStandIns(names: Iterable<string>, values: Values): readonly string[] {
+  const all = [...names];
+  const comparable = new Set(all.length === 0 ? [] : Object.values(values).flatMap(stringsIn));
+  const used = all.filter((name) => comparable.has(name));
+  setStandIns({ names: new Set(used), comparable });
+  return used;
 }
 
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {

@@ -50,7 +50,10 @@ export async function listContents(
 
 /** The form in which a data folder has the model values of the configuration. Undefined if it is new. */
 export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefined {
-  const forms = directories.flatMap(({ contents }) => contents?.formOfIds ?? []);
+  // A store without a list is one of release 0.3.0 whose file CONTENTS is gone.
+  const forms = directories.flatMap(
+    ({ owner, contents }) => contents?.formOfIds ?? (owner === undefined ? [] : ('model values' as const)),
+  );
   return forms.includes('strings') ? 'strings' : forms[0];
 }
 
@@ -66,9 +69,9 @@ export function requireStoredForm({ folder, keepsModelValues, settings }: Deploy
     throw new Refusal(
       `${folder.path} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, add keepModelValues: true to the settings.`,
     );
-  if (isNew && !keepsModelValues && stored === 'model values' && wanted === undefined)
+  if (isNew && !keepsModelValues && stored === 'model values' && wanted !== false)
     throw new Refusal(
-      `${folder.path} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants. If not, add keepModelValues: false to the settings.`,
+      `${folder.path} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants, and remove its standIns. If not, add keepModelValues: false to the settings.`,
     );
 }
 

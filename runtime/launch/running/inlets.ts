@@ -5,24 +5,33 @@
 import { Deque } from '../../deque.ts';
 import type { ArchetypeError, Resource } from '../../kernel/index.ts';
 import type { InputScreen, ResourceView } from '../../kernel/look-ahead.ts';
+import { RecordedContext } from '../../kernel/recorded-context.ts';
 import type { InputChannel } from '../../resources/index.ts';
 import { Endpoint, ResourceError } from '../../resources/index.ts';
 import { TlaEvaluationError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import type { JsonReader } from '../json.ts';
+import type { Deployment } from '../planning/deployment.ts';
 import type { Reference } from '../planning/parameters.ts';
 import type { Running } from './idleness.ts';
 import type { Delivery } from './link.ts';
 import { examplesFor, requireSpelling } from './model-inputs.ts';
 
-/** An archetype would have failed on a line, which is therefore left out. `cause` is the failure. */
+/** An archetype would have failed on a line, which is therefore left out. */
 export class RefusedLine extends Error {
   declare readonly cause: ArchetypeError;
 
-  /** @param place Such as `stdin:3`. */
-  constructor(place: string, cause: ArchetypeError) {
-    super(`${place}: the line is skipped, since with it ${cause.message}`, { cause });
+  constructor(cause: ArchetypeError) {
+    const remedy =
+      'If the line is right, the cause lies in another line of that step, or in the state. Let the spec handle that.';
+    super(`the line is skipped, since with it ${cause.message}\n  ${remedy}`, { cause });
   }
+}
+
+/** What the node hears of its lines. */
+interface Listener {
+  /** A refused call rejects instead. */
+  onRefusedInput(place: string, refusal: RefusedLine): void;
+  warn(text: string): void;
 }
 
 const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> = {
@@ -35,17 +44,17 @@ const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> 
 };
 
 export class Inlets {
-  private readonly reader: JsonReader;
-  /** Hears of a refused input. A refused call rejects instead. */
-  private readonly onRefused: (line: RefusedLine) => void;
+  private readonly deployment: Deployment;
+  private readonly listener: Listener;
   private readonly processes = new Map<string, Running>();
   /** The model's inputs for each parameter without a type. */
   private readonly examples = new Map<Reference, readonly Value[]>();
   private readonly places = new Map<InputChannel, Places>();
+  private readonly warned = new Set<string>();
 
-  constructor(reader: JsonReader, onRefused: (line: RefusedLine) => void) {
-    this.reader = reader;
-    this.onRefused = onRefused;
+  constructor(deployment: Deployment, listener: Listener) {
+    this.deployment = deployment;
+    this.listener = listener;
   }
 
   /** Call it before the process takes its first step. */
@@ -63,20 +72,22 @@ export class Inlets {
     const { iface, references, resources } = this.processes.get(title) as Running;
     const reference = references.find(({ name }) => name === param) as Reference;
     const examples = this.examples.get(reference) ?? [];
-    const value = this.reader.value(
-      data,
-      `the ${reference.stream}`,
-      reference.mapping.reads?.(iface),
-      examples,
-    );
+    const { mapping, stream } = reference;
+    const { reader, settings } = this.deployment;
+    // Programs that release 0.3.0 could run rely on its reading of a text with the name of a marker.
+    const isNew = mapping.claim !== undefined || settings.get('dataInProject') !== undefined;
+    const onDoubt = isNew ? undefined : (doubt: string): void => this.warnOnce(place, doubt);
+    const value = reader.value(data, `the ${stream}`, mapping.reads?.(iface), { examples, onDoubt });
     requireSpelling(value, examples);
     const inlet = resources[param] as Endpoint | InputChannel;
-    if (inlet instanceof Endpoint)
-      return inlet.call(value).catch((error: unknown) => {
-        throw error instanceof RefusedCall ? new RefusedLine(place, error.cause) : error;
-      });
+    if (inlet instanceof Endpoint) return inlet.call(value);
     this.placesOf(inlet).add(place);
     return inlet.send(value);
+  }
+
+  private warnOnce(place: string, text: string): void {
+    if (!this.warned.has(text)) this.listener.warn(`${place}: warning: ${text}`);
+    this.warned.add(text);
   }
 
   private screenOf(
@@ -95,18 +106,19 @@ export class Inlets {
       viewOf: (resource) => views.get(resource) ?? { name: '', kind: 'opaque' },
       refuse: (failure) => {
         if (!isCausedByValue(failure.cause, hasOwnResource)) return false;
-        for (const inlet of inlets) this.discardTaken(inlet, failure);
+        if (context instanceof RecordedContext) context.noteSkipped(failure.message);
+        for (const inlet of inlets) this.discardTaken(inlet, new RefusedLine(failure));
         return true;
       },
     };
   }
 
-  private discardTaken(inlet: Endpoint | InputChannel, failure: ArchetypeError): void {
-    if (inlet instanceof Endpoint) return inlet.rejectTaken(new RefusedCall(failure));
-    const places = this.placesOf(inlet);
-    places.takeRemoved();
+  private discardTaken(inlet: Endpoint | InputChannel, refusal: RefusedLine): void {
+    if (inlet instanceof Endpoint) return inlet.rejectTaken(refusal);
+    const first = inlet.removed;
     inlet.dropTaken();
-    for (const place of places.takeRemoved()) this.onRefused(new RefusedLine(place, failure));
+    for (let number = first; number < inlet.removed; number += 1)
+      this.listener.onRefusedInput(this.placesOf(inlet).at(number), refusal);
   }
 
   private placesOf(channel: InputChannel): Places {
@@ -116,36 +128,25 @@ export class Inlets {
   }
 }
 
-/** Tells a refused call from one that the endpoint has rejected, for example because its archetype has failed. */
-class RefusedCall extends Error {
-  declare readonly cause: ArchetypeError;
-
-  constructor(cause: ArchetypeError) {
-    super(cause.message, { cause });
-  }
-}
-
-/** The places of the lines in an input channel, in the same order. */
+/** The places of the lines in an input channel. */
 class Places {
   private readonly channel: InputChannel;
-  private readonly waiting = new Deque<string>();
-  private removed = 0;
+  private readonly places = new Deque<string>();
+  /** The number of earlier lines, which have left the channel. */
+  private forgotten = 0;
 
   constructor(channel: InputChannel) {
     this.channel = channel;
   }
 
   add(place: string): void {
-    this.takeRemoved();
-    this.waiting.push(place);
+    for (; this.forgotten < this.channel.removed; this.forgotten += 1) this.places.shift();
+    this.places.push(place);
   }
 
-  /** The places of the lines that have left the channel since the last call. */
-  takeRemoved(): string[] {
-    const places: string[] = [];
-    for (; this.removed < this.channel.removed; this.removed += 1)
-      places.push(this.waiting.shift() as string);
-    return places;
+  /** @param number Counts all lines of the channel, from 0. */
+  at(number: number): string {
+    return this.places.at(number - this.forgotten) as string;
   }
 }
 

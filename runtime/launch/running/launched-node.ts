@@ -60,7 +60,10 @@ export class LaunchedNode implements NodeCalls {
     this.deployment = await this.plan(inputs as never);
     this.planned = this.deployment.nodes.find((one) => one.name === name) as PlannedNode;
     this.isWhole = isWhole;
-    this.inlets = new Inlets(this.deployment.reader, (line) => this.skip(line));
+    this.inlets = new Inlets(this.deployment, {
+      onRefusedInput: (place, line) => this.skip(place, line),
+      warn: say,
+    });
     const wiring = (this.wiring = new Wiring(this.deployment));
     const { self, address, listen, monitor, directory, tls } = this.planned;
     this.node = await openNode<Plain>({
@@ -96,7 +99,7 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async deliver(delivery: Delivery): Promise<void> {
-    const { title, param, id } = delivery;
+    const { title, param, place, id } = delivery;
     const { self, references } = this.processes.find((one) => one.title === title) as Running;
     const isCall = references.some(({ name, stream }) => name === param && stream === 'call');
     try {
@@ -107,8 +110,8 @@ export class LaunchedNode implements NodeCalls {
         throw isCall && this.held === undefined
           ? new Error(`the run ended before ${title} answered the call`)
           : error;
-      this.skip(error);
-      await this.print({ id, error: error.message });
+      this.skip(place, error);
+      await this.print({ id, error: `${place}: ${error.message}` });
     }
   }
 
@@ -142,8 +145,8 @@ export class LaunchedNode implements NodeCalls {
   }
 
   /** The exit code tells what the line would have caused. */
-  private skip({ message, cause }: RefusedLine): void {
-    void this.supervisor.lose(message, exitCodeOf(cause));
+  private skip(place: string, { message, cause }: RefusedLine): void {
+    void this.supervisor.lose(`${place}: ${message}`, exitCodeOf(cause));
   }
 
   /** The run goes on, but neither it nor its validation will end well. */
@@ -195,12 +198,18 @@ export class LaunchedNode implements NodeCalls {
     this.runs.push(running.then(finish, (error: unknown) => this.fail(bound, error)));
   }
 
+  /** The values that a step has failed on may be stored, here or in the process that has sent them. */
   private fail({ title, durable }: BoundProcess, error: unknown): Promise<void> {
     const exitCode = exitCodeOf(error);
-    const isStoredFault = durable !== false && exitCode !== 1;
-    const directory = relative('', this.planned.directory ?? '');
-    const remedy = `\n  ${title} is durable, so the next start takes this step again. Let the spec handle its values there, and it will go on with its data. To see them, run: mpcal-ts state ${directory}`;
-    return this.supervisor.fail(reasonOf(error) + (isStoredFault ? remedy : ''), exitCode);
+    const all = this.deployment.nodes.flatMap(({ processes }) => processes);
+    if (exitCode === 1 || all.every((one) => one.durable === false))
+      return this.supervisor.fail(reasonOf(error), exitCode);
+    const danger =
+      durable === false
+        ? 'A durable archetype may have stored these values, and send them again at the next start.'
+        : `${title} is durable, so the next start takes this step again.`;
+    const remedy = `Let the spec handle the values in this step, and the run will go on with its data. mpcal-ts state shows each directory of ${relative('', this.deployment.folder.path)}.`;
+    return this.supervisor.fail(`${reasonOf(error)}\n  ${danger} ${remedy}`, exitCode);
   }
 
   /** The plan could not know what `create` would give, or which elements a map would create. */

@@ -46,6 +46,11 @@ export class HashMap<Element extends Resource = Resource> extends ResourceMap<El
     return (index === this.firstIndex ? this.first : this.map.get(index)) ?? this.missing(index);
   }
 
+  /** Kernel only: like `index`, but undefined for a missing one. */
+  existing(index: Value): Resource | undefined {
+    return this.map.get(index);
+  }
+
   protected override elements(): Iterable<Resource> {
     return this.map.values();
   }

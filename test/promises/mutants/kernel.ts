@@ -4,8 +4,8 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'refused-input-keeps-variables',
     promise: 'The step that has read a bad line is undone.',
-    file: 'runtime/kernel/context.ts',
-    edit: ['this.savesFrame || this.screen !== undefined', 'this.savesFrame'],
+    file: 'runtime/kernel/committer.ts',
+    edit: [' || this.screen !== undefined', ''],
     caughtBy: [
       [
         'runtime/kernel/look-ahead.test.ts',
@@ -22,6 +22,18 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/kernel/look-ahead.test.ts',
         'the steps ahead see their own writes to a variable, which does not get them',
+      ],
+    ],
+  },
+  {
+    name: 'look-ahead-passes-lock',
+    promise: 'The look-ahead invents no failure.',
+    file: 'runtime/kernel/look-ahead.ts',
+    edit: [' || this.mayHaveWaited', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/look-ahead.test.ts',
+        'after a write that may wait, only the variables of the archetype are judged',
       ],
     ],
   },

@@ -1,6 +1,11 @@
 /** A context with a screen refuses the inputs that its next steps would fail on, and no others. */
 import { expect, it } from 'vitest';
-import { newInputChannel, newOutputChannel, newLocalSharedVariable } from '../../../runtime/index.ts';
+import {
+  newInputChannel,
+  newLocalSharedVariable,
+  newOutputChannel,
+  toValue,
+} from '../../../runtime/index.ts';
 import type { MPCalContext, Plain } from '../../../runtime/index.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually } from '../../waiting.ts';
@@ -13,8 +18,11 @@ interface Outcome {
 
 let specs = 0;
 
-/** Runs the steps for each input, which they find in `n`. `stock` starts as `[tea |-> 1]`. */
-async function serve(steps: string, inputs: readonly Plain[]): Promise<Outcome> {
+/**
+ * Runs the steps for each input, which they find in `n`. `stock` starts as `[tea |-> 1]`.
+ * @param restocks Like another process, the reader of each output sets `stock` to `[tea |-> 9]`.
+ */
+async function serve(steps: string, inputs: readonly Plain[], restocks = false): Promise<Outcome> {
   const name = `ahead${(specs += 1)}`;
   const text = `---- MODULE ${name} ----
     EXTENDS Integers, TLC
@@ -30,7 +38,13 @@ async function serve(steps: string, inputs: readonly Plain[]): Promise<Outcome> 
   const refused: string[] = [];
   const input = newInputChannel();
   const stock = newLocalSharedVariable({ tea: 1 });
-  const out = newOutputChannel({ consumer: (value) => void outputs.push(value) });
+  const consumer = (value: Plain): void => {
+    outputs.push(value);
+    if (!restocks) return;
+    stock.write({ self: 2, touch: () => undefined }, toValue({ tea: 9 }));
+    stock.commit({ durable: () => undefined, release: () => undefined });
+  };
+  const out = newOutputChannel({ consumer, capacity: 1 });
   const context = newA({ self: 1, params: { in: input, stock, out } });
   context.screen = {
     hasTakenInput: () => input.hasTaken,
@@ -80,4 +94,10 @@ it('a blocked choice gives way to the next', async () => {
 it('a loop that outlasts the look-ahead refuses nothing', async () => {
   const steps = 'count: while (n > 0) { n := n - 1 }; tell: out := n';
   expect(await serve(steps, [5000])).toEqual({ outputs: [0], refused: [] });
+});
+
+it('after a write that may wait, only the variables of the archetype are judged', async () => {
+  const steps =
+    'ask: out := "a"; wait: out := "b"; pass: out := "c"; sell: assert 6 \\div n > 0; assert stock["tea"] >= n';
+  expect(await serve(steps, [0, 5], true)).toEqual({ outputs: ['a', 'b', 'c'], refused: ['A.sell'] });
 });

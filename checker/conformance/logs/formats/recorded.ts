@@ -56,7 +56,7 @@ export class RecordedLines {
           : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
       isDurable: durable === true,
       isResumed: resumed === true,
-      standIns: namesIn(header['standIns'] ?? [], 'standIns', place),
+      standIns: 'standIns' in header ? namesIn(header['standIns'], 'standIns', place) : undefined,
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
@@ -168,6 +168,11 @@ export class RecordedLines {
 
   lose({ lost }: Fields, place: LogPlace): void {
     this.start.loss ??= textIn(lost, 'lost', place);
+  }
+
+  skip({ skipped }: Fields, place: LogPlace): void {
+    const first = this.start.skipped?.first ?? textIn(skipped, 'skipped', place);
+    this.start.skipped = { first, count: (this.start.skipped?.count ?? 0) + 1 };
   }
 
   keep({ unchanged }: Fields, place: LogPlace): void {
