@@ -2,7 +2,7 @@
  * A program has the string `"s1"` where its configuration has the model value `s1`. The logs show for which model values
  * that is so, and validation then gives the spec those strings too.
  */
-import { parseTlaValue, TlaParseError } from '../../runtime/tla/index.ts';
+import { isModelValue, parseTlaValue, TlaParseError } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../runtime/tla/leaves.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
@@ -18,24 +18,31 @@ export function withLoggedStrings<Result>(
   const starts = logs.flatMap((log) => log.starts);
   const texts = new Set(starts.flatMap(({ constants }) => [...constants.values()]));
   const logged = [...starts.map(({ context }) => context.self), ...[...texts].flatMap(parsed)];
+  const isNamed = starts.some(({ standIns }) => standIns !== undefined);
   const names = new Set(starts.flatMap(({ standIns = [] }) => standIns));
-  const comparable = new Set([...names, ...logged.flatMap(stringsIn)]);
   // A host program names no stand-ins, but its constants show them.
   const modelValues = new Set(logged.flatMap(modelValueNamesIn));
-  const replaced = new Set([...comparable].filter((name) => !modelValues.has(name)));
-  const configured = config.values.flatMap(({ value }) => modelValueNamesIn(value));
-  if (
-    starts.every(({ standIns }) => standIns === undefined) &&
-    !configured.some((name) => replaced.has(name))
-  )
-    return validate(config);
-  const earlier = setStandIns({ names, comparable });
+  const replaced = new Set([...names, ...logged.flatMap(stringsIn)].filter((name) => !modelValues.has(name)));
+  const hasReplaced = config.values.some(({ value }) =>
+    modelValueNamesIn(value).some((name) => replaced.has(name)),
+  );
+  const earlier = setStandIns(isNamed || hasReplaced ? names : undefined);
   try {
-    const values = config.values.map((one) => ({ ...one, value: withStrings(one.value, replaced) }));
+    const values = config.values.map((one) => ({
+      ...one,
+      value: withStrings(asLogged(one, starts), replaced),
+    }));
     return validate({ ...config, values });
   } finally {
     setStandIns(earlier);
   }
+}
+
+/** A configuration reads `Data = STRING` as a model value, but a program that logs this text has the set. */
+function asLogged({ name, value }: Config['values'][number], starts: Log['starts']): Value {
+  if (!isModelValue(value) || starts.every(({ constants }) => constants.get(name.text) !== value.name))
+    return value;
+  return parsed(value.name)[0] ?? value;
 }
 
 /** A large value is logged as a digest. */

@@ -31,6 +31,8 @@ export interface Inspection extends InspectedFrame {
   readonly status: 'new' | 'running' | 'waiting' | 'ended';
   /** The accesses whose change could let a waiting section go on, such as `net[2]` and `clock`. */
   readonly waitsFor: readonly string[];
+  /** Those of `waitsFor` that are writes, such as to a full mailbox. Present only if there are any. */
+  readonly blockedWrites?: readonly string[];
   /** The Unix time until which a waiting section sleeps, if it waits for a clock. */
   readonly deadline?: number;
   /** Set if a waiting section runs again at each tick of a clock, because its deadline is unknown. */
@@ -106,23 +108,27 @@ function awaitedBy(
   section: MPCalCriticalSection,
   top: Activation,
   phase: Phase,
-): Pick<Inspection, 'waitsFor' | 'deadline' | 'polls'> {
+): Pick<Inspection, 'waitsFor' | 'blockedWrites' | 'deadline' | 'polls'> {
   const probe = new Probe(context, top);
   probe.chooser.beginEvaluation(0);
   let attempts = 0;
   do probe.attempt(section);
   while (++attempts < mostAttempts && probe.chooser.advance());
-  const waitsFor = [...probe.accesses];
+  const accesses = {
+    waitsFor: [...probe.accesses],
+    ...(probe.blockedWrites.size > 0 && { blockedWrites: [...probe.blockedWrites] }),
+  };
   // A clock knows only the sections that are parked on it.
-  if (phase !== 'parked' && section.timed !== undefined) return { waitsFor };
+  if (phase !== 'parked' && section.timed !== undefined) return accesses;
   const deadline = Math.min(...Array.from(probe.clocks, (clock) => clock.deadlineOf?.(context) ?? NaN));
-  if (Number.isNaN(deadline)) return { waitsFor, polls: true };
-  return deadline < Infinity ? { waitsFor, deadline } : { waitsFor };
+  if (Number.isNaN(deadline)) return { ...accesses, polls: true };
+  return deadline < Infinity ? { ...accesses, deadline } : accesses;
 }
 
 class Probe extends UndoneAttempt {
   /** All reads, and the writes that blocked. */
   readonly accesses = new Set<string>();
+  readonly blockedWrites = new Set<string>();
   readonly clocks = new Set<Resource>();
   private readonly context: ArchetypeInterface;
   private readonly top: Activation;
@@ -148,7 +154,7 @@ class Probe extends UndoneAttempt {
   }
 
   readPath(reference: Resource, indices: readonly Value[]): Value | undefined {
-    this.note(reference, indices);
+    this.note(reference, indices, this.accesses);
     return this.readFrom(resourceBehind(reference), indices);
   }
 
@@ -161,7 +167,7 @@ class Probe extends UndoneAttempt {
         : indices.length === 1
           ? resource.writeAt(this, first, value)
           : resource.writePath(this, indices, value);
-    if (!isWritten) this.note(reference, indices);
+    if (!isWritten) this.note(reference, indices, this.accesses, this.blockedWrites);
     return isWritten;
   }
 
@@ -181,10 +187,10 @@ class Probe extends UndoneAttempt {
     return DONE;
   }
 
-  private note(resource: Resource, indices: readonly Value[]): void {
+  private note(resource: Resource, indices: readonly Value[], ...lists: readonly Set<string>[]): void {
     const { routine, frame } = this.top;
     const name = routine.references.find((each) => referencesIn(frame)[routine.fieldOf(each)] === resource);
-    if (name !== undefined)
-      this.accesses.add(name + indices.map((index) => `[${toTlaString(index)}]`).join(''));
+    if (name === undefined) return;
+    for (const list of lists) list.add(name + indices.map((index) => `[${toTlaString(index)}]`).join(''));
   }
 }

@@ -15,7 +15,8 @@ export function printed(value: Value): string {
 
 /** The notation of a value, with the model values that the check had in place of a program's strings. */
 export function textAsChecked(value: Value): string {
-  return toTlaString(withModelValues(value, currentStandIns().names));
+  const standIns = currentStandIns();
+  return toTlaString(standIns === undefined ? value : withModelValues(value, standIns));
 }
 
 function listDeferredSets(value: Value): void {

@@ -1,9 +1,10 @@
 /**
  * A model has model values where its program has strings: `Servers = {s1, s2}` runs as `{"s1", "s2"}`. The program must
- * still compute what was checked, so those strings keep two abilities of a model value:
+ * still compute what was checked, so its strings get two abilities of a model value:
  *
- * - They may be compared with anything. A spec that tests `leader = 0` would otherwise pass its check, and then fail.
- * - `ToString` and `print` write them without quotes.
+ * - Any string may be compared with anything, since a real id or a caller's text may stand where the check had a model
+ *   value. A spec that tests `leader = 0` would otherwise pass its check, and then fail.
+ * - `ToString` and `print` write a string without quotes if the check had the model value of that name.
  *
  * Values do not know their spec, so this is state of the process. A launched node has one spec, and validation sets the
  * state only while it runs.
@@ -11,14 +12,13 @@
 import { ModelValue } from './model-value.ts';
 import type { Value } from './value.ts';
 
-export interface StandIns {
-  /** The strings that were checked as the model values of the same names. */
-  readonly names: ReadonlySet<string>;
-  /** These and all other strings among the constants, since a real id may have replaced a model value too. */
-  readonly comparable: ReadonlySet<string>;
-}
+/**
+ * The strings of the program that were checked as the model values of the same names. It is empty if real values have
+ * replaced them all, and undefined if the check had none.
+ */
+export type StandIns = ReadonlySet<string> | undefined;
 
-let current: StandIns = { names: new Set(), comparable: new Set() };
+let current: StandIns;
 
 export function currentStandIns(): StandIns {
   return current;
@@ -33,5 +33,5 @@ export function setStandIns(standIns: StandIns): StandIns {
 
 /** True if comparing the value with one of another type gives FALSE, and no error. */
 export function comparesWithAll(value: Value): boolean {
-  return value instanceof ModelValue || (typeof value === 'string' && current.comparable.has(value));
+  return value instanceof ModelValue || (typeof value === 'string' && current !== undefined);
 }

@@ -194,7 +194,7 @@ export class Recorder {
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
-      ...(standIns.comparable.size > 0 && { standIns: [...standIns.names] }),
+      ...(standIns !== undefined && { standIns: [...standIns] }),
       ...(params.size > 0 && { params: textsOf(params) }),
       ...audit,
     });

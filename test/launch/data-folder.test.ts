@@ -1,5 +1,5 @@
 /** Stored data are found from any folder, and whichever process of a node comes first. */
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
@@ -28,6 +28,10 @@ itInBulk(
     expect((await next(other, '../')).values).toEqual([1]);
     expect((await next(folder, '')).values).toEqual([2]);
     renameSync(join(folder, 's.data'), join(other, 's.data'));
+    // Without the file that 0.3.0 writes, they are the data of a namesake.
+    expect((await next(other, '../')).values).toEqual([1]);
+    rmSync(join(folder, 's.data'), { recursive: true });
+    writeFileSync(join(other, 's.data/main/CONTENTS'), '');
     const { values, error } = await next(other, '../');
     expect([values, existsSync(join(folder, 's.data'))]).toEqual([[3], false]);
     expect(error).toContain('warning: using s.data');

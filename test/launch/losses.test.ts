@@ -23,6 +23,17 @@ itInBulk('a message that its mailbox refuses fails the run and its validation', 
   expect([code, out]).toEqual([12, expect.stringContaining('has lost a message')]);
 });
 
+itInBulk('a run that ends with a sender at a full mailbox fails, and names that mailbox', async () => {
+  const folder = folderWith({
+    ...specOf(`archetype A(ref net[_]) variables n = 0; { a: while (n < 10) { net[self] := n; n := n + 1 }; b: n := net[self] }
+      variables n1 = NewMailboxes({1});
+      process (P = 1) == instance A(ref n1[_]) mapping @1[_] via TcpMailbox;`),
+    's.yaml': 'archetypes: { A: { params: { net: { receiveChanSize: 4 } } } }',
+  });
+  const { error } = await new Run(folder, 's.tla --settings s.yaml').ends(1);
+  expect(error).toContain('s.tla:4: A(1) cannot send, because the buffer of net[1] is full.');
+});
+
 itInBulk("the manual's till answers again after it was stopped during its task", async () => {
   const slow =
     'export const ATill = { price: () => new Promise(() => process.kill(process.pid, "SIGINT")) };';

@@ -109,6 +109,38 @@ itInBulk('a real id of the settings may be compared with anything, also in valid
   expect(error).toContain('explains 1 event');
 });
 
+itInBulk(
+  "a caller's text may be compared with anything, also if an infinite set replaces the model's values",
+  async () => {
+    const register = specOf(
+      `archetype A(ref api) variables held = 0; {
+      a: while (TRUE) with (c = api) { if (held = 0 /\\ c.request \\in Values) { held := c.request }; api := [id |-> c.id, reply |-> held] } }
+    process (P = 1) == instance A(NewEndpoint(Values, 2)) mapping @1 via Endpoint;`,
+      'CONSTANT Values',
+    );
+    const run = start(
+      { ...register, 's.cfg': 'CONSTANT Values = {v1}' },
+      "constants: { Values: !tla 'STRING' }",
+    );
+    const { values, error } = await run.ends(0, '{"call":"tea"}\n{"call":"jam"}');
+    expect([values, error]).toEqual([['tea', 'tea'], expect.stringContaining('explains all')]);
+  },
+);
+
+itInBulk('a list in the settings is a set or a sequence as in the model, at any depth', async () => {
+  const files = specOf(
+    `archetype A(ref out) { a: out := ToString(<<Quorums, Order, Peers>>) }
+    process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'CONSTANTS Quorums, Order, Peers ModelOrder == <<1, 2>> ModelPeers == [one |-> {2}]',
+  );
+  const config = 'CONSTANTS Quorums = {{1, 2}} Order <- ModelOrder Peers <- ModelPeers';
+  const run = start(
+    { ...files, 's.cfg': config },
+    'constants: { Quorums: [[4, 3]], Order: [4, 3], Peers: { ann: [4, 3] } }',
+  );
+  expect((await run.ends()).values).toEqual(['<<{{3, 4}}, <<4, 3>>, [ann |-> {3, 4}]>>']);
+});
+
 describe('a string with the name of a model value', () => {
   const warning = 'The string "n1" differs from the model value n1';
   const filesWith = (statement: string, constants: string): Record<string, string> => ({

@@ -1,8 +1,10 @@
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import type { PlainOperator } from '../../kernel/config.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
-import { isTuple, toValue } from '../../tla/index.ts';
-import type { Plain, Value } from '../../tla/index.ts';
+import { isPlainObject } from '../../tla/host/plain.ts';
+import { emptySet, isFunctionLike, isSet, isTuple, toValue } from '../../tla/index.ts';
+import type { Plain, TlaFunctionLike, Value } from '../../tla/index.ts';
+import { isListable } from '../../tla/value.ts';
 import { JsonReader } from '../json.ts';
 import { at, Refusal, requireAmong } from '../refusal.ts';
 import type { Settings } from './settings.ts';
@@ -43,9 +45,31 @@ export function constantsOf(
     own[name] = at(place, () => {
       const schema = schemas?.(withConstants(module, { ...model, ...own }))[name];
       if (folder === undefined) return schema?.toValue(value, name) ?? toValue(value as Plain, name);
-      const isSet = Array.isArray(value) && schema === undefined && !isTuple((model[name] ?? false) as Value);
-      return reader.setting(isSet ? new Set(value) : value, name, schema);
+      if (schema !== undefined) return reader.setting(value, name, schema);
+      return reader.setting(withSetsAsIn(values[name] ?? emptySet, value), name);
     });
   }
   return own;
+}
+
+/** JSON has no sets. So a list becomes one wherever the model's value has a set, as in `{{a1, a2}}` for `[[a, b]]`. */
+function withSetsAsIn(example: Value | undefined, json: unknown, isWhole = true): unknown {
+  const inner = (part: Value | undefined, given: unknown): unknown => withSetsAsIn(part, given, false);
+  if (example === undefined) return json;
+  if (Array.isArray(json)) {
+    if (isTuple(example)) return json.map((part, position) => inner(partOf(example, position + 1), part));
+    if (!isSet(example)) return isWhole ? new Set(json) : json;
+    const element = isListable(example) && example.size > 0 ? example.elementAt(0) : undefined;
+    return new Set(json.map((part) => inner(element, part)));
+  }
+  if (!isPlainObject(json) || '#tla' in json || !isFunctionLike(example)) return json;
+  return Object.fromEntries(
+    Object.entries(json).map(([key, part]) => [key, inner(partOf(example, key), part)]),
+  );
+}
+
+/** The real keys often differ from the model's, whose first result then serves for all. */
+function partOf(example: TlaFunctionLike, key: Value): Value | undefined {
+  if (!isListable(example) || example.size === 0) return undefined;
+  return example.get(key) ?? example.valueAt(0);
 }

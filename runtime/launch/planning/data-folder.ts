@@ -52,16 +52,29 @@ export function storedDirectoryOf({ directories }: DataFolder, node: string): St
 export async function findDataFolder(settings: Settings, module: string, home: string): Promise<DataFolder> {
   const given = settings.get<string>('data')?.value;
   const usual = resolve(home, `${module}.data`);
-  // Release 0.3.0 kept the data in the current folder.
   const earlier = resolve(`${module}.data`);
-  const isEarlier = given === undefined && existsSync(earlier) && !isSameFolder(earlier, usual);
-  const path = given ?? (isEarlier ? earlier : usual);
-  const directories: StoredDirectory[] = [];
-  for (const name of storesIn(path)) directories.push({ name, ...(await inspect(join(path, name))) });
-  const warning = existsSync(usual)
+  if (given === undefined && existsSync(earlier) && !isSameFolder(earlier, usual)) {
+    // Release 0.3.0 kept the data in the current folder. Later data there belong to another spec of the same name.
+    const directories = await directoriesIn(earlier);
+    const isEarlier = ({ name, contents }: StoredDirectory): boolean =>
+      contents === undefined || existsSync(join(earlier, name, contentsFile));
+    if (directories.some(isEarlier))
+      return { path: earlier, directories, notes: [warningOf(earlier, usual)] };
+  }
+  const path = given ?? usual;
+  return { path, directories: await directoriesIn(path), notes: [] };
+}
+
+function warningOf(earlier: string, usual: string): string {
+  return existsSync(usual)
     ? `warning: using ${relative('', earlier)}, but a run from another folder would use the other data in ${relative('', usual)}. Name the right one as data in the file of --settings.`
     : `warning: using ${relative('', earlier)}, which a run from another folder would not find. Name it as data in the file of --settings, or move it to ${relative('', usual)}.`;
-  return { path, directories, notes: isEarlier ? [warning] : [] };
+}
+
+async function directoriesIn(path: string): Promise<readonly StoredDirectory[]> {
+  const directories: StoredDirectory[] = [];
+  for (const name of storesIn(path)) directories.push({ name, ...(await inspect(join(path, name))) });
+  return directories;
 }
 
 function isSameFolder(existing: string, other: string): boolean {

@@ -48,9 +48,9 @@ export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: b
  */
 export function adoptStandIns(names: Iterable<string>, values: Values): readonly string[] {
   const all = [...names];
-  const comparable = new Set(all.length === 0 ? [] : Object.values(values).flatMap(stringsIn));
-  const used = all.filter((name) => comparable.has(name));
-  setStandIns({ names: new Set(used), comparable });
+  const strings = new Set(Object.values(values).flatMap(stringsIn));
+  const used = all.filter((name) => strings.has(name));
+  setStandIns(all.length === 0 ? undefined : new Set(used));
   return used;
 }
 

@@ -31,6 +31,8 @@ export interface Activity {
   readonly unreadInputs: number;
   /** A sentence for each archetype that has not finished. */
   readonly waiting: readonly string[];
+  /** A sentence for each archetype that waits for room in a mailbox. A model with `NewMailboxes` never does. */
+  readonly congested: readonly string[];
 }
 
 /** Longer than a link's pause between two dials, and than a failure detector's default round. */
@@ -43,11 +45,21 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
     node.hub.counters;
   const commits = [...activityOf(node.scheduler).values()].reduce((sum, label) => sum + label.commits, 0);
   const [replicas, waiting]: [[string, number][], string[]] = [[], []];
+  const congested: string[] = [];
   let patience = dialFailures + reconnects > 0 ? networkMilliseconds : 0;
   let isBusy = isPrinting || (node.store?.writingMilliseconds ?? 0) > 0;
   let unreadInputs = 0;
   for (const { title, context, references, resources } of processes) {
-    const { status, label, place, waitsFor, deadline, polls, callers } = context.inspect();
+    const {
+      status,
+      label,
+      place,
+      waitsFor,
+      blockedWrites = [],
+      deadline,
+      polls,
+      callers,
+    } = context.inspect();
     isBusy ||= status === 'new' || status === 'running' || deadline !== undefined || polls === true;
     if (status !== 'ended')
       waiting.push(
@@ -56,6 +68,9 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
     for (const reference of references) {
       const { name, mapping, stream } = reference;
       const resource = resources[name] as Resource;
+      const isTcp = reference.plan?.model === 'TcpMailbox';
+      for (const access of blockedWrites.filter((one) => isTcp && one.split('[')[0] === name))
+        congested.push(`${place}: ${title} cannot send, because the buffer of ${access} is full.`);
       isBusy ||= partsOf(resource).some(isWorking);
       if (stream === 'input' && resource instanceof InputChannel) unreadInputs += resource.length;
       if (
@@ -75,7 +90,7 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
     patienceMilliseconds: isBusy ? Infinity : patience,
     balance: messagesOut - messagesIn,
     undelivered: node.hub.undelivered,
-    ...{ replicas, unreadInputs, waiting },
+    ...{ replicas, unreadInputs, waiting, congested },
   };
 }
 

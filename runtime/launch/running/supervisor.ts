@@ -40,6 +40,8 @@ interface Child {
 /** A node that is told to stop is killed after this time. */
 const graceMilliseconds = 10_000;
 const hintMilliseconds = 5000;
+const congestionRemedy =
+  '  Let the spec receive while it sends, and check it with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
 
 /**
  * Resolves when no node is left. Throws a Refusal before it starts any.
@@ -273,6 +275,8 @@ class Supervisor implements SupervisorCalls {
         idleness.observe(isWhole ? round : round.map(handingOver), performance.now())
       ) {
         const waiting = round.flatMap((one) => one.waiting);
+        const congested = round.flatMap((one) => one.congested);
+        if (congested.length > 0) await this.lose([...congested, congestionRemedy].join('\n'));
         return this.end(
           waiting.length === 0 ? finished : ['Nothing can happen any more.', ...waiting].join('\n  '),
           false,
