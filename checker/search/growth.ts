@@ -26,8 +26,8 @@ const SHARE_BETWEEN_SAMPLES = 0.05;
 const FEWEST_BETWEEN_SAMPLES = 20;
 /** Fewer would show growth by chance. */
 const FEWEST_SAMPLES = 60;
-/** The elements of a larger collection are counted, but not looked into. */
-const MOST_OPENED = 1000;
+/** Of one value, only this many parts are looked into. Values share their parts, so a small state may have billions. */
+const MOST_OPENED = 2000;
 /** A string up to this length is taken for a name or a tag, whose length means nothing. */
 const LONGEST_NAME = 100;
 const MOST_NAMED = 3;
@@ -92,15 +92,19 @@ function growthOf(
 }
 
 /** Adds the value to `size`. The fields of a record count as elements, and so do the characters of a long string. */
-function measure(value: Value, size: Size): void {
-  if (typeof value === 'number') size.integer = Math.max(size.integer, Math.abs(value));
-  if (typeof value === 'string' && value.length > LONGEST_NAME) size.elements += value.length;
-  if (!(isSet(value) || isFunctionLike(value)) || !isListable(value)) return;
-  size.elements += value.size;
-  if (value.size > MOST_OPENED) return;
-  if (value instanceof EnumeratedSet) for (const element of value) measure(element, size);
-  else if (isFunctionLike(value))
-    for (let position = 0; position < value.size; position += 1) measure(value.valueAt(position), size);
+function measure(whole: Value, size: Size): void {
+  const parts = [whole];
+  // The loop also visits the parts that it adds.
+  for (const part of parts) {
+    if (typeof part === 'number') size.integer = Math.max(size.integer, Math.abs(part));
+    if (typeof part === 'string' && part.length > LONGEST_NAME) size.elements += part.length;
+    if (!(isSet(part) || isFunctionLike(part)) || !isListable(part)) continue;
+    size.elements += part.size;
+    if (parts.length + part.size > MOST_OPENED) continue;
+    if (part instanceof EnumeratedSet) parts.push(...part);
+    else if (isFunctionLike(part))
+      for (let position = 0; position < part.size; position += 1) parts.push(part.valueAt(position));
+  }
 }
 
 /** The cause of a search that has not ended, and its remedy. Each sentence is one line. */

@@ -3,7 +3,7 @@
  * come to the same result on every machine, counts their elements instead of the time.
  */
 
-/** Gets the size of each set before its first element is visited. It may throw, which ends the evaluation. */
+/** Gets the number of elements that are about to be visited or copied. It may throw, which ends the evaluation. */
 export type EnumerationMeter = (size: number) => void;
 
 let meter: EnumerationMeter | undefined;

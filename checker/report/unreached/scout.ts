@@ -51,12 +51,12 @@ export interface Lookout {
 }
 
 const MOST_SUCCESSORS = 256;
-/** The search ends after walking through this many elements, which takes a few seconds. */
-const MOST_ELEMENTS = 30_000_000;
-/** A step with a larger set is left out, and the search goes on. */
+/** The search ends after visiting this many elements, which takes a second or two. */
+const MOST_ELEMENTS = 20_000_000;
+/** A step that would build a larger collection is left out, and the search goes on. */
 const MOST_ELEMENTS_OF_SET = 1_000_000;
-/** Far more than the counts allow on any machine. */
-const HANG_MILLISECONDS = 120_000;
+/** Ten times what the counts allow on a usual machine. */
+const HANG_MILLISECONDS = 15_000;
 const ENOUGH = new Error('model: enough states');
 const TOO_COSTLY = new Error('model: a costly step');
 

@@ -1,3 +1,4 @@
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { tupleOf } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import type { Site } from '../site.ts';
@@ -35,7 +36,10 @@ export function append(s: Value, x: Value, at?: Site): TlaTuple {
 /** `s \o t`. */
 export function concat(s: Value, t: Value, at?: Site): Value {
   if (typeof s === 'string' && typeof t === 'string') return s + t;
-  return sequence(s, '\\o', at).concat(sequence(t, '\\o', at));
+  const first = sequence(s, '\\o', at);
+  const second = sequence(t, '\\o', at);
+  noteEnumeration(second.length);
+  return first.concat(second);
 }
 
 /** `Head(s)`. */

@@ -363,16 +363,18 @@ function firstWhere(
 ): Value | undefined {
   const { listed } = base;
   if (listed !== null) {
-    noteEnumeration(listed.length);
     for (let i = 0; i < listed.length; i++) {
+      noteEnumeration(1);
       const x = listed[i] as Value;
       if (isTrue(predicate(x), form, at) === wanted) return x;
     }
     return undefined;
   }
   if (base instanceof IntervalSet) {
-    noteEnumeration(base.size);
-    for (let x = base.low; x <= base.high; x++) if (isTrue(predicate(x), form, at) === wanted) return x;
+    for (let x = base.low; x <= base.high; x++) {
+      noteEnumeration(1);
+      if (isTrue(predicate(x), form, at) === wanted) return x;
+    }
     return undefined;
   }
   let found: Value | undefined;

@@ -1,3 +1,4 @@
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { ComposedSet } from './deferred-set.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
@@ -69,6 +70,7 @@ export class PowerSet extends ComposedSet {
     for (let k = 0; k <= n; k++) {
       const indices = Array.from({ length: k }, (_, i) => i);
       for (;;) {
+        noteEnumeration(k + 1);
         if (visit(EnumeratedSet.ofSorted(indices.map((index) => items[index] as Value)))) return true;
         let i = k - 1;
         while (i >= 0 && indices[i] === n - k + i) i--;

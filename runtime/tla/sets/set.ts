@@ -70,8 +70,10 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
   some(visit: (x: Value) => boolean, at?: Site): boolean {
     this.checkEnumerable(at);
     const size = this.size;
-    noteEnumeration(size);
-    for (let i = 0; i < size; i++) if (visit(this.elementAt(i))) return true;
+    for (let i = 0; i < size; i++) {
+      noteEnumeration(1);
+      if (visit(this.elementAt(i))) return true;
+    }
     return false;
   }
 

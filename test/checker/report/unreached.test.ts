@@ -317,6 +317,15 @@ describe('a search past a clock', () => {
     expect((await reportOf(given)).notes).toContainEqual(expect.stringMatching(/^Never reached.*A\.c/));
   });
 
+  it('counts only the elements that a quantifier visits', async () => {
+    const given = using(
+      'Clock',
+      'NewClock(2)',
+      tla`a: n := r; b: n := CHOOSE port \in 1..900000000 : port > 5;`,
+    );
+    expect((await reportOf(given, { requireCoverage: true })).result).toBe('ok');
+  });
+
   it('says that it has left out steps that are too costly, which fails a check that requires coverage', async () => {
     const given = using(
       'Clock',

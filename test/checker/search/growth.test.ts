@@ -65,6 +65,13 @@ it.each([
   );
 });
 
+it.each([
+  ['shares its parts', '<<x, x>>', 3000],
+  ['is nested deeply', '<<x>>', 100_000],
+])('a value that %s does not hold up the search', (_, next, states) => {
+  expect(messageAfter(states, modelWith('<<>>', `x' = ${next}`))).toContain('The search was stopped');
+});
+
 itInBulk('the progress and the verdict of a search with threads name it too', async () => {
   const stop = new AbortController();
   const lines: string[] = [];
