@@ -23,7 +23,7 @@ import {
 } from './report/notes.ts';
 import type { ConformanceReport } from './report/report.ts';
 import { counted, reportOf } from './report/report.ts';
-import { assumptionNotes } from './report/stored-data.ts';
+import { assumptionNotes, ignoredVariables } from './report/stored-data.ts';
 import { Tally } from './report/tally.ts';
 import { Warnings } from './report/warnings.ts';
 import type { IdSource } from './run-time-ids.ts';
@@ -215,7 +215,7 @@ export function validateLogs(
         ),
         ...outputNotes(explanations),
         ...judgements.flatMap(({ notes }) => notes),
-        ...invariants.notes(isKept && judged > 0),
+        ...invariants.notes(isKept && judged > 0 && ignoredVariables(explanations).length === 0),
         ...judgements.flatMap(({ doubts }) => doubts),
         ...(doubt === undefined ? [] : [doubt]),
         ...(isPartial ? [partialNote] : []),

@@ -18,6 +18,7 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
   const variables = explanations.flatMap(({ restarts }) =>
     [...restarts.entries.adopted].map(({ access }) => accessName(access)),
   );
+  const ignored = ignoredVariables(explanations);
   const [assumed, migrated] = [those('assumed'), those('migrated')];
   const widened = [...new Set(explanations.flatMap((one) => [...one.widened]))];
   const finished = histories.flatMap(({ start, context }) =>
@@ -38,7 +39,15 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
       `Assumed: ${counted(migrated.length, 'state')} that migrate returned: ${listOf(migrated)}.`,
     variables.length > 0 &&
       `Assumed: the values stored before these logs begin in ${listOf([...new Set(variables)])}.`,
+    ignored.length > 0 &&
+      `Not judged: the invariants on the stored values of ${listOf(ignored)}. Their macro keeps them in another form, so validation started from the initial values.`,
   ].filter((note) => note !== false);
+}
+
+/** The variables that had stored values, and yet have their initial ones in the spec. */
+export function ignoredVariables(explanations: readonly Explanation[]): readonly string[] {
+  const all = explanations.flatMap(({ restarts }) => [...restarts.entries.ignored]);
+  return [...new Set(all.map(({ access }) => accessName(access)))];
 }
 
 /** The spec cannot explain a process whose first log starts from stored data that the log lacks. */

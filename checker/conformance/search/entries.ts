@@ -43,6 +43,8 @@ export class Entries {
   readonly incomplete = new Set<History>();
   /** The stored values that the spec has been given. */
   readonly adopted = new Set<Found>();
+  /** Those that it could not be given, because its macro keeps them in another form. */
+  readonly ignored = new Set<Found>();
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
   private readonly runner: StepRunner;
@@ -82,9 +84,8 @@ export class Entries {
     for (const found of this.found) {
       const { slot } = found.variable;
       const value = withFound(state[slot] as Value, found.variable, found.access);
-      if (value === undefined) continue;
-      state[slot] = value;
-      this.adopted.add(found);
+      (value === undefined ? this.ignored : this.adopted).add(found);
+      if (value !== undefined) state[slot] = value;
     }
     for (const process of this.deferred) {
       const first = this.bound.lives.get(process)?.[0] as History;

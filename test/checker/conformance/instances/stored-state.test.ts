@@ -80,7 +80,7 @@ describe('a recording that starts from stored state', () => {
     expect(result, report).toBe('conforms');
     expect(report).toContain('Assumed: 1 state stored before these logs begin: ATill(1) at take');
     expect(report).toMatch(
-      /Assumed: the values stored before these logs begin in ATill.journal, ATill.sales\[1\]\./,
+      /Assumed: the values stored before these logs begin in ATill.sales\[1\], ATill.journal\./,
     );
   });
 
@@ -109,6 +109,9 @@ describe('a recording that starts from stored state', () => {
       'undecided',
       expect.stringContaining('empty data'),
     ]);
+    expect(report.notes).toContainEqual(
+      expect.stringMatching(/^Not judged: .* stored values of ATill.sales/),
+    );
   });
 
   it('is refused if the spec lacks a variable of that state', () => {
