@@ -8,11 +8,9 @@
  * So before `take` commits, the context runs the following steps on a copy of its variables. If one fails, `take` is undone
  * and the input is refused.
  *
- * It must invent no failure. So these steps are a behaviour of the spec in which no other process moves, until one writes
- * to a resource that is no variable. That write may wait for others, as it does if a channel serves as a lock. From then on,
- * the steps may use only what no other process can change: the archetype's own variables.
- *
- * A failure can be missed: the steps take one choice of several, and end where they would need something from the outside.
+ * It must invent no failure. So these steps are a behaviour of the spec in which no other process moves. They end where that
+ * would take a guess: at a read of a message, and at a write that may wait, such as one to a full channel. They also take
+ * only one choice of several. A failure can therefore be missed.
  */
 import { withoutOutput, withoutWarnings } from '../tla/hooks.ts';
 import { toTlaString } from '../tla/index.ts';
@@ -31,10 +29,11 @@ export interface ResourceView {
   /** The variable behind it. Two parameters with the same name here see each other's writes. */
   readonly name: string;
   /**
-   * A `variable` takes any write at once, and gives back what was written. A `state`, such as a log, can only be read.
-   * Reading an `opaque` resource, such as a mailbox, would take something from it.
+   * A `variable` takes any write at once, and gives back what was written. A `state`, such as a clock, can only be read. A
+   * `sink`, such as an output channel, can only be written, and never makes the spec wait. Of an `opaque` resource, such as
+   * a mailbox, nothing is known.
    */
-  readonly kind: 'variable' | 'state' | 'opaque';
+  readonly kind: 'variable' | 'state' | 'sink' | 'opaque';
 }
 
 /** Keeps the inputs that an archetype would fail on away from it. */
@@ -92,11 +91,7 @@ class LookAhead extends UndoneAttempt {
   private frame: Frame;
   private nextFrame: Frame;
   private attempts = 0;
-  /** What the current attempt has done to resources. */
-  private hasRead = false;
   private hasWritten = false;
-  /** An earlier write may have waited, while other processes changed the resources. */
-  private mayHaveWaited = false;
 
   constructor(context: ArchetypeInterface, start: FinishedAttempt, screen: InputScreen) {
     super(context);
@@ -137,10 +132,9 @@ class LookAhead extends UndoneAttempt {
     if (resource instanceof FrameVariable)
       return indices.length === 0 ? this.variablesOf(resource)[resource.field] : undefined;
     const { name, kind } = this.screen.viewOf(resource);
-    if (kind === 'opaque' || this.mayHaveWaited) return undefined;
+    if (kind !== 'variable' && kind !== 'state') return undefined;
     const writes = this.writes.get(name);
     if (writes !== undefined && writes.arity !== indices.length) return undefined;
-    this.hasRead = true;
     return writes?.values.get(keyOf(indices)) ?? this.readFrom(resource, indices);
   }
 
@@ -152,11 +146,7 @@ class LookAhead extends UndoneAttempt {
       return indices.length === 0;
     }
     const { name, kind } = this.screen.viewOf(resource);
-    if (kind !== 'variable') {
-      this.mayHaveWaited = true;
-      // A step that waits starts again, and may then read other values.
-      return !this.hasRead;
-    }
+    if (kind !== 'variable') return kind === 'sink';
     const writes = this.writes.get(name) ?? { arity: indices.length, values: new Map() };
     if (writes.arity !== indices.length) return false;
     if (this.hasElement(resource, indices)) writes.values.set(keyOf(indices), value);
@@ -208,7 +198,6 @@ class LookAhead extends UndoneAttempt {
 
   private attempt(section: MPCalCriticalSection): number {
     this.attempts += 1;
-    this.hasRead = false;
     this.nextFrame = this.frame;
     this.chooser.beginAttempt();
     try {

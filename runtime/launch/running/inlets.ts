@@ -41,6 +41,8 @@ const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> 
   PersistentLog: 'state',
   Clock: 'state',
   Dummy: 'state',
+  Endpoint: 'sink',
+  OutputChannel: 'sink',
 };
 
 export class Inlets {

@@ -29,13 +29,8 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'look-ahead-passes-lock',
     promise: 'The look-ahead invents no failure.',
     file: 'runtime/kernel/look-ahead.ts',
-    edit: [' || this.mayHaveWaited', ''],
-    caughtBy: [
-      [
-        'runtime/kernel/look-ahead.test.ts',
-        'after a write that may wait, only the variables of the archetype are judged',
-      ],
-    ],
+    edit: ["return kind === 'sink';", 'return true;'],
+    caughtBy: [['runtime/kernel/look-ahead.test.ts', 'the steps ahead end at a write that may wait']],
   },
   {
     name: 'look-ahead-changes-caller',

@@ -1,10 +1,10 @@
 /** A context with a screen refuses the inputs that its next steps would fail on, and no others. */
 import { expect, it } from 'vitest';
 import {
+  newChannel,
   newInputChannel,
   newLocalSharedVariable,
   newOutputChannel,
-  toValue,
 } from '../../../runtime/index.ts';
 import type { MPCalContext, Plain } from '../../../runtime/index.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
@@ -18,17 +18,14 @@ interface Outcome {
 
 let specs = 0;
 
-/**
- * Runs the steps for each input, which they find in `n`. `stock` starts as `[tea |-> 1]`.
- * @param restocks Like another process, the reader of each output sets `stock` to `[tea |-> 9]`.
- */
-async function serve(steps: string, inputs: readonly Plain[], restocks = false): Promise<Outcome> {
+/** Runs the steps for each input, which they find in `n`. `stock` starts as `[tea |-> 1]`, and `queue` holds one value. */
+async function serve(steps: string, inputs: readonly Plain[]): Promise<Outcome> {
   const name = `ahead${(specs += 1)}`;
   const text = `---- MODULE ${name} ----
     EXTENDS Integers, TLC
     (* --mpcal ${name} {
       procedure Lower(ref count, by) { lower: count := count - by; test: assert count >= 0; return }
-      archetype A(ref in, ref stock[_], ref out) variables n, left = 3; {
+      archetype A(ref in, ref stock[_], ref queue, ref out) variables n, left = 3; {
         take: while (TRUE) { n := in; ${steps} }
       }
     } *)
@@ -38,18 +35,14 @@ async function serve(steps: string, inputs: readonly Plain[], restocks = false):
   const refused: string[] = [];
   const input = newInputChannel();
   const stock = newLocalSharedVariable({ tea: 1 });
-  const consumer = (value: Plain): void => {
-    outputs.push(value);
-    if (!restocks) return;
-    stock.write({ self: 2, touch: () => undefined }, toValue({ tea: 9 }));
-    stock.commit({ durable: () => undefined, release: () => undefined });
-  };
-  const out = newOutputChannel({ consumer, capacity: 1 });
-  const context = newA({ self: 1, params: { in: input, stock, out } });
+  const out = newOutputChannel({ consumer: (value) => void outputs.push(value) });
+  const context = newA({ self: 1, params: { in: input, stock, queue: newChannel(1), out } });
   context.screen = {
     hasTakenInput: () => input.hasTaken,
     viewOf: (resource) =>
-      resource === stock ? { name: 'stock', kind: 'variable' } : { name: 'other', kind: 'opaque' },
+      resource === stock
+        ? { name: 'stock', kind: 'variable' }
+        : { name: 'other', kind: resource === out ? 'sink' : 'opaque' },
     refuse({ label }) {
       input.dropTaken();
       refused.push(label);
@@ -96,8 +89,8 @@ it('a loop that outlasts the look-ahead refuses nothing', async () => {
   expect(await serve(steps, [5000])).toEqual({ outputs: [0], refused: [] });
 });
 
-it('after a write that may wait, only the variables of the archetype are judged', async () => {
-  const steps =
-    'ask: out := "a"; wait: out := "b"; pass: out := "c"; sell: assert 6 \\div n > 0; assert stock["tea"] >= n';
-  expect(await serve(steps, [0, 5], true)).toEqual({ outputs: ['a', 'b', 'c'], refused: ['A.sell'] });
+it('the steps ahead end at a write that may wait', async () => {
+  const steps = `put: either { queue := n; left := left - 1; assert left >= 2 }
+    or { await left = 2; out := queue; left := left + 1; goto put }`;
+  expect(await serve(steps, [1, 2, 3])).toEqual({ outputs: [1, 2], refused: [] });
 });
