@@ -30,6 +30,7 @@ const messages: IParserErrorMessageProvider = {
 const choices: Readonly<Record<string, string>> = {
   label: '`+` or `-`',
   statement: 'a statement',
+  jumpTarget: 'a name',
   singleAssignment: 'a variable to assign to',
   body: '`{` or `begin`',
   relation: '`=` or `\\in`',

@@ -99,6 +99,23 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
     },
   );
 
+  /** `l`, or `"l"`, which pcal.trans reads alike. The name's span leaves out the quotes. */
+  protected readonly jumpTarget = this.RULE('jumpTarget', (): Name =>
+    this.OR<Name>([
+      { ALT: () => this.SUBRULE(this.identifier) },
+      {
+        ALT: () => {
+          const quoted = this.CONSUME(t.StringText);
+          return this.name({
+            ...quoted,
+            image: quoted.image.slice(1, -1),
+            startOffset: quoted.startOffset + 1,
+          });
+        },
+      },
+    ]),
+  );
+
   /** `skip`, `return`, `goto l` */
   protected readonly jumpStatement = this.RULE(
     'jumpStatement',
@@ -119,7 +136,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
         {
           ALT: () => {
             this.CONSUME(t.GotoWord);
-            const target = this.SUBRULE(this.identifier);
+            const target = this.SUBRULE(this.jumpTarget);
             return { kind: 'goto', target, label, span: this.spanFrom(first) };
           },
         },

@@ -49,6 +49,9 @@ export abstract class StatementRecovery extends GrammarBase {
     if (parted !== undefined) return { hint: parted };
     if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
     const { tokens } = this.text;
+    const quotedName = /^"([A-Za-z_]\w*)"$/.exec(token.image)?.[1];
+    if (quotedName !== undefined && (expected === 'Expected a name' || expected === 'Expected a statement'))
+      return { hint: 'Remove the quotes around the name.', fix: quotedName };
     // `end = 0` fails only at the `=`.
     const afterKeyword = t.statementSpellings().includes(tokens[token.index - 1]?.image ?? '');
     const reserved =

@@ -29,6 +29,12 @@ Claim == ${claim}
 
 export const algorithmCases: readonly AlgorithmCase[] = [
   example(
+    'the label of a goto may be in quotes',
+    'variable n = 0; { a: n := n + 1; b: if (n < 3) goto "a" else goto "Done" }',
+    'n < 4',
+    'ok 7',
+  ),
+  example(
     'the algorithm starts at its first statement, not at a label in a macro',
     'variable n = 10; macro Take() { n := n - 7 } { n := n - 7; Take() }',
     'n >= 0',

@@ -247,3 +247,14 @@ describe('an algorithm has either a body or processes', () => {
     ]);
   });
 });
+
+describe('a name in quotes', () => {
+  it.each([
+    '{ "a": skip }',
+    'procedure P() { p: return } { a: call "P"() }',
+    'process ("P" = 1) { a: skip }',
+  ])('gets a hint to remove them: %s', (text) => {
+    const { diagnostics } = parseModule(new Source('M.tla', moduleText(`(* --algorithm A { ${text} } *)`)));
+    expect(diagnostics[0]?.hint).toBe('Remove the quotes around the name.');
+  });
+});
