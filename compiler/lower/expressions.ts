@@ -415,22 +415,9 @@ export class ExpressionLowering {
     }
     const body = this.lower(node.body);
     this.lets.pop();
-    this.removeUnusedMembers(group, node, body);
-    return group.length === 0 ? body : { kind: 'let', definitions: group, body, span: node.span };
-  }
-
-  /** An instance brings in every definition of its module. Most are unused, and some may be temporal. */
-  private removeUnusedMembers(group: CoreDefinition[], node: LetExpression, body: Core): void {
-    const members = new Set<object>(
-      node.definitions.flatMap((definition) =>
-        definition.kind === 'instanceDefinition' ? (this.bindings.letInstances.get(definition) ?? []) : [],
-      ),
-    );
-    if (members.size === 0) return;
-    const used = new Set(symbolsIn(body));
-    for (const { symbol } of group) if (!members.has(symbol)) used.add(symbol);
-    const kept = neededDefinitions(used, group);
-    group.splice(0, group.length, ...kept);
+    // A LET has the level of its body. An unused definition may be primed or temporal, as are many of an instance's.
+    const definitions = neededDefinitions(symbolsIn(body), group);
+    return definitions.length === 0 ? body : { kind: 'let', definitions, body, span: node.span };
   }
 
   private letSymbols(node: LetExpression): readonly DefinitionSymbol[] {

@@ -44,6 +44,8 @@ export class Levels {
   /** The top-level definitions, and those of every LET seen so far. */
   private readonly definitions: Map<DefinitionSymbol, CoreDefinition>;
   private readonly known = new Map<DefinitionSymbol, FormulaLevel>();
+  /** The results of `passesOn`, for each parameter. */
+  private readonly passed = new Map<CoreDefinition, readonly boolean[]>();
   private readonly underWay = new Set<DefinitionSymbol>();
   /** Definitions in progress that a recursive call assumed to be constant. */
   private readonly assumed = new Set<DefinitionSymbol>();
@@ -61,7 +63,15 @@ export class Levels {
     if (core.kind === 'let') for (const inner of core.definitions) this.definitions.set(inner.symbol, inner);
     const used = definitionUsedBy(core);
     const own = used === undefined ? ownLevel(core) : this.ofDefinition(used);
-    return own === levelOf.temporal ? own : this.highest(coreChildren(core), own);
+    if (own === levelOf.temporal) return own;
+    const level = this.highest(coreChildren(core), own);
+    if (level !== levelOf.action || own === level || core.kind !== 'apply') return level;
+    // With `Can(A) == ENABLED A`, `Can(Next)` is a state predicate.
+    const isAction = (argument: CoreArgument, position: number): boolean =>
+      this.passesOn(used, position) && this.of(argument) === levelOf.action;
+    return core.args.every((_, position) => this.passesOn(used, position)) || core.args.some(isAction)
+      ? level
+      : levelOf.state;
   }
 
   ofDefinition(symbol: DefinitionSymbol): FormulaLevel {
@@ -82,6 +92,30 @@ export class Levels {
     if (this.assumed.size > 0) this.provisional.push(symbol);
     else for (const other of this.provisional.splice(0)) this.known.delete(other);
     return level;
+  }
+
+  /** False if an operator ignores its parameter at this position, or uses it only under ENABLED. */
+  private passesOn(symbol: DefinitionSymbol | undefined, position: number): boolean {
+    const definition = symbol && this.definitions.get(symbol);
+    if (definition?.kind !== 'operator' || definition.symbol.recursive) return true;
+    let passed = this.passed.get(definition);
+    if (passed === undefined) {
+      const found = new Set<object>();
+      this.addOutsideEnabled(definition.body, found);
+      this.passed.set(definition, (passed = definition.params.map((parameter) => found.has(parameter))));
+    }
+    return passed[position] ?? true;
+  }
+
+  private addOutsideEnabled(core: CoreArgument, found: Set<object>): void {
+    if (core.kind === 'primitive' && core.operator === 'ENABLED') return;
+    if (core.kind === 'name') found.add(core.symbol);
+    if ((core.kind === 'apply' || core.kind === 'operatorReference') && typeof core.operator !== 'string')
+      found.add(core.operator);
+    const used = core.kind === 'apply' ? definitionUsedBy(core) : undefined;
+    coreChildren(core).forEach((child, position) => {
+      if (this.passesOn(used, position)) this.addOutsideEnabled(child, found);
+    });
   }
 
   private highest(cores: readonly CoreArgument[], least: FormulaLevel): FormulaLevel {

@@ -61,6 +61,35 @@ const withConstant = `CONSTANT K\n${Base}`;
 const Nine = 'Nine == 9\nSmall == {0}\n';
 
 export const tlcCases: Readonly<Record<string, TlcCase>> = {
+  'an unused primed definition leaves a LET a state predicate': counter(
+    "Inv == LET Grew == n' > n\n  Rose == Grew IN n < 4",
+  ),
+  'an unused temporal definition leaves a LET a state predicate': counter(
+    'Inv == LET Fair == WF_n(Next) IN n < 3',
+    '',
+    'invariant',
+  ),
+  'an unused state function leaves a LET constant': counter(
+    tla`Inv == TRUE
+Grows == \A i \in (LET Now == n IN 1..2) : [][n' # 9 + i]_n`,
+    'PROPERTY Grows',
+  ),
+  'an action that an operator ignores does not raise its level': counter(
+    "First(a, b) == a\nInv == First(n < 3, n' > n)",
+    '',
+    'invariant',
+  ),
+  'an action that an operator passes to ENABLED does not raise its level': counter(
+    tla`Can(A) == ENABLED A
+Cannot(A) == ~Can(A)
+Inv == Can(Next) /\ Cannot(Next /\ n' = n)`,
+  ),
+  'an action that an operator also uses outside ENABLED raises its level': counter(
+    tla`Takes(A) == ENABLED A /\ A
+Inv == Takes(Next)`,
+    '',
+    'error',
+  ),
   'an override with a module reaches I!Def': holds(
     `I == INSTANCE Base\n${Nine}ASSUME I!Size = 9 /\\ I!Twice = <<9, 9>>`,
     'CONSTANT Size <- [Base] Nine',
