@@ -6,10 +6,24 @@
  * ahead of these checks. They share their evaluations with the check at the end, and their other work is rationed.
  */
 import { grouped } from '../compiler/internals.ts';
-import { checkProperties, newKnowledge } from './liveness/index.ts';
-import type { CheckedModel, Knowledge, LivenessOptions, LivenessResult, Work } from './liveness/index.ts';
+import {
+  RealSteps,
+  checkProperties,
+  doubtAboutSymmetry,
+  doubtAboutView,
+  newKnowledge,
+} from './liveness/index.ts';
+import type {
+  CheckedModel,
+  Counterexample,
+  Knowledge,
+  LivenessOptions,
+  LivenessResult,
+  LivenessWarning,
+  Work,
+} from './liveness/index.ts';
 import { Phase, during } from './model/index.ts';
-import type { Model, StateCollector, TemporalProperty } from './model/index.ts';
+import type { Model, State, StateCollector, TemporalProperty } from './model/index.ts';
 import { findingOf, hasPassed, livenessFinding, livenessNotes } from './report/report.ts';
 import type { Finding } from './report/report.ts';
 import { starvationNotes } from './report/starvation.ts';
@@ -22,7 +36,8 @@ import type {
   StateGraph,
   Supervision,
 } from './search/index.ts';
-import { realBehaviour } from './trace/index.ts';
+import { stateAfter } from './search/state-graph.ts';
+import { realBehaviour, realPrefix } from './trace/index.ts';
 
 /** A smaller search ends within moments, so it may as well report complete counts. */
 const FIRST_SIZE = 30_000;
@@ -53,6 +68,14 @@ export interface Conclusion {
   readonly hasSeenCycles: boolean;
 }
 
+/** A check of one graph. The counterexamples of `result` refer to the edges of `graph`. */
+interface Checked {
+  readonly graph: StateGraph;
+  readonly result: LivenessResult;
+  /** Set if all properties hold on the graph, but may not hold for the spec. */
+  readonly doubt: string | undefined;
+}
+
 export class TemporalCheck implements GraphMonitor {
   nextSize: number;
   readonly #model: Model;
@@ -61,11 +84,13 @@ export class TemporalCheck implements GraphMonitor {
   readonly #spill: Spill | undefined;
   readonly #firstSize: number;
   readonly #knowledge: Knowledge;
+  /** Present if the model merges states. */
+  readonly #realSteps: RealSteps | undefined;
   readonly #begin: number;
   /** The snapshots that have not been checked, oldest first. */
   readonly #waiting: Snapshot[] = [];
   /** The check of the first of them. */
-  #work: Work<LivenessResult | undefined> | undefined;
+  #work: Work<Checked | undefined> | undefined;
   #repeatedMilliseconds = 0;
   #found: Conclusion | undefined;
   /** The number of expanded states in the last snapshot that passed. */
@@ -85,6 +110,7 @@ export class TemporalCheck implements GraphMonitor {
     this.#spill = spill;
     this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
     this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
+    this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model) : undefined;
     this.#begin = supervision.now() - START_MILLISECONDS;
   }
 
@@ -122,6 +148,7 @@ export class TemporalCheck implements GraphMonitor {
   async conclude(outcome: SearchOutcome): Promise<Conclusion> {
     const model = this.#model;
     model.profiler?.enter(Phase.liveness);
+    this.#realSteps?.forgetStates();
     const concluded = this.#found ?? (await supervised(this.#concluding(outcome), this.#supervision));
     // The time may have run out just after a violation was found.
     const known = concluded ?? this.#found;
@@ -152,8 +179,8 @@ export class TemporalCheck implements GraphMonitor {
     if (this.#found !== undefined || !hasPassed(finding) || graph === undefined || graph.stateCount === 0)
       return this.#found;
     this.#work = undefined;
-    const result = yield* this.#check(graph, { isIncomplete: verdict.kind === 'incomplete' });
-    const whole = result && this.#conclusionOf(outcome, graph, result);
+    const checked = yield* this.#check(graph, { isIncomplete: verdict.kind === 'incomplete' });
+    const whole = checked && this.#conclusionOf(outcome, checked);
     if (whole?.hasSeenCycles === true && hasPassed(whole.finding)) return whole;
     // A stop from here on must not lose the violation.
     const stopIsRequested = (): boolean =>
@@ -177,6 +204,7 @@ export class TemporalCheck implements GraphMonitor {
     const { graph, statistics } = this.#waiting[0] as Snapshot;
     const work = (this.#work ??= this.#check(graph, { isIncomplete: true, skipsUnexpanded: true }));
     const step = collecting(() => {
+      this.#realSteps?.forgetStates();
       let next = work.next();
       while (next.done !== true && mayGoOn()) next = work.next();
       return next;
@@ -185,16 +213,15 @@ export class TemporalCheck implements GraphMonitor {
     this.#work = undefined;
     this.#waiting.shift();
     this.#knowledge.hasBehaviour = false;
-    const result = step.value;
+    const checked = step.value;
     // The check at the end reports a lack of memory or a failing formula, unless it can do without that evaluation.
-    if (result === undefined || result.verdicts.some(({ kind }) => kind === 'error')) {
+    if (checked === undefined || checked.result.verdicts.some(({ kind }) => kind === 'error')) {
       this.#endEarlyChecks();
       return;
     }
     const early = this.#conclusionOf(
       { verdict: { kind: 'incomplete', reason: 'stopped' }, statistics, graph },
-      graph,
-      result,
+      checked,
     );
     if (!hasPassed(early.finding)) {
       const note = 'The search ended at this violation, so not all states were explored';
@@ -210,17 +237,22 @@ export class TemporalCheck implements GraphMonitor {
   }
 
   /** Gives undefined if the memory does not suffice. */
-  *#check(graph: StateGraph, options: LivenessOptions): Work<LivenessResult | undefined> {
+  *#check(searched: StateGraph, options: LivenessOptions): Work<Checked | undefined> {
     const watchMemory = (growthBytes: number): void => {
       this.#shortage = this.#spill?.shortage?.(undefined, growthBytes);
       if (this.#shortage !== undefined) throw new OutOfMemory(this.#shortage);
     };
     try {
-      return yield* checkProperties(this.#checked, graph, {
+      const realSteps = this.#realSteps;
+      const graph = realSteps === undefined ? searched : yield* realSteps.graphOf(searched, watchMemory);
+      const result = yield* checkProperties(this.#checked, graph, {
         ...options,
         knowledge: this.#knowledge,
         watchMemory,
       });
+      const wouldPass =
+        options.isIncomplete !== true && result.verdicts.every(({ kind }) => kind === 'holds');
+      return { graph, result, doubt: wouldPass ? yield* this.#doubtAbout(graph, watchMemory) : undefined };
     } catch (error) {
       const isShort = error instanceof OutOfMemory && this.#shortage !== undefined;
       if (isShort || (options.isIncomplete === true && isAllocationFailure(error))) return undefined;
@@ -228,29 +260,77 @@ export class TemporalCheck implements GraphMonitor {
     }
   }
 
-  #conclusionOf(outcome: SearchOutcome, graph: StateGraph, result: LivenessResult): Conclusion {
+  /** The reason why properties that hold on a complete graph of merged states may not hold for the spec. */
+  *#doubtAbout(graph: StateGraph, watchMemory: (growthBytes: number) => void): Work<string | undefined> {
+    const model = this.#model;
+    const { properties } = this.#checked;
+    if (this.#realSteps?.isFaithful === false)
+      return 'A step gave other successors when it was evaluated again';
+    return (
+      (yield* doubtAboutSymmetry(model, this.#checked, graph, watchMemory)) ??
+      (yield* doubtAboutView(model, properties, graph))
+    );
+  }
+
+  #conclusionOf(outcome: SearchOutcome, { graph, result, doubt }: Checked): Conclusion {
     const model = this.#model;
     const finding = findingOf(model, outcome.verdict);
+    const undecided = (reason: string): Conclusion => {
+      const merging = [...(model.hasSymmetry ? ['SYMMETRY'] : []), ...(model.hasView ? ['VIEW'] : [])];
+      const text = `${reason}. Check liveness without ${merging.join(' and ')}`;
+      const notes = livenessNotes({
+        ...result,
+        warnings: result.warnings.filter((each) => !isAboutMerging(each)),
+      });
+      if (finding.result !== 'ok') return { finding, outcome, notes: [...notes, text], hasSeenCycles: false };
+      const message = `Liveness was not decided\n  ${text}.`;
+      return { finding: { ...finding, result: 'incomplete', message }, outcome, notes, hasSeenCycles: false };
+    };
+    if (doubt !== undefined) return undecided(doubt);
     const violation = livenessFinding(graph, result);
-    if (violation?.path === undefined) {
+    const verdict = result.verdicts.at(-1);
+    if (violation?.path === undefined || verdict === undefined || verdict.kind === 'holds') {
       const hasSeenCycles = !result.warnings.includes('no-behaviour');
       const told: Finding = hasSeenCycles ? finding : { ...finding, result: 'incomplete' };
       return { finding: told, outcome, notes: livenessNotes(result), hasSeenCycles };
     }
-    // A path through merged states may not be a behaviour. Only a complete search reports one, with a warning.
-    const isDoubtful =
-      (model.hasSymmetry || model.hasView) && finding.result !== 'ok' && violation.result === 'property';
-    const failed = result.verdicts.at(-1)?.property as TemporalProperty;
-    const path = isDoubtful ? realBehaviour(model, violation.path, failed.formula) : violation.path;
-    if (path === undefined) {
-      const note = `Property ${failed.name} fails on a cycle of merged states, but no behaviour was found to match it. Check it without ${model.hasView ? 'VIEW' : 'SYMMETRY'}`;
-      return { finding, outcome, notes: [...livenessNotes(result), note], hasSeenCycles: false };
-    }
-    const settled: readonly string[] = isDoubtful ? ['incomplete', 'symmetry', 'view'] : ['incomplete'];
-    const warnings = result.warnings.filter((warning) => !settled.includes(warning));
-    const notes = [...livenessNotes({ ...result, warnings }), ...starvationNotes(model, path)];
+    const { name, formula } = verdict.property;
+    // A path through merged states may not be a behaviour.
+    const path =
+      this.#realSteps === undefined
+        ? violation.path
+        : verdict.kind === 'error'
+          ? (realPrefix(model, violation.path, successorsAlong(graph, verdict.behaviour)) ?? violation.path)
+          : realBehaviour(model, violation.path, successorsAlong(graph, verdict.counterexample), formula);
+    if (path === undefined)
+      return undecided(
+        `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`,
+      );
+    const warnings = result.warnings.filter((each) => each !== 'incomplete' && !isAboutMerging(each));
+    const notes = [
+      ...livenessNotes({ ...result, warnings }),
+      ...(path.end?.kind === 'lasso' && path.end.reached !== undefined
+        ? [
+            `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. The violation assumes that they never end the loop`,
+          ]
+        : []),
+      ...starvationNotes(model, path),
+    ];
     return { finding: { ...violation, path }, outcome, notes, hasSeenCycles: true };
   }
+}
+
+function isAboutMerging(warning: LivenessWarning): boolean {
+  return warning === 'symmetry' || warning === 'view';
+}
+
+/** The real successor of each step of a path through merged states, including the step that closes its loop. */
+function successorsAlong(graph: StateGraph, { states, loop }: Counterexample): readonly State[] {
+  const edges = [...states.slice(1), loop].map((each) => each?.edge);
+  return states.flatMap(({ state }, at) => {
+    const edge = edges[at];
+    return edge === undefined ? [] : [stateAfter(graph, state, edge)];
+  });
 }
 
 /** The part of the model that liveness checking needs, with its properties replaced. */
@@ -268,9 +348,6 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     alternativesOf: (before, step) => model.alternativesOf?.(before, step),
     successorsOf: (state, step, sink) => {
       model.successorsOf(state, step, sink);
-    },
-    fingerprint: (state, into) => {
-      model.fingerprint(state, into);
     },
   };
 }

@@ -10,7 +10,7 @@ import type { SlotValues } from '../model/internals.ts';
 import { Progression } from '../model/progression.ts';
 import { conjunctsOf, isStatePredicate } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
-import { holdsOn } from '../trace/lasso.ts';
+import { holdsOn, lassoOf } from '../trace/lasso.ts';
 import { abandonedRead } from './dropped-tasks.ts';
 import { Refusal, failureOf } from './failures.ts';
 import { departureAt, studyInputs } from './history.ts';
@@ -139,7 +139,7 @@ export class Arrivals {
   /** The earlier steps of a counterexample of `model()`. */
   legsBefore({ states, end }: Path, violated: string | undefined): readonly Leg[] {
     const { ways = [] } = this.found.get(this.later.keyOf(states[0] as State)) ?? {};
-    const lasso = { states, backTo: end?.kind === 'lasso' ? end.backTo : states.length - 1 };
+    const lasso = lassoOf({ states, end });
     const isViolated = (debt: Formula, at: number): boolean =>
       end?.kind !== 'failure' && this.conjuncts[at]?.property.name === violated && !holdsOn(debt, lasso);
     return this.legsTo((ways.find(({ debts }) => debts.some(isViolated)) ?? ways[0])?.visit as Visit);

@@ -46,7 +46,7 @@ export type PropertyVerdict =
 /**
  * A caveat on the verdicts.
  * - `constraint`: a constraint cuts behaviours off, so violations beyond it are missed.
- * - `symmetry`, `view`: states are merged, so a cycle in the graph may not exist in the specification.
+ * - `symmetry`, `view`: states are merged, and only the steps of one state in each class were examined.
  * - `incomplete`: not all states were explored.
  * - `no-behaviour`: no behaviour satisfies the fairness conditions, so every property holds vacuously.
  */

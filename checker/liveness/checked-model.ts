@@ -1,5 +1,5 @@
-import type { Fingerprint, Model, State, StepFairness } from '../model/index.ts';
-import { StepFailure } from '../model/index.ts';
+import type { Model, State, StepFairness } from '../model/index.ts';
+import { StepFailure, sameState } from '../model/index.ts';
 
 /** The part of a model that liveness checking needs. */
 export type CheckedModel = Pick<
@@ -12,7 +12,6 @@ export type CheckedModel = Pick<
   | 'hasView'
   | 'context'
   | 'successorsOf'
-  | 'fingerprint'
   | 'hasFairChoices'
   | 'alternativesOf'
 >;
@@ -22,15 +21,11 @@ export type CheckedModel = Pick<
  * enabled.
  */
 export function isEnabled(model: CheckedModel, state: State, { steps }: StepFairness): boolean {
-  const here: Fingerprint = { low: 0, high: 0 };
-  const there: Fingerprint = { low: 0, high: 0 };
-  model.fingerprint(state, here);
   let changes = false;
   for (const step of steps) {
     try {
       model.successorsOf(state, step, (next) => {
-        model.fingerprint(next, there);
-        changes ||= here.low !== there.low || here.high !== there.high;
+        changes ||= !sameState(state, next);
       });
     } catch (error) {
       if (error instanceof StepFailure) return true;

@@ -87,8 +87,8 @@ export class FairComponents {
   }
 
   /**
-   * Searches for a while, and closes the components of one node. Returns the place in `open` at which a larger one starts,
-   * or else PAUSED or DONE.
+   * Searches for a while, and closes the components in which a behaviour can only stutter. Returns the place in `open`
+   * at which another one starts, or else PAUSED or DONE.
    */
   private advance(): number {
     for (let round = 0; round < 4 * YIELD_INTERVAL; round += 1) {
@@ -97,10 +97,19 @@ export class FairComponents {
       if (first === PAUSED) continue;
       const label = this.labelCount++;
       for (let at = first; at < this.openLength; at += 1) this.labels[this.open[at] as number] = label;
-      if (first < this.openLength - 1) return first;
+      if (first < this.openLength - 1 || this.hasChangingLoop(this.open[first] as number)) return first;
       this.close(first, this.mayStutter(this.open[first] as number) ? 'fair' : 'unfair');
     }
     return PAUSED;
+  }
+
+  /** True if a live edge that changes the state leads from the node to itself. Only merged states have such edges. */
+  private hasChangingLoop(node: number): boolean {
+    if (this.graph.successorAt === undefined) return false;
+    const { edgeStart, edgeTargets, edgeSteps } = this.product;
+    for (let edge = edgeStart[node] as number; edge < (edgeStart[node + 1] as number); edge += 1)
+      if (edgeTargets[edge] === node && edgeSteps[edge] !== STUTTER && this.dead[edge] === 0) return true;
+    return false;
   }
 
   private enterRoot(): boolean {
@@ -172,14 +181,14 @@ export class FairComponents {
     this.openLength = first;
   }
 
-  /** True if the node has an edge to itself that satisfies all conditions. Such an edge stutters, and comes first. */
+  /** True if the node has a stuttering edge to itself that satisfies all conditions. Stuttering edges come first. */
   mayStutter(node: number): boolean {
     const { conditions, graph, suspects } = this;
     const { states, edgeStart, edgeTargets, edgeSteps, edgeTransitions, transitions } = this.product;
     const end = edgeStart[node + 1] as number;
     let edge = edgeStart[node] as number;
     while (edge < end && edgeSteps[edge] === STUTTER && edgeTargets[edge] !== node) edge += 1;
-    if (edge === end || edgeTargets[edge] !== node || this.dead[edge] !== 0) return false;
+    if (edge === end || edgeSteps[edge] !== STUTTER || this.dead[edge] !== 0) return false;
     const state = states[node] as number;
     const transition = edgeTransitions[edge] as number;
     if (transitions[transition]?.postponed.size !== 0) return false;

@@ -1,6 +1,7 @@
 import type { StepFairness } from '../model/index.ts';
+import { sameState } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
-import { OUTSIDE } from '../search/state-graph.ts';
+import { OUTSIDE, isIdle } from '../search/state-graph.ts';
 import type { Automaton } from './automaton.ts';
 import type { Limits } from './branches.ts';
 import { isEnabled } from './checked-model.ts';
@@ -69,7 +70,7 @@ export class FairnessTable {
       }
       for (let edge = from; edge < to; edge += 1) {
         // ENABLED <<A>>_vars needs a successor that differs, even one outside the constraints.
-        if (graph.edgeTargets[edge] === state) continue;
+        if (isIdle(graph, state, edge)) continue;
         for (const set of setsByStep[graph.edgeSteps[edge] ?? 0] ?? []) {
           setBit(enabledBits[set], state);
         }
@@ -98,12 +99,14 @@ export class FairnessTable {
 
   /** <<A>>_vars depends only on the two states, so A counts as taken if any of its steps connects them. */
   private makesSameChange(steps: ReadonlySet<number>, state: number, taken: number): boolean {
-    const { firstEdge, edgeCount, edgeTargets, edgeSteps } = this.graph;
+    const { firstEdge, edgeCount, edgeTargets, edgeSteps, successorAt } = this.graph;
     const target = edgeTargets[taken];
     const from = firstEdge[state] ?? 0;
     const to = from + (edgeCount[state] ?? 0);
     for (let edge = from; edge < to; edge += 1) {
-      if (edgeTargets[edge] === target && steps.has(edgeSteps[edge] ?? 0)) return true;
+      if (edgeTargets[edge] !== target || !steps.has(edgeSteps[edge] ?? 0)) continue;
+      if (successorAt === undefined || sameState(successorAt(state, edge), successorAt(state, taken)))
+        return true;
     }
     return false;
   }

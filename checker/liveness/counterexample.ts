@@ -9,6 +9,8 @@ export interface BehaviourStep {
   /** The state's id in the graph. */
   readonly state: number;
   readonly step: number | undefined;
+  /** The edge of the step, if the graph has `successorAt`. */
+  readonly edge?: number;
 }
 
 /** A fair behaviour of the specification that violates a property. */
@@ -21,7 +23,7 @@ export interface Counterexample {
   readonly kind: 'lasso' | 'stuttering' | 'finite';
   readonly states: readonly BehaviourStep[];
   /** The index in `states` at which the cycle starts, and the step that returns there. Undefined for a finite behaviour. */
-  readonly loop: { readonly to: number; readonly step: number | undefined } | undefined;
+  readonly loop: ({ readonly to: number } & Omit<BehaviourStep, 'state'>) | undefined;
 }
 
 /** The finite behaviour that follows `edges` (edge indices, or STUTTER) from `start`. */
@@ -58,7 +60,7 @@ export function infiniteBehaviour(
   return {
     kind: 'lasso',
     states,
-    loop: { to: lead.length, step: graph.edgeSteps[turned[turned.length - 1] ?? 0] },
+    loop: { to: lead.length, ...stepAlong(graph, turned.at(-1) as number) },
   };
 }
 
@@ -67,9 +69,15 @@ function statesAlong(graph: StateGraph, start: number, edges: readonly number[])
   let at = start;
   for (const edge of edges) {
     if (edge !== STUTTER) at = graph.edgeTargets[edge] ?? 0;
-    states.push({ state: at, step: edge === STUTTER ? undefined : graph.edgeSteps[edge] });
+    states.push({ state: at, ...stepAlong(graph, edge) });
   }
   return states;
+}
+
+function stepAlong(graph: StateGraph, edge: number): Omit<BehaviourStep, 'state'> {
+  if (edge === STUTTER) return { step: undefined };
+  const step = graph.edgeSteps[edge];
+  return graph.successorAt === undefined ? { step } : { step, edge };
 }
 
 /** The length of the shortest sequence of which `edges` is a repetition. */

@@ -1,6 +1,6 @@
 import { OutOfMemory } from '../search/memory.ts';
 import type { StateGraph } from '../search/state-graph.ts';
-import { OUTSIDE } from '../search/state-graph.ts';
+import { OUTSIDE, isIdle } from '../search/state-graph.ts';
 import { Automaton } from './automaton.ts';
 import type { Branch, Conjunction, Limits } from './branches.ts';
 import { branchesOf, conjoined } from './branches.ts';
@@ -136,7 +136,7 @@ export class Emptiness {
     const from = firstEdge[state] ?? 0;
     const to = from + (edgeCount[state] ?? 0);
     for (let edge = from; edge < to; edge += 1) {
-      if (edgeTargets[edge] !== OUTSIDE && edgeTargets[edge] !== state) yield edge;
+      if (edgeTargets[edge] !== OUTSIDE && !isIdle(this.graph, state, edge)) yield edge;
     }
   }
 

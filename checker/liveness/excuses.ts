@@ -1,6 +1,7 @@
 /** Finds properties such as `<>(Done \/ TimeIsUp(clock))` in which only the excuse ever comes true. */
 import type { DoubtfulExcuse, Formula } from '../model/formula.ts';
 import { isWait } from '../model/wait-steps.ts';
+import { stateAfter } from '../search/state-graph.ts';
 import type { Emptiness } from './emptiness.ts';
 import { LeafFailure } from './propositions.ts';
 import { termOf } from './term-of.ts';
@@ -94,8 +95,10 @@ function* isLostOnlyByWaits(emptiness: Emptiness, goal: Term): Work<boolean> {
     for (const edge of emptiness.stepsFrom(state)) {
       const target = graph.edgeTargets[edge] ?? state;
       const holds = propositions.holdsInState(goal, target);
-      if (target === state || (holds && isKept)) continue;
-      if (isWait(model, graph.edgeSteps[edge] as number, graph.stateAt(state), graph.stateAt(target)))
+      if (holds && isKept) continue;
+      if (
+        isWait(model, graph.edgeSteps[edge] as number, graph.stateAt(state), stateAfter(graph, state, edge))
+      )
         continue;
       if (!holds) return false;
       isKept = true;

@@ -1,5 +1,6 @@
 import type { Alternative, Offer, State, StepAlternatives } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
+import { stateAfter } from '../search/state-graph.ts';
 import type { CheckedModel } from './checked-model.ts';
 import type { FairComponent, FairComponents } from './components.ts';
 import type { Condition } from './conditions.ts';
@@ -79,7 +80,7 @@ export class FairChoices {
       if (kindOfEdge[edge] !== 0) continue;
       const step = graph.edgeSteps[edge] ?? 0;
       if (!byStep.has(step)) byStep.set(step, model.alternativesOf?.(graph.stateAt(state), step));
-      const alternatives = byStep.get(step)?.(graph.stateAt(graph.edgeTargets[edge] ?? 0));
+      const alternatives = byStep.get(step)?.(stateAfter(graph, state, edge));
       if (alternatives !== undefined) kindOfEdge[edge] = this.kind(alternatives);
     }
   }

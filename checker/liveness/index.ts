@@ -4,7 +4,8 @@
  * The negated property is normalised (terms.ts) and split into disjuncts (branches.ts). For each, emptiness.ts builds
  * the product of the graph and an automaton, finds a fair component and extracts a lasso. Add a temporal operator to
  * term-of.ts, a rewrite rule to terms.ts, and a kind of fairness to conditions.ts. fair-choices.ts has that of
- * `\* @fair`.
+ * `\* @fair`. Under SYMMETRY and VIEW, real-steps.ts restores the successors that the search has merged, and
+ * merging.ts decides whether a property that holds on that graph holds for the spec.
  */
 export { checkProperties } from './check-properties.ts';
 export type {
@@ -18,5 +19,7 @@ export type { Counterexample } from './counterexample.ts';
 export { describeFormula } from './describe.ts';
 export { newKnowledge } from './emptiness.ts';
 export type { Knowledge } from './emptiness.ts';
+export { doubtAboutSymmetry, doubtAboutView } from './merging.ts';
+export { RealSteps } from './real-steps.ts';
 export { safetyPartOf } from './term-of.ts';
 export type { Work } from './work.ts';

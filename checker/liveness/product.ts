@@ -1,5 +1,5 @@
 import type { StateGraph } from '../search/state-graph.ts';
-import { OUTSIDE } from '../search/state-graph.ts';
+import { OUTSIDE, isIdle } from '../search/state-graph.ts';
 import type { Automaton, Transition } from './automaton.ts';
 import { IntList, PairMap } from './int-list.ts';
 import type { Propositions } from './propositions.ts';
@@ -172,8 +172,7 @@ export class ProductBuilder {
       const step = edge < from ? STUTTER : edge;
       const next = edge < from ? state : (graph.edgeTargets[edge] as number);
       if (step !== STUTTER) {
-        // A step that changes nothing is stuttering.
-        if (next === OUTSIDE || next === state) continue;
+        if (next === OUTSIDE || isIdle(graph, state, edge)) continue;
         if (dependsOnStep) transitions = this.transitionsOn(automaton, automatonState, state, step);
       }
       for (let index = 0; index < transitions.length; index += 1) {

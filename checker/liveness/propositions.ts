@@ -1,6 +1,7 @@
 import type { Model, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
+import { stateAfter } from '../search/state-graph.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { Leaf, Term } from './terms.ts';
@@ -148,7 +149,7 @@ export class Propositions {
     if (verdicts.get(at) !== UNKNOWN) return verdicts.get(at) === YES;
     const begin = evaluations.begin();
     const before = this.stateAt(id);
-    const after = edge === STUTTER ? before : graph.stateAt(graph.edgeTargets[edge] as number, this.after);
+    const after = edge === STUTTER ? before : stateAfter(graph, id, edge, this.after);
     let value: boolean;
     try {
       value = this.evaluate(leaf, id, before, after);

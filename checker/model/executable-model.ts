@@ -1,7 +1,7 @@
 import type { ModelExpression, ModelImpurities, ModelLayout, Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
-import { TlaEvaluationError, asBoolean, makeTupleFrom } from '../../runtime/tla/index.ts';
+import { TlaEvaluationError, asBoolean, sameValue, makeTupleFrom } from '../../runtime/tla/index.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { crashStepsOf, engineOf, recorderOf } from './engine.ts';
@@ -96,6 +96,7 @@ export class ExecutableModel implements Model {
   readonly unsentIn: Model['unsentIn'];
   readonly parts: ModelParts;
   readonly symmetry: RowSymmetry | undefined;
+  private readonly images: readonly SymmetricImage[];
   private readonly predicates: Predicates;
   private readonly initialFilters: readonly Test[];
   private readonly stepFilters: readonly Test[];
@@ -185,8 +186,8 @@ export class ExecutableModel implements Model {
     this.view = plan.view && this.projection === undefined ? engine.formula(plan.view.index, []) : undefined;
     this.hasView = plan.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
-    const images = this.symmetricImages();
-    this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, images) : undefined;
+    this.images = this.symmetricImages();
+    this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, this.images) : undefined;
   }
 
   private awaitedCrashesCome(): readonly Formula[] {
@@ -400,20 +401,14 @@ export class ExecutableModel implements Model {
       step,
       (next) => allowed?.some((one) => sameStates(one, next, layout)) ?? true,
     );
-    const identity = (state: State): string => {
-      const print = { low: 0, high: 0 };
-      this.fingerprint(state, print);
-      return `${print.low} ${print.high}`;
-    };
     return (after) => {
       const values = this.valuesOf(after);
-      const merged = this.hasSymmetry || this.hasView ? identity(after) : undefined;
-      return among(
-        (next) =>
-          sameStates(next, values, layout) ||
-          (merged !== undefined && identity(this.stateOf(next)) === merged),
-      );
+      return among((next) => sameStates(next, values, layout));
     };
+  }
+
+  isPermuted(value: Value): boolean {
+    return this.images.some(({ permutation }) => !sameValue(permutation.of(value), value));
   }
 
   falseGuard(state: State, steps: readonly number[]): Span | undefined {

@@ -51,3 +51,20 @@ type FormulaNode =
   | { readonly kind: 'and' | 'or'; readonly operands: readonly Formula[] }
   | { readonly kind: 'implies' | 'equivalent' | 'leadsTo'; readonly left: Formula; readonly right: Formula }
   | { readonly kind: 'always' | 'eventually'; readonly operand: Formula };
+
+/** A formula and all its subformulas. */
+export function partsOfFormula(formula: Formula): readonly Formula[] {
+  if ('operand' in formula) return [formula, ...partsOfFormula(formula.operand)];
+  if ('left' in formula) return [formula, ...partsOfFormula(formula.left), ...partsOfFormula(formula.right)];
+  return 'operands' in formula ? [formula, ...formula.operands.flatMap(partsOfFormula)] : [formula];
+}
+
+/** The state predicates or the actions in some formulas. */
+export function leavesOf<Kind extends 'state' | 'action'>(
+  formulas: readonly Formula[],
+  kind: Kind,
+): readonly Extract<Formula, { kind: Kind }>[] {
+  return formulas
+    .flatMap(partsOfFormula)
+    .filter((part): part is Extract<Formula, { kind: Kind }> => part.kind === kind);
+}

@@ -31,6 +31,8 @@ export type {
   SuccessorSink,
   TemporalProperty,
 } from './model.ts';
+export { classKeyOf, isInsideConstraints, sameState } from './states.ts';
+export { leavesOf, partsOfFormula } from './formula.ts';
 export type { Formula } from './formula.ts';
 export { buildModel } from './build.ts';
 export type { BuiltModel, ModelOverrides } from './build.ts';

@@ -221,6 +221,8 @@ export interface Model {
   readonly postconditions?: readonly Postcondition[];
   readonly possible?: readonly Possibility[];
   readonly hasSymmetry: boolean;
+  /** True if the SYMMETRY maps a value to another one. */
+  isPermuted?(value: Value): boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
   /** The most crashes in one behaviour, if restarts are explored. */

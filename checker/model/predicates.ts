@@ -12,6 +12,7 @@ import { FormulaBinder } from './machine/formula-binder.ts';
 import { TERMINATED } from './machine/step-oracle.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { ActionPredicate, Slot, State, StatePredicate } from './model.ts';
+import { NOBODY } from './model.ts';
 import type { FormulaPlan } from './plan/formula-plan.ts';
 import type { PlannedPredicate } from './plan/plan.ts';
 import { asRow } from './rows/index.ts';
@@ -59,7 +60,13 @@ export class Predicates {
         engine.instances === undefined
           ? takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0
           : parts.tuning.packs !== false && hasExactEdges(parts),
-      asFormula: (fair) => engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', ')),
+      asFormula: (fair) => {
+        const formula = engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', '));
+        const owners = new Set([...fair.steps].map((step) => stepping.steps[step]?.process));
+        const [owner = NOBODY] = owners;
+        const self = owners.size === 1 ? population.places[owner]?.self : undefined;
+        return self === undefined ? formula : { ...formula, bound: [{ name: 'self', value: self }] };
+      },
     });
   }
 
@@ -125,14 +132,12 @@ export class Predicates {
   }
 }
 
-/**
- * True if the edges of a plain spec's state graph are its steps, and an edge that a constraint cuts off changes the state.
- */
+/** True if the edges of a plain spec's state graph are its steps. */
 function hasExactEdges({ plan, purity, transitions }: ModelParts): boolean {
   return (
     plan.view === undefined &&
-    plan.symmetry.length + plan.actionConstraints.length === 0 &&
-    plan.constraints.every(({ index }) => purity.ofExpression(index)) &&
+    plan.symmetry.length === 0 &&
+    [...plan.constraints, ...plan.actionConstraints].every(({ index }) => purity.ofExpression(index)) &&
     transitions.every(({ isInitial }, index) => isInitial === true || purity.ofStep(index))
   );
 }

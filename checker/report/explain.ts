@@ -4,7 +4,7 @@ import type { DecisivePart, Wait, WaitingProcess } from '../model/machine/explan
 import type { BuiltModel, Model, ModelStep, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import { Reasons } from '../model/reasons/reasons.ts';
-import { falsePartOn } from '../trace/lasso.ts';
+import { falsePartOn, lassoOf } from '../trace/lasso.ts';
 import { movesBy } from '../trace/moves.ts';
 import type { CheckReport } from './report.ts';
 import type { SourcePosition } from '../trace/index.ts';
@@ -80,7 +80,7 @@ export function explained({ model }: Explainable, report: Explained): Explanatio
   }
   const end = path?.end;
   if (result === 'property' && path !== undefined && end !== undefined && end.kind !== 'failure') {
-    const lasso = { states: path.states, backTo: end.kind === 'lasso' ? end.backTo : path.states.length - 1 };
+    const lasso = lassoOf(path);
     const property = model.properties.find(({ name }) => name === violated);
     const part = partOf(property && falsePartOn(property.formula, lasso));
     const waiting = blockedThroughout(model, lasso.states.slice(lasso.backTo));

@@ -340,8 +340,8 @@ const warnings: Readonly<Record<LivenessWarning, string>> = {
   constraint:
     'The constraints truncate behaviours, so liveness violations that need excluded states are missed',
   symmetry:
-    'With SYMMETRY the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious or missed',
-  view: 'With VIEW the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious or missed',
+    'With SYMMETRY, the verdict on liveness assumes that each predicate of the properties and of fairness is symmetric',
+  view: 'With VIEW, the verdict on liveness assumes that the hidden parts of a state affect neither its steps nor the properties',
   incomplete: 'Not all states were explored, so liveness violations may have been missed',
   'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness conditions of the specification',
 };

@@ -13,7 +13,9 @@ import { NO_PARENT } from './state-graph.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
-const VERSION = 4;
+const VERSION = 5;
+/** This version differs only in its graphs under an action constraint, which may lead a step that changes nothing OUTSIDE. */
+const PREVIOUS_VERSION = 4;
 /** These versions differ only in their graphs, and in their fingerprints under a symmetry or a view. */
 const SIMILAR_VERSIONS: readonly number[] = [2, 3];
 
@@ -165,13 +167,17 @@ export function readHead(
   pieces: Iterator<Uint8Array>,
   identity: string,
   mode: string,
-  { hasSymmetry, hasView, ledger }: Pick<Model, 'hasSymmetry' | 'hasView' | 'ledger'>,
+  model: Pick<Model, 'hasSymmetry' | 'hasView' | 'actionConstraints' | 'ledger'>,
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
-  const hasSameFingerprints = SIMILAR_VERSIONS.includes(head.version) && !hasSymmetry && !hasView;
-  if (head.version !== VERSION && (!hasSameFingerprints || mode.endsWith(KEEPS_GRAPH)))
-    throw new CheckpointMismatch('another version wrote it');
+  const { hasSymmetry, hasView, actionConstraints, ledger } = model;
+  const hasGraph = mode.endsWith(KEEPS_GRAPH);
+  const isReadable =
+    head.version === VERSION ||
+    (head.version === PREVIOUS_VERSION && (!hasGraph || actionConstraints.length === 0)) ||
+    (SIMILAR_VERSIONS.includes(head.version) && !hasGraph && !hasSymmetry && !hasView);
+  if (!isReadable) throw new CheckpointMismatch('another version wrote it');
   if (head.identity === identity + UNOPTIMIZED || head.identity + UNOPTIMIZED === identity)
     throw new CheckpointMismatch('only one of the two searches has --no-optimize');
   if (head.identity !== identity)

@@ -9,7 +9,7 @@ import type {
   State,
   SuccessorSink,
 } from '../model/index.ts';
-import { awaitsCrash } from '../model/index.ts';
+import { awaitsCrash, sameState } from '../model/index.ts';
 import { StepFailure, ownStepCount } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
@@ -213,7 +213,8 @@ export class Explorer {
         }
         if (counters.reached.size < this.#possible.length) this.#noteReached(next, true);
       } else {
-        this.#parts.graph?.addEdge(OUTSIDE, step);
+        // Every behaviour may stutter, so no constraint cuts off a step that changes nothing.
+        this.#parts.graph?.addEdge(sameState(this.#state, next) ? this.#id : OUTSIDE, step);
         this.#check(this.#stateChecks, next, step);
       }
       if (this.finding === undefined) this.#checkActions(next, step);

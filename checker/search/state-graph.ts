@@ -3,8 +3,8 @@ import type { State } from '../model/index.ts';
 /** The parent of an initial state, in `StateGraph.parents`. */
 export const NO_PARENT = 0xffffffff;
 /**
- * The target of an edge that a CONSTRAINT or ACTION_CONSTRAINT cuts off. The step counts as enabled, but no behaviour
- * takes it.
+ * The target of an edge that a CONSTRAINT or ACTION_CONSTRAINT cuts off. The step changes the state and counts as
+ * enabled, but no behaviour takes it.
  */
 export const OUTSIDE = 0xffffffff;
 
@@ -40,6 +40,22 @@ export interface StateGraph {
   readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
   /** May unpack the state into `into`. The caller must not modify the result. */
   stateAt(id: number, into?: State[number][]): State;
+  /**
+   * The state that an edge really leads to, which may differ from the stored state of its target. Only the graphs of
+   * `RealSteps` have this. They have an edge for each real successor that differs from its source, and no others. So a
+   * self-loop there changes the state.
+   */
+  readonly successorAt?: (source: number, edge: number) => State;
+}
+
+/** The state after an edge that stays inside the constraints. See `stateAt` for `into`. */
+export function stateAfter(graph: StateGraph, source: number, edge: number, into?: State[number][]): State {
+  return graph.successorAt?.(source, edge) ?? graph.stateAt(graph.edgeTargets[edge] as number, into);
+}
+
+/** True if the step of an edge changes nothing, so that it is stuttering. */
+export function isIdle(graph: StateGraph, source: number, edge: number): boolean {
+  return graph.edgeTargets[edge] === source && graph.successorAt === undefined;
 }
 
 /**

@@ -242,7 +242,7 @@ class Session {
   private closed({ states, steps, end }: Path): Route | undefined {
     if (end?.kind !== 'lasso') return undefined;
     return this.walker.routeOf({
-      states: [...states, states[end.backTo] as State],
+      states: [...states, end.reached ?? (states[end.backTo] as State)],
       steps: [...steps, end.step],
     });
   }

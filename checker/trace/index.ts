@@ -46,5 +46,5 @@ export { replay } from './replay.ts';
 export type { Target } from './minimize.ts';
 export { minimize } from './minimize.ts';
 export { statisticsOnPath } from './trace.ts';
-export { realBehaviour } from './real-behaviour.ts';
+export { realBehaviour, realPrefix } from './real-behaviour.ts';
 export { neglectedBy, starvedBy, stopsEarly } from './lasso.ts';

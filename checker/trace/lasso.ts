@@ -1,14 +1,26 @@
-import { NOBODY, unlessStepFails } from '../model/index.ts';
+import { NOBODY, sameState, unlessStepFails } from '../model/index.ts';
 import type { DecisivePart, NamedValue } from '../model/machine/explanation.ts';
 import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
 import { canMove, movesBy } from './moves.ts';
-import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
 /** An infinite behaviour in which `states[backTo]` follows the last state. */
 export interface Lasso {
   readonly states: readonly State[];
   readonly backTo: number;
+  /** See PathEnd. */
+  readonly reached?: State | undefined;
+}
+
+/** A path without a loop stutters in its last state. */
+export function lassoOf({ states, end }: Pick<Path, 'states' | 'end'>): Lasso {
+  return end?.kind === 'lasso'
+    ? { states, backTo: end.backTo, reached: end.reached }
+    : { states, backTo: states.length - 1 };
+}
+
+function successorIn({ states, backTo, reached }: Lasso, position: number): State {
+  return states[position + 1] ?? reached ?? (states[backTo] as State);
 }
 
 /** Evaluates a temporal formula on the behaviour. Its leaves may throw TlaEvaluationError. */
@@ -43,14 +55,13 @@ export function falsePartOn(formula: Formula, lasso: Lasso): DecisivePart | unde
 /** The truth value of a formula at each position of the behaviour. */
 function truths(formula: Formula, lasso: Lasso): readonly boolean[] {
   const { states, backTo } = lasso;
-  const after = (i: number): number => (i + 1 < states.length ? i + 1 : backTo);
   switch (formula.kind) {
     case 'constant':
       return states.map(() => formula.value);
     case 'state':
       return states.map((state) => formula.holds(state));
     case 'action':
-      return states.map((state, i) => formula.holds(state, states[after(i)] as State));
+      return states.map((state, i) => formula.holds(state, successorIn(lasso, i)));
     case 'not':
       return truths(formula.operand, lasso).map((truth) => !truth);
     case 'and':
@@ -101,7 +112,7 @@ export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): bool
   const loop = lasso.states.slice(lasso.backTo);
   const enabled = loop.map((state) => changingSuccessors(model, fairness, state));
   const taken = loop.some((_, i) => {
-    const next = loop[(i + 1) % loop.length] as State;
+    const next = successorIn(lasso, lasso.backTo + i);
     return (enabled[i] ?? []).some((successor) => sameState(successor, next));
   });
   if (taken) return true;
@@ -141,8 +152,7 @@ export function starvedBy(model: Model, { states, steps, end }: Path): readonly 
   const loop = [...steps, end.step].flatMap((step, at) => {
     if (at < end.backTo) return [];
     return (
-      model.alternativesOf?.(states[at] as State, step)?.((states[at + 1] ?? states[end.backTo]) as State) ??
-      []
+      model.alternativesOf?.(states[at] as State, step)?.(successorIn(lassoOf({ states, end }), at)) ?? []
     );
   });
   const taken = new Set(loop.flatMap((one) => one.taken));

@@ -1,9 +1,8 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { needsStep, unlessStepFails } from '../model/index.ts';
+import { needsStep, sameState, unlessStepFails } from '../model/index.ts';
 import type { Fingerprint, Model, State } from '../model/index.ts';
 import type { Move } from './moves.ts';
 import { areAllFaults, failureBy, initialStatesOf, movesBy, movesFrom } from './moves.ts';
-import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
 /** The violation with which a shortened behaviour must still end. */

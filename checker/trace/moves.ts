@@ -1,6 +1,5 @@
-import { StepFailure, unlessStepFails } from '../model/index.ts';
+import { StepFailure, sameState, unlessStepFails } from '../model/index.ts';
 import type { Model, State } from '../model/index.ts';
-import { sameState } from './states.ts';
 import type { PathEnd } from './trace.ts';
 
 /** A successor with the step that leads there. */

@@ -1,83 +1,167 @@
 /** Turns a counterexample whose states were merged by SYMMETRY or VIEW into a behaviour of the spec. */
 import { TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { Fingerprint, Formula, Model, State } from '../model/index.ts';
-import { holdsOn, isFair, starvedBy } from './lasso.ts';
+import type { Formula, Model, State } from '../model/index.ts';
+import {
+  classKeyOf,
+  isInsideConstraints,
+  leavesOf,
+  retracing,
+  sameState,
+  withHooks,
+} from '../model/index.ts';
+import { holdsOn, isFair, lassoOf, starvedBy } from './lasso.ts';
 import { possibleMoves } from './moves.ts';
 import type { Move } from './moves.ts';
-import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
 /** A loop may permute the model values, and then closes only after several rounds. Under a VIEW it may never close. */
 const MOST_ROUNDS = 60;
 
+/** A real step from a stored state. The behaviour may be in another state of that class, and needs a step like it. */
+interface Example {
+  readonly before: State;
+  readonly step: number;
+  readonly after: State;
+}
+
 /**
- * Follows real steps through states with the same fingerprints. Returns undefined unless that gives a fair behaviour
- * which violates the formula.
+ * Follows real steps through the classes of `merged`. `successors` has the real successor of each of its steps. Returns
+ * undefined unless that gives a fair behaviour which violates the formula.
+ *
+ * A VIEW may hide a counter that grows in each round. If the loop is a counterexample in its first round, and still is
+ * one after MOST_ROUNDS, the result ends after the first, with `reached`. The later rounds may leave the constraints,
+ * which bound the search and not the spec.
  */
-export function realBehaviour(model: Model, merged: Path, formula: Formula): Path | undefined {
+export function realBehaviour(
+  model: Model,
+  merged: Path,
+  successors: readonly State[],
+  formula: Formula,
+): Path | undefined {
+  return unlessItFails(model, () => {
+    const walk = new Walk(model, merged, leavesOf([formula, ...model.assumedFormulas], 'action'));
+    const examples = examplesOf(merged, successors);
+    const { end } = merged;
+    const confirmed = (path: Path): Path | undefined =>
+      isCounterexample(model, path, formula) ? path : undefined;
+    if (!walk.follows(end?.kind === 'lasso' ? examples.slice(0, end.backTo) : examples)) return undefined;
+    if (end?.kind !== 'lasso') return confirmed({ states: walk.states, steps: walk.steps, end });
+
+    const loop = examples.slice(end.backTo);
+    const startOf = (round: number): number => end.backTo + round * loop.length;
+    let last: Path | undefined;
+    for (let round = 1; round <= MOST_ROUNDS && (last === undefined || isOpen(last)); round += 1) {
+      if (!walk.follows(loop, model.hasView && round > 1)) return undefined;
+      const reached = walk.states[startOf(round)] as State;
+      const starts = Array.from({ length: round }, (_, earlier) => startOf(earlier));
+      const backTo = starts.find((start) => sameState(walk.states[start] as State, reached));
+      last = walk.lasso(backTo ?? startOf(round - 1), startOf(round));
+    }
+    if (last === undefined || confirmed(last) === undefined) return undefined;
+    if (!isOpen(last) && walk.isInside) return last;
+    return model.hasView ? confirmed(walk.lasso(startOf(0), startOf(1))) : undefined;
+  });
+}
+
+/** Follows real steps through the classes of a finite path. Undefined if there are none. */
+export function realPrefix(model: Model, merged: Path, successors: readonly State[]): Path | undefined {
+  return unlessItFails(model, () => {
+    const walk = new Walk(model, merged, []);
+    return walk.follows(examplesOf(merged, successors))
+      ? { states: walk.states, steps: walk.steps, end: merged.end }
+      : undefined;
+  });
+}
+
+/** True if a path violates the formula, and is fair or finite. May throw TlaEvaluationError. */
+export function isCounterexample(model: Model, path: Path, formula: Formula): boolean {
+  const lasso = lassoOf(path);
+  const isAllowed =
+    path.end === undefined ||
+    (model.fairness.every((fairness) => isFair(model, fairness, lasso)) &&
+      !starvedBy(model, path).some((alternative) => alternative.isFair) &&
+      model.assumedFormulas.every((assumed) => holdsOn(assumed, lasso)));
+  return isAllowed && !holdsOn(formula, lasso);
+}
+
+function isOpen({ end }: Path): boolean {
+  return end?.kind === 'lasso' && end.reached !== undefined;
+}
+
+function unlessItFails(model: Model, find: () => Path | undefined): Path | undefined {
   try {
-    const path = unrolled(model, merged);
-    if (path === undefined) return undefined;
-    const { states, end } = path;
-    const lasso = { states, backTo: end?.kind === 'lasso' ? end.backTo : states.length - 1 };
-    const isAllowed =
-      end === undefined ||
-      (model.fairness.every((fairness) => isFair(model, fairness, lasso)) &&
-        !starvedBy(model, path).some((alternative) => alternative.isFair) &&
-        model.assumedFormulas.every((assumed) => holdsOn(assumed, lasso)));
-    return isAllowed && !holdsOn(formula, lasso) ? path : undefined;
+    return withHooks(model, { output: () => undefined }, find);
   } catch (error) {
     if (error instanceof TlaEvaluationError) return undefined;
     throw error;
   }
 }
 
-function unrolled(model: Model, merged: Path): Path | undefined {
-  const moves = merged.steps.map((step, at): Move => ({ step, state: merged.states[at + 1] as State }));
-  const states = merged.states.slice(0, 1);
-  const steps: number[] = [];
-  const follow = (wanted: Move): boolean => {
-    const move = moveLike(model, states.at(-1) as State, wanted);
-    if (move === undefined) return false;
-    states.push(move.state);
-    steps.push(move.step);
-    return true;
-  };
-  const { end } = merged;
-  if (end?.kind !== 'lasso') return moves.every(follow) ? { states, steps, end } : undefined;
-  if (!moves.slice(0, end.backTo).every(follow)) return undefined;
-  const loop = [...moves.slice(end.backTo), { step: end.step, state: merged.states[end.backTo] as State }];
-  for (let round = 0; round < MOST_ROUNDS && loop.every(follow); round += 1) {
-    const last = states.at(-1) as State;
-    const backTo = states.findIndex(
-      (state, at) => at >= end.backTo && (at - end.backTo) % loop.length === 0 && sameState(state, last),
-    );
-    if (backTo < states.length - 1)
-      return {
-        states: states.slice(0, -1),
-        steps: steps.slice(0, -1),
-        end: { kind: 'lasso', backTo, step: steps.at(-1) as number },
-      };
-  }
-  return undefined;
+function examplesOf({ states, steps, end }: Path, successors: readonly State[]): readonly Example[] {
+  return [...steps, ...(end?.kind === 'lasso' ? [end.step] : [])].map((step, at) => ({
+    before: states[at] as State,
+    step,
+    after: successors[at] as State,
+  }));
 }
 
-/** A move inside the constraints to a state that is merged with the wanted one. It prefers that very state and step. */
-function moveLike(model: Model, from: State, wanted: Move): Move | undefined {
-  const [goal, found]: [Fingerprint, Fingerprint] = [
-    { low: 0, high: 0 },
-    { low: 0, high: 0 },
-  ];
-  model.fingerprint(wanted.state, goal);
-  const alike = possibleMoves(model, from).filter(({ state }) => {
-    model.fingerprint(state, found);
-    if (found.low !== goal.low || found.high !== goal.high) return false;
-    return (
-      model.constraints.every((each) => each.holds(state)) &&
-      model.actionConstraints.every((each) => each.holds(from, state))
-    );
-  });
-  const likeness = ({ state, step }: Move): number =>
-    2 * Number(sameState(state, wanted.state)) + Number(step === wanted.step);
-  return alike.toSorted((one, other) => likeness(other) - likeness(one))[0];
+/** A growing behaviour of the spec, from the first state of a path. */
+class Walk {
+  readonly states: State[];
+  readonly steps: number[] = [];
+  /** True while all steps satisfy the constraints. */
+  isInside = true;
+  private readonly model: Model;
+  /** The actions that the formulas ask about. */
+  private readonly actions: readonly Extract<Formula, { kind: 'action' }>[];
+
+  constructor(model: Model, { states }: Path, actions: readonly Extract<Formula, { kind: 'action' }>[]) {
+    this.model = model;
+    this.states = states.slice(0, 1);
+    this.actions = actions;
+  }
+
+  /** Takes a step like each example. Returns false if there is none. With `mayLeave`, constraints give way if they must. */
+  follows(examples: readonly Example[], mayLeave = false): boolean {
+    const { model, states, steps } = this;
+    for (const example of examples) {
+      const from = states.at(-1) as State;
+      const move = retracing(model, states.length, () => {
+        const goal = classKeyOf(model, example.after);
+        const moves = possibleMoves(model, from).filter(
+          ({ state }) => !sameState(from, state) && classKeyOf(model, state) === goal,
+        );
+        const inside = moves.filter(({ state }) => isInsideConstraints(model, from, state));
+        this.isInside &&= inside.length > 0;
+        return this.mostLike(example, from, inside.length === 0 && mayLeave ? moves : inside);
+      });
+      if (move === undefined) return false;
+      states.push(move.state);
+      steps.push(move.step);
+    }
+    return true;
+  }
+
+  /** The behaviour that repeats the steps between two positions. */
+  lasso(backTo: number, to: number): Path {
+    const { states, steps } = this;
+    const reached = states[to] as State;
+    const isClosed = sameState(reached, states[backTo] as State);
+    return {
+      states: states.slice(0, to),
+      steps: steps.slice(0, to - 1),
+      end: { kind: 'lasso', backTo, step: steps[to - 1] as number, ...(isClosed ? {} : { reached }) },
+    };
+  }
+
+  private mostLike({ before, step, after }: Example, from: State, moves: readonly Move[]): Move | undefined {
+    const { actions } = this;
+    if (moves.length < 2) return moves[0];
+    const likeness = (move: Move): number =>
+      4 * actions.filter((action) => action.holds(from, move.state) === action.holds(before, after)).length +
+      2 * Number(move.step === step) +
+      Number(sameState(move.state, after));
+    const scores = moves.map(likeness);
+    return moves[scores.indexOf(scores.reduce((one, other) => Math.max(one, other)))];
+  }
 }

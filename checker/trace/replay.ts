@@ -1,12 +1,12 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { safetyPartOf } from '../liveness/index.ts';
-import { awaitsCrash, readsUnsent, retracing } from '../model/index.ts';
-import type { Model, ModelStep, State } from '../model/index.ts';
-import { holdsOn, isFair, starvedBy } from './lasso.ts';
+import { awaitsCrash, classKeyOf, readsUnsent, retracing, sameState } from '../model/index.ts';
+import { isCounterexample } from './real-behaviour.ts';
+import type { Formula, Model, ModelStep, State } from '../model/index.ts';
+import { holdsOn, isFair, lassoOf, starvedBy } from './lasso.ts';
 import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
 import { TraceFormatError } from './recorded.ts';
-import { sameState } from './states.ts';
 import { deploymentLabel } from './trace.ts';
 import type { Path, PathEnd } from './trace.ts';
 
@@ -191,10 +191,9 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
   const harmless = (reason: string): ReplayOutcome => ({ kind: 'harmless', path, reason });
   const property = model.properties.find(({ name }) => name === trace.violated);
   if (property === undefined) return harmless(`the model has no property ${trace.violated ?? ''}`);
-  const ended = endOf(model, path, trace);
+  const ended = endOf(model, path, trace, property.formula);
   if (typeof ended === 'string') return { kind: 'notABehaviour', state: path.states.length, reason: ended };
-  const backTo = ended?.kind === 'lasso' ? ended.backTo : path.states.length - 1;
-  const lasso = { states: path.states, backTo };
+  const lasso = lassoOf({ states: path.states, end: ended });
   if (holdsOn(property.formula, lasso)) return harmless(`the behaviour satisfies ${property.name}`);
   if (ended === undefined) {
     if (holdsOn(safetyPartOf(property.formula), lasso))
@@ -215,17 +214,30 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
  * Replays the loop or stuttering at the end of a trace. Returns undefined for a finite trace, and a message if the loop
  * does not close.
  */
-function endOf(model: Model, path: Path, trace: RecordedTrace): PathEnd | undefined | string {
+function endOf(
+  model: Model,
+  path: Path,
+  trace: RecordedTrace,
+  formula: Formula,
+): PathEnd | undefined | string {
   const { end } = trace;
   if (end === undefined || end.kind === 'failure') return undefined;
   if (end.kind === 'stuttering') return end;
   const target = path.states[end.backTo] as State;
-  const move = possibleMoves(model, path.states.at(-1) as State).find(
-    ({ step, state }) => isStep(model, step, end.step) && sameState(state, target),
+  const ends = possibleMoves(model, path.states.at(-1) as State).flatMap(({ step, state }): PathEnd[] => {
+    if (!isStep(model, step, end.step)) return [];
+    const loop = { kind: 'lasso', backTo: end.backTo, step } as const;
+    if (sameState(state, target)) return [loop];
+    return model.hasView && classKeyOf(model, state) === classKeyOf(model, target)
+      ? [{ ...loop, reached: state }]
+      : [];
+  });
+  // A trace does not record the state after its last step, so several may fit.
+  return (
+    ends.find((each) => isCounterexample(model, { ...path, end: each }, formula)) ??
+    ends[0] ??
+    `${end.step === undefined ? 'no step' : stepText(end.step)} ${end.step === undefined ? 'leads' : 'does not lead'} back to state ${end.backTo + 1}`
   );
-  if (move === undefined)
-    return `${end.step === undefined ? 'no step' : stepText(end.step)} ${end.step === undefined ? 'leads' : 'does not lead'} back to state ${end.backTo + 1}`;
-  return { kind: 'lasso', backTo: end.backTo, step: move.step };
 }
 
 function fairnessText(model: Model, steps: ReadonlySet<number>): string {

@@ -142,7 +142,8 @@ export interface Path {
   readonly end: PathEnd | undefined;
 }
 export type PathEnd =
-  | { readonly kind: 'lasso'; readonly backTo: number; readonly step: number }
+  /** With `reached`, the last step leads to that state, which has the same VIEW as the one at `backTo`. */
+  | { readonly kind: 'lasso'; readonly backTo: number; readonly step: number; readonly reached?: State }
   | { readonly kind: 'stuttering' }
   | { readonly kind: 'failure'; readonly step: number | undefined; readonly message: string };
 
@@ -217,8 +218,9 @@ export function variablesIn(model: Model, state: State): ReadonlyMap<string, Val
   return new Map(model.variables.map((variable) => [variable, model.variableValue(state, variable)]));
 }
 
-function loopedBack(path: Path): State | undefined {
-  return path.end?.kind === 'lasso' ? path.states[path.end.backTo] : undefined;
+/** The state after the last step of a loop. */
+function loopedBack({ states, end }: Path): State | undefined {
+  return end?.kind === 'lasso' ? (end.reached ?? states[end.backTo]) : undefined;
 }
 
 /** The values of TLCGet and `Trace` in the state of a path whose one-based index is `level`. */
@@ -282,7 +284,7 @@ function endOf(model: Model, path: Path): TraceEnd | undefined {
     };
   }
   const before = path.states.at(-1);
-  const after = path.states[end.backTo];
+  const after = loopedBack(path);
   const pair = before === undefined || after === undefined ? undefined : { before, after };
   return { kind: 'lasso', backTo: end.backTo, step: stepOf(model, end.step, pair) };
 }

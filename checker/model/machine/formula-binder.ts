@@ -9,6 +9,7 @@ import {
   tupleComponents,
 } from '../../../runtime/tla/index.ts';
 import type { Evaluator } from './evaluator.ts';
+import type { NamedValue } from './explanation.ts';
 import { withConstantsFolded } from '../plan/constant-folding.ts';
 import type { CallPlan, FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
@@ -123,10 +124,7 @@ export class FormulaBinder {
           kind: plan.kind === 'forAll' ? 'and' : 'or',
           operands: this.instances(plan.range, bound).map((inner) => ({
             ...this.formula(plan.body, inner),
-            bound: plan.range.symbols.map(({ name }, at) => ({
-              name,
-              value: inner[bound.length + at] as Value,
-            })),
+            bound: namedValues(plan.range, inner),
           })),
         };
       case 'fairness':
@@ -146,24 +144,24 @@ export class FormulaBinder {
   } {
     const fairness: StepFairness[] = [];
     const formulas: Formula[] = [];
-    const take = (part: FormulaPlan, bound: readonly Value[]): void => {
+    const take = (part: FormulaPlan, bound: readonly Value[], named: readonly NamedValue[]): void => {
       if (part.kind === 'and')
         part.operands.forEach((operand) => {
-          take(operand, bound);
+          take(operand, bound, named);
         });
       else if (part.kind === 'forAll')
         this.instances(part.range, bound).forEach((inner) => {
-          take(this.folded(part.body, inner), inner);
+          take(this.folded(part.body, inner), inner, [...named, ...namedValues(part.range, inner)]);
         });
       else if (part.kind === 'algorithmFairness' && this.steps.showsEnabled)
         fairness.push(...this.steps.algorithmFairness());
       else if (part.kind !== 'constant' || !part.value) {
         const fair = this.stepFairness(part, bound);
-        if (fair === undefined) formulas.push(this.compiled(part, bound));
+        if (fair === undefined) formulas.push({ ...this.compiled(part, bound), bound: named });
         else fairness.push(fair);
       }
     };
-    take(this.folded(plan, []), []);
+    take(this.folded(plan, []), [], []);
     return { fairness, formulas };
   }
 
@@ -222,6 +220,11 @@ export class FormulaBinder {
     }
     return values.map((value) => [...bound, ...(isTuple ? tupleComponents(value, symbols.length) : [value])]);
   }
+}
+
+/** The names that a quantifier binds, with their values, which are the last of `bound`. */
+function namedValues({ symbols }: Range, bound: readonly Value[]): readonly NamedValue[] {
+  return symbols.map(({ name }, at) => ({ name, value: bound[bound.length - symbols.length + at] as Value }));
 }
 
 function unionOf(sets: readonly (readonly number[] | undefined)[]): readonly number[] | undefined {

@@ -232,6 +232,8 @@ Symmetry == Permutations(Ids)
   it('is not reported if no behaviour matches it', async () => {
     const report = await check(tokenOf('Visits'), { firstLivenessCheck: 1, maximumDepth: 200 });
     expect(report).toMatchObject({ result: 'incomplete', checked: { skippedProperties: ['Visits'] } });
-    expect(report.notes.at(-1)).toMatch(/no behaviour was found to match it. Check it without SYMMETRY$/);
+    expect(report.notes.at(-1)).toMatch(
+      /no behaviour was found to match it. Check liveness without SYMMETRY$/,
+    );
   });
 });

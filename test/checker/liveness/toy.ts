@@ -62,10 +62,6 @@ export function toyModel(toy: Toy, formulas: readonly Formula[]): CheckedModel {
     successorsOf: ([state], wanted, sink) => {
       for (const [from, step, to] of toy.edges) if (from === state && step === wanted) sink([to ?? -1], step);
     },
-    fingerprint: ([state], into) => {
-      into.low = (state as number) >>> 0;
-      into.high = 0;
-    },
   };
 }
 

@@ -72,7 +72,9 @@ async function interrupted(
   const visited = new FingerprintSet({ memory });
   const ancestry = new Ancestry();
   const pieces = resumed?.[Symbol.iterator]();
-  const head = pieces && readHead(pieces, 'the text', mode, { hasSymmetry: false, hasView: false });
+  const head =
+    pieces &&
+    readHead(pieces, 'the text', mode, { hasSymmetry: false, hasView: false, actionConstraints: [] });
   if (pieces !== undefined) restoreFound(pieces, { visited, ancestry });
   const controlMemory = newControlMemory(workers, head?.depth);
   const numbering = new Numbering(ancestry.size, workers);
@@ -223,7 +225,7 @@ describe('checkpoints of a parallel search', () => {
     const visited = new FingerprintSet();
     const ancestry = new Ancestry();
     const pieces = saved[Symbol.iterator]();
-    readHead(pieces, 'the text', mode, { hasSymmetry: false, hasView: false });
+    readHead(pieces, 'the text', mode, { hasSymmetry: false, hasView: false, actionConstraints: [] });
     restoreFound(pieces, { visited, ancestry });
     expect(ancestry.size).toBe(visited.size);
     expect(Math.max(...ancestry.parents.toArray().filter((parent) => parent !== 0xffffffff))).toBeLessThan(

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Model } from '../../../checker/model/index.ts';
+import type { Span } from '../../../compiler/internals.ts';
 import { CheckpointMismatch, DamagedCheckpoint, Search, search } from '../../../checker/search/index.ts';
 import type { SearchOptions } from '../../../checker/search/index.ts';
 import { dieHard, lattice, toyModel } from '../toy-models.ts';
@@ -54,6 +56,25 @@ describe('a saved search', () => {
     expect(resume({}).outcome()).toEqual(search(toyModel(cube)));
     expect(() => resume({ hasSymmetry: true })).toThrow('another version wrote it');
     expect(() => resume({ hasView: true })).toThrow('another version wrote it');
+  });
+
+  it('a checkpoint of version 4 is resumed, unless it has a graph and the model an action constraint', () => {
+    const resume = (recordGraph: boolean, changes: Partial<Model>): void => {
+      const [head, ...rest] = saveAfter(100, { recordGraph });
+      const older = Buffer.from(
+        JSON.stringify({ ...JSON.parse(new TextDecoder().decode(head)), version: 4 }),
+      );
+      new Search({ ...toyModel(cube), ...changes }, { recordGraph }).resume(
+        [older, ...rest][Symbol.iterator](),
+        'the text',
+      );
+    };
+    const actionConstraints = [
+      { name: 'Any', span: toyModel(cube).steps[0]?.span as Span, holds: () => true },
+    ];
+    resume(true, { hasView: true });
+    resume(false, { actionConstraints });
+    expect(() => resume(true, { actionConstraints })).toThrow('another version wrote it');
   });
 
   it('a truncated checkpoint is rejected', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Model, State } from '../../../checker/index.ts';
 import { minimize } from '../../../checker/trace/index.ts';
 import type { Path, Target } from '../../../checker/trace/index.ts';
-import { sameState } from '../../../checker/trace/states.ts';
+import { sameState } from '../../../checker/model/states.ts';
 import { counter } from './toy-model.ts';
 
 const wandering: Path = {

@@ -1,0 +1,22 @@
+import { sameValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import type { Fingerprint, Model, State } from './model.ts';
+
+export function sameState(a: State, b: State): boolean {
+  return a.every((value, i) => sameValue(value, b[i] as Value));
+}
+
+/** A text that is equal for the states that SYMMETRY and VIEW merge. */
+export function classKeyOf(model: Model, state: State): string {
+  const fingerprint: Fingerprint = { low: 0, high: 0 };
+  model.fingerprint(state, fingerprint);
+  return `${fingerprint.low | 0} ${fingerprint.high | 0}`;
+}
+
+/** True if a step satisfies each CONSTRAINT and ACTION_CONSTRAINT. May throw TlaEvaluationError. */
+export function isInsideConstraints(model: Model, before: State, after: State): boolean {
+  return (
+    model.actionConstraints.every((each) => each.holds(before, after)) &&
+    model.constraints.every((each) => each.holds(after))
+  );
+}
