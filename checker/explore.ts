@@ -1,3 +1,4 @@
+import { grouped } from '../compiler/internals.ts';
 import { CheckerError } from './errors.ts';
 import type { TlcStatistics, Model } from './model/index.ts';
 import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
@@ -62,7 +63,10 @@ export interface Exploration {
   readonly isReduced?: boolean;
 }
 
-/** Explores the states, and checks the temporal properties on the state graph. */
+/**
+ * Explores the states, and checks the temporal properties on the state graph. If a SYMMETRY leaves them undecided, a
+ * search without it decides them. The statistics remain those of the first search.
+ */
 export async function explore(model: Model, options: ExploreOptions): Promise<Exploration> {
   const { temporal } = safetyChecksOf(model);
   const recordGraph = options.keepGraph || temporal.length > 0;
@@ -94,7 +98,21 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     () => `the liveness check of ${outcome.statistics.distinct} states`,
     () => check.conclude(outcome),
   );
-  return { ...checked, graph: checked.outcome.graph, workers, notes: [...ownNotes, ...checked.notes] };
+  // A second search would invalidate the states of the graph, and would write the registers twice.
+  const maySearchAgain = checked.isUndecided === true && !options.keepGraph && !setsRegisters(model);
+  const unreduced = maySearchAgain ? model.withoutSymmetry?.() : undefined;
+  if (unreduced === undefined)
+    return { ...checked, graph: checked.outcome.graph, workers, notes: [...ownNotes, ...checked.notes] };
+  // Other threads would build the model with its symmetry, and a checkpoint belongs to the first search.
+  const second = await explore(unreduced, { ...options, workers: 1, checkpoint: undefined });
+  const note = `Liveness could not be decided with SYMMETRY, so a second search without it visited ${grouped(second.outcome.statistics.distinct)} states`;
+  return {
+    ...second,
+    outcome: { verdict: second.outcome.verdict, statistics: outcome.statistics, graph: undefined },
+    graph: undefined,
+    workers,
+    notes: [...ownNotes, note, ...second.notes],
+  };
 }
 
 /** The values of TLCGet once a search has ended. */

@@ -66,6 +66,8 @@ export interface Conclusion {
   readonly notes: readonly string[];
   /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
   readonly hasSeenCycles: boolean;
+  /** True if the search was complete, but SYMMETRY or VIEW may have changed the verdict. */
+  readonly isUndecided?: boolean;
 }
 
 /** A check of one graph. The counterexamples of `result` refer to the edges of `graph`. */
@@ -284,7 +286,13 @@ export class TemporalCheck implements GraphMonitor {
       });
       if (finding.result !== 'ok') return { finding, outcome, notes: [...notes, text], hasSeenCycles: false };
       const message = `Liveness was not decided\n  ${text}.`;
-      return { finding: { ...finding, result: 'incomplete', message }, outcome, notes, hasSeenCycles: false };
+      return {
+        finding: { ...finding, result: 'incomplete', message },
+        outcome,
+        notes,
+        hasSeenCycles: false,
+        isUndecided: true,
+      };
     };
     if (doubt !== undefined) return undecided(doubt);
     const violation = livenessFinding(graph, result);

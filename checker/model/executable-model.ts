@@ -411,6 +411,11 @@ export class ExecutableModel implements Model {
     return this.images.some(({ permutation }) => !sameValue(permutation.of(value), value));
   }
 
+  withoutSymmetry(): Model | undefined {
+    const changes = { hasSymmetry: false, symmetry: undefined, images: [] };
+    return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;
+  }
+
   falseGuard(state: State, steps: readonly number[]): Span | undefined {
     return this.engine.instances && lastGuard(this.recording(), this.valuesOf(state), steps);
   }

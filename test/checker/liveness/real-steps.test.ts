@@ -120,17 +120,27 @@ const undecided: readonly (readonly [...Case, reason: string])[] = [
     view,
     'no behaviour was found to match',
   ],
+];
+
+/** Each has the verdict as its fourth element. */
+const asymmetric: readonly (readonly [...Case, result: string])[] = [
   [
     'the property follows one value',
     token('WF_vars(Next)', tla`\A i \in Ids : <>[](holder = i) \/ <>[](holder # i)`),
     symmetry,
-    'Claim follows a through',
+    'property',
   ],
   [
-    'a cycle seems unfair to one value',
+    'a fair cycle seems unfair to one value',
     token(tla`\A i \in Ids : WF_vars(Pass(i)) /\ WF_vars(Stop(i))`, '<>stopped'),
     symmetry,
-    'needs fairness to single',
+    'property',
+  ],
+  [
+    'the property needs fairness to each value',
+    token(tla`\A i \in Ids : WF_vars(Pass(i)) /\ SF_vars(Stop(i))`, '<>stopped'),
+    symmetry,
+    'ok',
   ],
 ];
 
@@ -161,7 +171,15 @@ describe.each<[string, Mode]>([
   });
 
   it.each(holding)('a property holds if %s', async (_, spec, config) => {
-    expect((await check(spec, config, mode)).result).toBe('ok');
+    const report = await check(spec, config, mode);
+    expect(report.result).toBe('ok');
+    expect(report.notes.join()).not.toContain('second search');
+  });
+
+  it.each(asymmetric)('a search without SYMMETRY decides if %s', async (_, spec, config, result) => {
+    const report = await check(spec, config, mode);
+    expect(report).toMatchObject({ result, distinct: 2 });
+    expect(report.notes.join()).toContain('a second search without it visited');
   });
 
   it.each(undecided)('liveness is not decided if %s', async (_, spec, config, reason) => {
@@ -181,4 +199,11 @@ it('a note says if a loop returns only to the same view', async () => {
   const { trace, notes } = await check(retry('= tries + 1'), view);
   expect(trace).toMatchObject({ states: { length: 1 }, end: { kind: 'lasso', backTo: 0 } });
   expect(notes).toEqual([expect.stringContaining('returns to the VIEW of state 1')]);
+});
+
+it('liveness stays undecided under SYMMETRY if the caller keeps the graph', async () => {
+  const [, spec = '', config = ''] = asymmetric[0] ?? [];
+  const report = await check(spec, config, { options: { keepGraph: true } });
+  expect(report.result).toBe('incomplete');
+  expect(report.message).toContain('Claim follows a through a behaviour');
 });

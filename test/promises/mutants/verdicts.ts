@@ -53,7 +53,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     promise: 'Fairness to single values of a SYMMETRY does not give a false ok.',
     file: 'checker/liveness/merging.ts',
     edit: ['dropped.length === 0', 'dropped.length >= 0'],
-    caughtBy: [['checker/liveness/real-steps.test.ts', 'liveness is not decided if %s']],
+    caughtBy: [['checker/liveness/real-steps.test.ts', 'a search without SYMMETRY decides if %s']],
   },
   {
     name: 'frontier-ends-behaviour',
