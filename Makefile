@@ -235,9 +235,10 @@ random-specs: COUNT ?= 500
 random-liveness: COUNT ?= 2000
 random-systems: COUNT ?= 5000
 random-pluscal: COUNT ?= 2500
+random-temporal: COUNT ?= 1000
 oracle-editor: COUNT ?= 1000
 random-specs: SEED ?= 100
-fuzz fuzz-net fuzz-http fuzz-grpc mailbox-schedules raftkvs-faults crdt-faults replication-faults random-specs random-liveness random-systems random-pluscal oracle-editor: $(DIST)
+fuzz fuzz-net fuzz-http fuzz-grpc mailbox-schedules raftkvs-faults crdt-faults replication-faults random-specs random-liveness random-systems random-pluscal random-temporal oracle-editor: $(DIST)
 	ONLY=$@ COUNT=$(COUNT) SEED=$(or $(SEED),1) npx tsx test/soak/run.ts
 
 # The benchmarks. `make bench-list` shows the comment above each.

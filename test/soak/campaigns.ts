@@ -85,6 +85,12 @@ const named: readonly Campaign[] = [
     count: 50,
     needs: 'TLA2TOOLS_JAR',
   },
+  {
+    name: 'random-temporal',
+    files: ['test/checker/differential/temporal.tlc.ts'],
+    count: 100,
+    needs: 'TLA2TOOLS_JAR',
+  },
   { name: 'random-tla', files: ['test/checker/as-in-tlc.tlc.ts'], count: 10, needs: 'TLA2TOOLS_JAR' },
 ];
 

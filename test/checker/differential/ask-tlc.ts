@@ -61,18 +61,21 @@ const modelsPerJvm = 400;
 /** Each model gets a folder in `cache`, named by its digest. A model whose output is there is not run again. */
 export function tlcAnswers(models: readonly ModelFiles[], cache: string): readonly string[] {
   const folderOf = (files: ModelFiles): string => resolve(cache, digestOf(files));
-  const missing = models.filter((files) => answerIn(folderOf(files), files) === undefined);
+  const isMissing = (files: ModelFiles): boolean => answerIn(folderOf(files), files) === undefined;
+  let missing = models.filter(isMissing);
   for (const files of missing) write(files, folderOf(files));
-  for (let start = 0; start < missing.length; start += modelsPerJvm)
-    runBatch(missing.slice(start, start + modelsPerJvm).map(folderOf), cache);
-  return models.map((files) => {
-    const answer = answerIn(folderOf(files), files);
-    if (answer === undefined) throw new Error(`TLC did not finish in ${folderOf(files)}.`);
-    return answer;
-  });
+  // TLC may end its JVM after a model, so a batch may leave some undone.
+  while (missing.length > 0) {
+    const errors = runBatch(missing.slice(0, modelsPerJvm).map(folderOf), cache);
+    const first = missing[0] as ModelFiles;
+    if (isMissing(first)) throw new Error(`TLC did not finish in ${folderOf(first)}.\n${errors}`);
+    missing = missing.filter(isMissing);
+  }
+  return models.map((files) => answerIn(folderOf(files), files) as string);
 }
 
-function runBatch(folders: readonly string[], temporary: string): void {
+/** Returns the end of the JVM's error output. */
+function runBatch(folders: readonly string[], temporary: string): string {
   const args = [
     ...[
       '-XX:+UseSerialGC',
@@ -86,8 +89,9 @@ function runBatch(folders: readonly string[], temporary: string): void {
     ...['-cp', jar, fileURLToPath(new URL('Batch.java', import.meta.url))],
   ];
   const input = folders.join('\n');
-  const { status, stderr, error } = spawnSync('java', args, { input, encoding: 'utf8', maxBuffer: 1 << 26 });
-  if (status !== 0) throw error ?? new Error(`The batch of TLC runs failed:\n${stderr.slice(-3000)}`);
+  const { stderr, error } = spawnSync('java', args, { input, encoding: 'utf8', maxBuffer: 1 << 26 });
+  if (error !== undefined) throw error;
+  return stderr.slice(-3000);
 }
 
 function answerIn(folder: string, files: ModelFiles): string | undefined {
@@ -96,7 +100,9 @@ function answerIn(folder: string, files: ModelFiles): string | undefined {
   for (const config of configsOf(files)) {
     const path = join(folder, config.replace(/cfg$/, 'out'));
     const output = existsSync(path) ? readFileSync(path, 'utf8') : '';
-    const status = /^Exit code (\d+)/m.exec(output)?.[1];
+    // Under a VIEW or a SYMMETRY, TLC may find a cycle, fail to print it, and end the JVM.
+    const hasLostCycle = /Failed to recover the \w+ state/.test(output);
+    const status = /^Exit code (\d+)/m.exec(output)?.[1] ?? (hasLostCycle ? '13' : undefined);
     if (status === undefined) return undefined;
     answers.push(answerOf(outcomeOfTlc(Number(status), output), output));
   }
