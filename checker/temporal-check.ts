@@ -112,7 +112,7 @@ export class TemporalCheck implements GraphMonitor {
     this.#spill = spill;
     this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
     this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
-    this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model) : undefined;
+    this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model, properties) : undefined;
     this.#begin = supervision.now() - START_MILLISECONDS;
   }
 

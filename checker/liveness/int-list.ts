@@ -37,6 +37,11 @@ export class IntList {
     return this.items[index] ?? 0;
   }
 
+  /** The index must be below `length`. */
+  set(index: number, item: number): void {
+    this.items[index] = item;
+  }
+
   /** A view of the items, valid until the next `push`. */
   view(): Int32Array {
     return this.items.subarray(0, this.length);

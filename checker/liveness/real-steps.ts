@@ -1,6 +1,13 @@
 import { TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { Model, State } from '../model/index.ts';
-import { StepFailure, classKeyOf, isInsideConstraints, retracing, sameState } from '../model/index.ts';
+import type { Model, State, TemporalProperty } from '../model/index.ts';
+import {
+  StepFailure,
+  classKeyOf,
+  isInsideConstraints,
+  leavesOf,
+  retracing,
+  sameState,
+} from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE } from '../search/state-graph.ts';
 import { IntList } from './int-list.ts';
@@ -10,6 +17,8 @@ import type { Work } from './work.ts';
 
 /** The ordinal of an edge whose successor is the stored state of its target. */
 const STORED = -1;
+/** The ordinal of an edge that stands for all successors of its step in its target's class. One is chosen on demand. */
+const ANY = -2;
 /** The first edge of a state whose steps have not been restored. */
 const UNKNOWN = -1;
 
@@ -32,6 +41,8 @@ export class RealSteps {
   /** False once a step has given other successors than in the search. Its edges then stay as the search recorded them. */
   isFaithful = true;
   private readonly model: Model;
+  /** False if only the fairness of steps looks at edges. A step to another class is then known to change the state. */
+  private readonly needsEverySuccessor: boolean;
   private readonly firstEdge = new IntList();
   private readonly edgeCount = new IntList();
   private readonly targets = new IntList();
@@ -40,8 +51,11 @@ export class RealSteps {
   /** The successors of one state, by step. */
   private latest: { readonly source: number; readonly byStep: Map<number, readonly State[]> } | undefined;
 
-  constructor(model: Model) {
+  constructor(model: Model, properties: readonly TemporalProperty[]) {
     this.model = model;
+    const formulas = [...properties.map(({ formula }) => formula), ...model.assumedFormulas];
+    this.needsEverySuccessor =
+      model.hasView || model.hasFairChoices === true || leavesOf(formulas, 'action').length > 0;
   }
 
   /** Call this after the model has collected its garbage, which invalidates the successors that are cached here. */
@@ -72,34 +86,45 @@ export class RealSteps {
       firstEdge,
       edgeCount,
       edgeTargets: new Uint32Array(targets.buffer, 0, targets.length),
-      edgeSteps: Uint16Array.from(this.steps.view()),
+      edgeSteps: new Uint16Array(this.steps.view()),
       successorAt: (source, edge) => this.successorAt(searched, source, edge),
     };
   }
 
   private restore(searched: StateGraph, source: number): void {
-    const targetsByStep = new Map<number, Set<number>>();
+    const { edgeTargets, edgeSteps } = searched;
     const from = searched.firstEdge[source] as number;
-    for (let edge = from; edge < from + (searched.edgeCount[source] as number); edge += 1) {
-      const step = searched.edgeSteps[edge] as number;
-      targetsByStep.set(
-        step,
-        (targetsByStep.get(step) ?? new Set<number>()).add(searched.edgeTargets[edge] as number),
-      );
-    }
+    const to = from + (searched.edgeCount[source] as number);
     const first = this.targets.length;
-    for (const [step, targets] of targetsByStep) {
-      const edges = this.edgesBy(searched, source, step, targets);
-      this.isFaithful &&= edges !== undefined;
-      for (const { target, ordinal } of edges ??
-        [...targets].map((each) => ({ target: each, ordinal: STORED }))) {
-        this.targets.push(target);
-        this.steps.push(step);
-        this.ordinals.push(ordinal);
+    let hasLoop = false;
+    for (let edge = from; edge < to; edge += 1) hasLoop ||= edgeTargets[edge] === source;
+    if (!this.needsEverySuccessor && !hasLoop)
+      for (let edge = from; edge < to; edge += 1)
+        this.add(edgeSteps[edge] as number, edgeTargets[edge] as number, ANY);
+    else {
+      const targetsByStep = new Map<number, Set<number>>();
+      for (let edge = from; edge < to; edge += 1) {
+        const step = edgeSteps[edge] as number;
+        targetsByStep.set(
+          step,
+          (targetsByStep.get(step) ?? new Set<number>()).add(edgeTargets[edge] as number),
+        );
+      }
+      for (const [step, targets] of targetsByStep) {
+        const edges = this.edgesBy(searched, source, step, targets);
+        this.isFaithful &&= edges !== undefined;
+        if (edges === undefined) for (const target of targets) this.add(step, target, STORED);
+        else for (const { target, ordinal } of edges) this.add(step, target, ordinal);
       }
     }
-    this.firstEdge.view()[source] = first;
-    this.edgeCount.view()[source] = this.targets.length - first;
+    this.firstEdge.set(source, first);
+    this.edgeCount.set(source, this.targets.length - first);
+  }
+
+  private add(step: number, target: number, ordinal: number): void {
+    this.targets.push(target);
+    this.steps.push(step);
+    this.ordinals.push(ordinal);
   }
 
   /** The real edges of one step. Undefined unless they lead to the same `targets` as in the search. */
@@ -138,11 +163,23 @@ export class RealSteps {
   }
 
   private successorAt(searched: StateGraph, source: number, edge: number): State {
+    if (this.ordinals.at(edge) === ANY) this.ordinals.set(edge, this.someOrdinal(searched, source, edge));
     const ordinal = this.ordinals.at(edge);
     const real =
       ordinal === STORED ? undefined : this.successorsOf(searched, source, this.steps.at(edge))[ordinal];
     this.isFaithful &&= ordinal === STORED || real !== undefined;
     return real ?? searched.stateAt(this.targets.at(edge));
+  }
+
+  private someOrdinal(searched: StateGraph, source: number, edge: number): number {
+    const step = this.steps.at(edge);
+    const from = searched.firstEdge[source] as number;
+    const targets = searched.edgeTargets
+      .subarray(from, from + (searched.edgeCount[source] as number))
+      .filter((_, index) => searched.edgeSteps[from + index] === step);
+    const edges = this.edgesBy(searched, source, step, new Set(targets));
+    this.isFaithful &&= edges !== undefined;
+    return edges?.find(({ target }) => target === this.targets.at(edge))?.ordinal ?? STORED;
   }
 
   private successorsOf(searched: StateGraph, source: number, step: number): readonly State[] {

@@ -1,10 +1,15 @@
 /** Liveness under VIEW, SYMMETRY and constraints, where an edge of the search's graph does not show the whole step. */
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checkModel } from '../../../checker/index.ts';
 import type { CheckOptions, CheckReport } from '../../../checker/index.ts';
+import { Search } from '../../../checker/search/index.ts';
 import { expectReplay, prepared } from '../reduction/compare.ts';
 
 const tla = String.raw;
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
 
 function moduleOf(body: string): string {
   return `---- MODULE Spec ----\nEXTENDS Naturals, TLC\n${body}\n====`;
@@ -207,3 +212,22 @@ it('liveness stays undecided under SYMMETRY if the caller keeps the graph', asyn
   expect(report.result).toBe('incomplete');
   expect(report.message).toContain('Claim follows a through a behaviour');
 });
+
+it.each(violated.filter(([, , config]) => !config.includes('Early')))(
+  'a search that is saved and resumed finds a violation if %s',
+  async (_, spec, config) => {
+    const saved: Uint8Array[] = [];
+    const save: NonNullable<CheckOptions['checkpoint']>['save'] = async (pieces) => {
+      for await (const piece of pieces) saved.push(piece.slice());
+    };
+    const { advance } = Search.prototype;
+    vi.spyOn(Search.prototype, 'advance').mockImplementationOnce(function (this: Search) {
+      advance.call(this, 1);
+      this.stop();
+      return false;
+    });
+    await check(spec, config, { options: { checkpoint: { save, resumed: undefined } } });
+    const checkpoint = { save: undefined, resumed: saved.values() };
+    expect((await check(spec, config, { options: { checkpoint } })).result).toBe('property');
+  },
+);
