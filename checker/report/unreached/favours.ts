@@ -4,10 +4,10 @@ import { exceptPath, fieldOf, isFunctionLike, sameValue } from '../../../runtime
 import { DID_NOT_RUN } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { ModelStep, State } from '../../model/index.ts';
+import { sameState } from '../../model/index.ts';
 import { elementsOf, servedBy } from '../../model/machine/callers.ts';
 import { MappedReference } from '../../model/machine/reference.ts';
 import { referencesOf } from '../../model/machine/references.ts';
-import { sameState } from '../../trace/states.ts';
 import type { Bound } from './bounds.ts';
 import { boundsOf } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';

@@ -1,1 +1,0 @@
-export { sameState } from '../model/index.ts';
