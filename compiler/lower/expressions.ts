@@ -417,7 +417,10 @@ export class ExpressionLowering {
     this.lets.pop();
     // A LET has the level of its body. An unused definition may be primed or temporal, as are many of an instance's.
     const definitions = neededDefinitions(symbolsIn(body), group);
-    return definitions.length === 0 ? body : { kind: 'let', definitions, body, span: node.span };
+    if (definitions.length > 0) return { kind: 'let', definitions, body, span: node.span };
+    // Logs and stored states have a digest of the text of each definition, which must not change with this choice.
+    const hasOwn = node.definitions.some(({ kind }) => kind !== 'instanceDefinition');
+    return hasOwn ? { ...body, span: node.span } : body;
   }
 
   private letSymbols(node: LetExpression): readonly DefinitionSymbol[] {
