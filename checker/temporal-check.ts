@@ -66,8 +66,8 @@ export interface Conclusion {
   readonly notes: readonly string[];
   /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
   readonly hasSeenCycles: boolean;
-  /** True if the search was complete, but SYMMETRY or VIEW may have changed the verdict. */
-  readonly isUndecided?: boolean;
+  /** If only the SYMMETRY leaves the properties undecided: the `ok` that trusts it, with a note. */
+  readonly trusting?: Conclusion;
 }
 
 /** A check of one graph. The counterexamples of `result` refer to the edges of `graph`. */
@@ -75,7 +75,12 @@ interface Checked {
   readonly graph: StateGraph;
   readonly result: LivenessResult;
   /** Set if all properties hold on the graph, but may not hold for the spec. */
-  readonly doubt: string | undefined;
+  readonly doubt: Doubt | undefined;
+}
+
+interface Doubt {
+  readonly cause: 'symmetry' | 'other';
+  readonly text: string;
 }
 
 export class TemporalCheck implements GraphMonitor {
@@ -263,15 +268,15 @@ export class TemporalCheck implements GraphMonitor {
   }
 
   /** The reason why properties that hold on a complete graph of merged states may not hold for the spec. */
-  *#doubtAbout(graph: StateGraph, watchMemory: (growthBytes: number) => void): Work<string | undefined> {
+  *#doubtAbout(graph: StateGraph, watchMemory: (growthBytes: number) => void): Work<Doubt | undefined> {
     const model = this.#model;
     const { properties } = this.#checked;
     if (this.#realSteps?.isFaithful === false)
-      return 'A step gave other successors when it was evaluated again';
-    return (
-      (yield* doubtAboutSymmetry(model, this.#checked, graph, watchMemory)) ??
-      (yield* doubtAboutView(model, properties, graph))
-    );
+      return { cause: 'other', text: 'A step gave other successors when it was evaluated again' };
+    const ofSymmetry = yield* doubtAboutSymmetry(model, this.#checked, graph, watchMemory);
+    if (ofSymmetry !== undefined) return { cause: 'symmetry', text: ofSymmetry };
+    const ofView = yield* doubtAboutView(model, properties, graph);
+    return ofView === undefined ? undefined : { cause: 'other', text: ofView };
   }
 
   #conclusionOf(outcome: SearchOutcome, { graph, result, doubt }: Checked): Conclusion {
@@ -287,14 +292,18 @@ export class TemporalCheck implements GraphMonitor {
       if (finding.result !== 'ok') return { finding, outcome, notes: [...notes, text], hasSeenCycles: false };
       const message = `Liveness was not decided\n  ${text}.`;
       return {
-        finding: { ...finding, result: 'incomplete', message },
+        finding: { ...finding, result: 'incomplete', message, isUndecided: true },
         outcome,
         notes,
         hasSeenCycles: false,
-        isUndecided: true,
       };
     };
-    if (doubt !== undefined) return undecided(doubt);
+    if (doubt?.cause === 'other') return undecided(doubt.text);
+    if (doubt !== undefined) {
+      const trusting = this.#conclusionOf(outcome, { graph, result, doubt: undefined });
+      const note = `The verdict on liveness may be wrong. ${doubt.text}. Check liveness in a smaller model without SYMMETRY`;
+      return { ...undecided(doubt.text), trusting: { ...trusting, notes: [note, ...trusting.notes] } };
+    }
     const violation = livenessFinding(graph, result);
     const verdict = result.verdicts.at(-1);
     if (violation?.path === undefined || verdict === undefined || verdict.kind === 'holds') {

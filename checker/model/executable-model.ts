@@ -411,6 +411,10 @@ export class ExecutableModel implements Model {
     return this.images.some(({ permutation }) => !sameValue(permutation.of(value), value));
   }
 
+  get symmetrySize(): number {
+    return this.images.length + 1;
+  }
+
   withoutSymmetry(): Model | undefined {
     const changes = { hasSymmetry: false, symmetry: undefined, images: [] };
     return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;

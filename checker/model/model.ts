@@ -223,6 +223,8 @@ export interface Model {
   readonly hasSymmetry: boolean;
   /** True if the SYMMETRY maps a value to another one. */
   isPermuted?(value: Value): boolean;
+  /** The number of permutations in the SYMMETRY, and so the most states that it merges into one. */
+  readonly symmetrySize?: number;
   /** The same model without its SYMMETRY, or undefined if it has none. The two accept each other's states. */
   withoutSymmetry?(): Model | undefined;
   readonly hasView: boolean;

@@ -43,6 +43,8 @@ export interface Finding {
   readonly path: Path | undefined;
   /** True if the search is incomplete because memory or disk ran out. */
   readonly ranOutOfRoom?: boolean;
+  /** True if the search was complete, but a VIEW or a SYMMETRY has left the temporal properties undecided. */
+  readonly isUndecided?: boolean;
 }
 
 /** Coverage of one label of one process. */

@@ -7,11 +7,12 @@ export function exitCodeOf({
   result,
   isLiveness,
   ranOutOfRoom,
-}: Pick<CheckReport, 'result' | 'isLiveness' | 'ranOutOfRoom'>): ExitCode {
+  isUndecided,
+}: Pick<CheckReport, 'result' | 'isLiveness' | 'ranOutOfRoom' | 'isUndecided'>): ExitCode {
   switch (result) {
     case 'ok':
     case 'incomplete':
-      return ranOutOfRoom === true ? exitCode.inputProblem : exitCode.ok;
+      return ranOutOfRoom === true || isUndecided === true ? exitCode.inputProblem : exitCode.ok;
     case 'assumption':
       return exitCode.assumption;
     case 'deadlock':

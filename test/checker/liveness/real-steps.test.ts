@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checkModel } from '../../../checker/index.ts';
 import type { CheckOptions, CheckReport } from '../../../checker/index.ts';
 import { Search } from '../../../checker/search/index.ts';
+import { exitCodeOf } from '../../../cli/checking/exit-codes.ts';
 import { expectReplay, prepared } from '../reduction/compare.ts';
 
 const tla = String.raw;
@@ -206,10 +207,20 @@ it('a note says if a loop returns only to the same view', async () => {
   expect(notes).toEqual([expect.stringContaining('returns to the VIEW of state 1')]);
 });
 
+it('a SYMMETRY whose second search could be large is trusted, and a note says so', async () => {
+  const spec = moduleOf(tla`CONSTANT Ids VARIABLE n
+Step(p) == n[p] < 5 /\ n' = [n EXCEPT ![p] = @ + 1]
+Spec == n = [p \in Ids |-> 0] /\ [][\E p \in Ids : Step(p)]_n /\ WF_n(\E p \in Ids : Step(p))
+Claim == \A p \in Ids : <>(n[p] = 5)
+Orders == Permutations(Ids)`);
+  const { result, notes } = await check(spec, 'CONSTANT Ids = {a, b, c, d, e, f, g} SYMMETRY Orders');
+  expect([result, notes[0]]).toEqual(['ok', expect.stringMatching(/^The verdict on liveness may be wrong/)]);
+});
+
 it('liveness stays undecided under SYMMETRY if the caller keeps the graph', async () => {
   const [, spec = '', config = ''] = asymmetric[0] ?? [];
   const report = await check(spec, config, { options: { keepGraph: true } });
-  expect(report.result).toBe('incomplete');
+  expect([report.result, exitCodeOf(report)]).toEqual(['incomplete', 1]);
   expect(report.message).toContain('Claim follows a through a behaviour');
 });
 
