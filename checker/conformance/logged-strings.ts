@@ -26,7 +26,7 @@ export function withLoggedStrings<Result>(
   const hasReplaced = config.values.some(({ value }) =>
     modelValueNamesIn(value).some((name) => replaced.has(name)),
   );
-  const earlier = setStandIns(isNamed || hasReplaced ? names : undefined);
+  const earlier = setStandIns(isNamed || hasReplaced ? { names } : undefined);
   try {
     const values = config.values.map((one) => ({
       ...one,

@@ -52,8 +52,8 @@ export interface ConfiguredSpec {
   readonly removed: readonly string[];
   /** The values of the configuration and of `--const`. */
   readonly values: Encoded;
-  /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`, and prints the problems of that unless `isSilent`. */
-  constantsWith(own: Encoded, options?: { readonly isSilent: boolean }): Encoded;
+  /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`. `skipsFailures` leaves out, in silence, those that lack a constant or fail. */
+  constantsWith(own: Encoded, options?: { readonly skipsFailures: boolean }): Encoded;
 }
 
 type Statement = GivenValue<Value> | GivenReplacement;
@@ -139,8 +139,8 @@ export function configureSpec(
   const { typescript } = accepted(
     compileConfigured(source, { findModule, checksSyntax: false, fileName: 'spec.ts' }, configure),
   );
-  const constantsWith = (own: Encoded, { isSilent } = { isSilent: false }): Encoded => {
-    const output = isSilent ? { ...terminal, error: (): void => undefined } : terminal;
+  const constantsWith = (own: Encoded, { skipsFailures } = { skipsFailures: false }): Encoded => {
+    const output = skipsFailures ? { ...terminal, error: (): void => undefined } : terminal;
     const span = { source, start: 0, end: 0 };
     const set = Object.entries(own).filter(
       ([text]) => !statements.some((one) => one.name.text === text && one.span.source.name === ofFlag),
@@ -156,7 +156,14 @@ export function configureSpec(
     );
     const computed = derived
       .filter((one) => all.includes(one))
-      .map((one) => [one.name.text, evaluate(one, all, args, output)] as const);
+      .flatMap((one) => {
+        try {
+          return [[one.name.text, evaluate(one, all, args, output)] as const];
+        } catch (error) {
+          if (skipsFailures && error instanceof InputProblem) return [];
+          throw error;
+        }
+      });
     return { ...values, ...Object.fromEntries([...set, ...computed]) };
   };
   return {

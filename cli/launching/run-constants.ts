@@ -84,8 +84,12 @@ export function withStringsFor(
   const model = withoutStandIns(decoded(given), standIns);
   // The types of the settings' constants, and the computed constants, may already compare ids.
   adoptStandIns(standIns, model);
+  // The model's values of constants such as `Order <- MCOrder` show whether a list in the settings is a set.
   const own = valuesAmong(
-    constantsOf(archetype, settings, { ...computedOfModel(constantsWith, model), ...model }),
+    constantsOf(archetype, settings, {
+      ...decoded(constantsWith(encoded(model), { skipsFailures: true })),
+      ...model,
+    }),
   );
   const computed = decoded(constantsWith(encoded({ ...model, ...own })));
   const values = withoutStandIns(computed, standIns);
@@ -102,16 +106,6 @@ export function withStringsFor(
       ...loneMarkerNotes(values, archetype),
     ],
   };
-}
-
-/** The model's values of constants such as `Order <- MCOrder` show whether a list in the settings is a set. */
-function computedOfModel(constantsWith: ConfiguredSpec['constantsWith'], model: Values): Values {
-  try {
-    return decoded(constantsWith(encoded(model), { isSilent: true }));
-  } catch {
-    // They may need a constant that only the settings give.
-    return {};
-  }
 }
 
 /** The checker lets `none` of `Nobody = none` pass as an element of STRING, and a program's types do not. */

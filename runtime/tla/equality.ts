@@ -1,6 +1,6 @@
 import { failIncomparable } from './errors.ts';
 import type { Site } from './site.ts';
-import { comparesWithAll } from './stand-ins.ts';
+import { comparesWithAll, currentStandIns } from './stand-ins.ts';
 import type { Value } from './value.ts';
 import { Kind } from './value.ts';
 
@@ -27,7 +27,9 @@ export function equals(a: Value, b: Value, at?: Site): boolean {
 }
 
 function ofOtherType(a: Value, b: Value, at: Site | undefined): false {
-  return comparesWithAll(a) || comparesWithAll(b) ? false : failIncomparable(a, b, at);
+  if (!comparesWithAll(a) && !comparesWithAll(b)) return failIncomparable(a, b, at);
+  currentStandIns()?.onMixedKinds?.(a, b, at);
+  return false;
 }
 
 /** `#`. */

@@ -16,7 +16,7 @@ export function printed(value: Value): string {
 /** The notation of a value, with the model values that the check had in place of a program's strings. */
 export function textAsChecked(value: Value): string {
   const standIns = currentStandIns();
-  return toTlaString(standIns === undefined ? value : withModelValues(value, standIns));
+  return toTlaString(standIns === undefined ? value : withModelValues(value, standIns.names));
 }
 
 function listDeferredSets(value: Value): void {

@@ -10,22 +10,25 @@
  * state only while it runs.
  */
 import { ModelValue } from './model-value.ts';
+import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
-/**
- * The strings of the program that were checked as the model values of the same names. It is empty if real values have
- * replaced them all, and undefined if the check had none.
- */
-export type StandIns = ReadonlySet<string> | undefined;
+export interface StandIns {
+  /** The strings that were checked as the model values of the same names. Empty if real values have replaced them all. */
+  readonly names: ReadonlySet<string>;
+  /** Hears of each test for equality that would have been an error without them. */
+  readonly onMixedKinds?: (a: Value, b: Value, at: Site | undefined) => void;
+}
 
-let current: StandIns;
+/** Undefined for a program whose check had no such model values. */
+let current: StandIns | undefined;
 
-export function currentStandIns(): StandIns {
+export function currentStandIns(): StandIns | undefined {
   return current;
 }
 
 /** Returns the earlier ones. */
-export function setStandIns(standIns: StandIns): StandIns {
+export function setStandIns(standIns: StandIns | undefined): StandIns | undefined {
   const earlier = current;
   current = standIns;
   return earlier;

@@ -194,7 +194,7 @@ export class Recorder {
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
-      ...(standIns !== undefined && { standIns: [...standIns] }),
+      ...(standIns !== undefined && { standIns: [...standIns.names] }),
       ...(params.size > 0 && { params: textsOf(params) }),
       ...audit,
     });

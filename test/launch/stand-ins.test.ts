@@ -124,6 +124,7 @@ itInBulk(
     );
     const { values, error } = await run.ends(0, '{"call":"tea"}\n{"call":"jam"}');
     expect([values, error]).toEqual([['tea', 'tea'], expect.stringContaining('explains all')]);
+    expect(error).toContain('"tea" and 0 are of different kinds');
   },
 );
 

@@ -63,9 +63,13 @@ function withSetsAsIn(example: Value | undefined, json: unknown, isWhole = true)
     return new Set(json.map((part) => inner(element, part)));
   }
   if (!isPlainObject(json) || '#tla' in json || !isFunctionLike(example)) return json;
-  return Object.fromEntries(
-    Object.entries(json).map(([key, part]) => [key, inner(partOf(example, key), part)]),
-  );
+  // A record has the model's fields, and a further one may be of any form.
+  const isRecord = Object.keys(json).some((key) => example.get(key) !== undefined);
+  const entries = Object.entries(json).map(([key, part]) => [
+    key,
+    inner(isRecord ? example.get(key) : partOf(example, key), part),
+  ]);
+  return Object.fromEntries(entries);
 }
 
 /** The real keys often differ from the model's, whose first result then serves for all. */

@@ -4,10 +4,13 @@
  */
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
+import { abbreviate } from '../../tla/errors.ts';
+import { warn } from '../../tla/hooks.ts';
 import { defaultInitValue, isModelValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../tla/leaves.ts';
 import { setStandIns } from '../../tla/stand-ins.ts';
+import type { StandIns } from '../../tla/stand-ins.ts';
 
 type Values = Readonly<Record<string, Value>>;
 
@@ -50,7 +53,13 @@ export function adoptStandIns(names: Iterable<string>, values: Values): readonly
   const all = [...names];
   const strings = new Set(Object.values(values).flatMap(stringsIn));
   const used = all.filter((name) => strings.has(name));
-  setStandIns(all.length === 0 ? undefined : new Set(used));
+  // A string of the constants stands for a model value. Any other may be a caller's mistake, such as "0" for 0.
+  const onMixedKinds: StandIns['onMixedKinds'] = (a, b, at) => {
+    if (strings.has((typeof a === 'string' ? a : b) as string)) return;
+    const remedy = 'If an input had the wrong kind, give it a type with @reads.';
+    warn(() => `${abbreviate(a)} and ${abbreviate(b)} are of different kinds, and so unequal. ${remedy}`, at);
+  };
+  setStandIns(all.length === 0 ? undefined : { names: new Set(used), onMixedKinds });
   return used;
 }
 
