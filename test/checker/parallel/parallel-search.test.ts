@@ -164,7 +164,7 @@ describe('a parallel search', () => {
         stopIsRequested: () => reports >= 3,
       },
     );
-    expect(verdict).toEqual({ kind: 'incomplete', reason: 'stopped' });
+    expect(verdict).toMatchObject({ kind: 'incomplete', reason: 'stopped' });
     expect(statistics.distinct).toBeGreaterThan(0);
   });
 

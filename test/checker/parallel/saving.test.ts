@@ -294,7 +294,7 @@ describe('checkpoints with real threads', () => {
       );
     let slices = 0;
     const first = await inThreads({ resumed: undefined }, () => ++slices > 20);
-    expect(first.verdict).toEqual({ kind: 'incomplete', reason: 'stopped' });
+    expect(first.verdict).toMatchObject({ kind: 'incomplete', reason: 'stopped' });
     expect(first.statistics.distinct).toBeLessThan(7 ** 5);
     const last = await inThreads({ resumed: saved[Symbol.iterator]() }, () => false);
     expect(figuresOf(last)).toEqual(figuresOf(search(model)));

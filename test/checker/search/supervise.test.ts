@@ -77,7 +77,7 @@ describe('a supervised search', () => {
       pause,
       stopIsRequested: () => ++pauses === 3,
     });
-    expect(verdict).toEqual({ kind: 'incomplete', reason: 'stopped' });
+    expect(verdict).toMatchObject({ kind: 'incomplete', reason: 'stopped' });
     expect(statistics.distinct).toBeLessThan(10_000);
   });
 

@@ -210,6 +210,11 @@ Shallow == TLCGet("level") < 3
     expect(assumedFormulas).toEqual([]);
   });
 
+  it('is read off the steps under an action constraint too', () => {
+    const { fairness, assumedFormulas } = modelOf(fair('WF_vars(Set(0))', '', 'ACTION_CONSTRAINT Moves'));
+    expect([fairness.map((each) => [...each.steps]), assumedFormulas]).toEqual([[[1]], []]);
+  });
+
   it.each([
     ['a subscript that lacks a variable', fair('WF_x(Flip)')],
     ['an action that Next lacks', fair('WF_vars(Either(3))')],
@@ -217,7 +222,6 @@ Shallow == TLCGet("level") < 3
     ['an action that Next guards', fair('WF_vars(Flip)', tla`x = 0 /\ (Flip \/ Set(1))`)],
     ['an action under an empty range', fair('WF_vars(Flip)', tla`Set(1) \/ \E i \in {} : Flip`)],
     ['a range that cannot be listed', fair(tla`WF_vars(\E i \in Nat : Set(i))`)],
-    ['an action constraint', fair('WF_vars(Set(0))', '', 'ACTION_CONSTRAINT Moves')],
     ['a constraint on the level', fair('WF_vars(Set(0))', '', 'CONSTRAINT Shallow')],
     ['a variable of an instance', fair('WF_vars(I!Up)', tla`Flip \/ I!Up`)],
     ['a view', fair('WF_vars(Flip)', '', 'VIEW vars')],
