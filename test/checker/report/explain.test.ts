@@ -50,7 +50,7 @@ Ordered == \\A <<i, j>> \\in {<<1, 2>>, <<2, 3>>} : f[i] <= f[j]
     [
       'a formula that binds names',
       'LET two == {i \\in 1..3 : \\E j \\in {i} : f[j] = x} IN x = 0 \\/ (LET n == x IN n = 1)',
-      'x = 0 \\/ (LET n == x IN n = 1): x = 3',
+      'LET two == {i \\in 1..3 : \\E j \\in {i} : f[j] = x} IN x = 0 \\/ (LET n == x IN n = 1): x = 3',
     ],
     [
       'a quantifier without a witness',
