@@ -116,8 +116,9 @@ describe('a search of a random graph', () => {
             return `${recorded.edgeSteps[first + index] ?? ''}:${target === OUTSIDE ? 'outside' : nodeOf(target)}`;
           });
           const expected = (graph.edges[node] ?? []).flatMap((targets, step) =>
+            // No constraint cuts off a step that changes nothing.
             targets.map((to) =>
-              graph.outside.has(to) || graph.cutEdges.has(`${node}-${to}`)
+              to !== node && (graph.outside.has(to) || graph.cutEdges.has(`${node}-${to}`))
                 ? `${step}:outside`
                 : `${step}:${to}`,
             ),
