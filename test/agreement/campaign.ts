@@ -1,37 +1,39 @@
 /** Compares many random systems, and counts what they have covered. */
-import { drawFrom } from '../checker/model/rows/random-algorithms.ts';
-import { compare, runsPerSystem } from './compare.ts';
-import type { Difference } from './compare.ts';
-import { kinds } from './kinds.ts';
-import { randomSystem } from './random-system.ts';
-import { shrink } from './shrink.ts';
-import { parametersOf, specText } from './spec-text.ts';
-import type { System } from './system.ts';
-
-export const systemOf = (seed: number): System => randomSystem(drawFrom(seed));
+import { compare } from './compare.ts';
+import { kinds } from './grammar/kinds.ts';
+import { randomSystem } from './grammar/random-system.ts';
+import { settingsText } from './grammar/settings.ts';
+import { shrink } from './grammar/shrink.ts';
+import { specText } from './grammar/spec-text.ts';
+import type { System } from './grammar/system.ts';
+import type { Difference } from './judge.ts';
 
 export function pairsOf(names: readonly string[]): readonly string[] {
   return names.flatMap((one) => names.filter((other) => one < other).map((other) => `${one} and ${other}`));
 }
 
-export function resourcesOf(system: System): readonly string[] {
-  const parameters = system.processes.flatMap((process) => parametersOf(system, process));
-  return [
-    ...new Set(parameters.map(({ macro, variable }) => (variable.kind === 'Nested' ? 'Nested' : macro))),
-  ].sort();
+export function resourcesOf({ variables }: System): readonly string[] {
+  return [...new Set(variables.map(({ kind }) => kind))].sort();
 }
 
 export class Campaign {
   readonly differences = new Map<number, Difference>();
-  readonly verdicts = new Map<string, number>();
+  private readonly verdicts = new Map<string, number>();
   private readonly pairs = new Set<string>();
   private count = 0;
+  private runs = 0;
   private ends = 0;
 
+  /** The number of specs whose own check has passed without a doubt. */
+  get passed(): number {
+    return this.verdicts.get('passed') ?? 0;
+  }
+
   async add(seed: number): Promise<Difference | undefined> {
-    const system = systemOf(seed);
-    const { verdict, ends, difference } = await compare(system, seed);
+    const system = randomSystem(seed);
+    const { verdict, runs, ends, difference } = await compare(system, seed);
     this.count += 1;
+    this.runs += runs;
     this.ends += ends;
     this.verdicts.set(verdict, (this.verdicts.get(verdict) ?? 0) + 1);
     for (const pair of pairsOf(resourcesOf(system))) this.pairs.add(pair);
@@ -40,11 +42,13 @@ export class Campaign {
   }
 
   summary(): string {
-    const { count, ends, pairs, verdicts, differences } = this;
+    const { count, passed, runs, ends, pairs, verdicts, differences } = this;
+    const others = [...verdicts].filter(([verdict]) => verdict !== 'passed').sort((one, other) => other[1] - one[1]);
     return [
       `${count} specs, ${differences.size} with a difference.`,
-      `Verdicts: ${[...verdicts].map(([verdict, number]) => `${number} ${verdict}`).join(', ')}.`,
-      `${count * runsPerSystem} runs, of which ${ends} had their end compared with the model.`,
+      `${passed} pass their check (${Math.round((100 * passed) / count)} %).`,
+      `The others: ${others.map(([verdict, number]) => `${number} ${verdict}`).join(', ') || 'none'}.`,
+      `${runs} runs, of which ${ends} had their end compared with the model.`,
       `${pairs.size} of ${pairsOf(Object.keys(kinds)).length} pairs of resources occurred.`,
     ].join('\n');
   }
@@ -53,16 +57,17 @@ export class Campaign {
 /** Shrinks the system of a seed, and describes its difference. */
 export async function explain(seed: number, found: Difference): Promise<string> {
   let { text } = found;
-  const system = await shrink(systemOf(seed), async (smaller) => {
+  const system = await shrink(randomSystem(seed), async (smaller) => {
     const { difference } = await compare(smaller, seed);
     if (difference?.kind === found.kind) ({ text } = difference);
     return difference?.kind === found.kind;
   });
-  const places = system.processes.map(({ id, life, node }) => `A${id} is ${life} on n${node}`);
-  return [
-    `make random-systems SEED=${seed} COUNT=1`,
-    specText(system),
-    `${system.variables.map(({ name, kind }) => `${name}: ${kind}. `).join('')}Nodes: ${system.nodes.length}. Restarts: ${system.restarts}. ${places.join(', ')}.`,
-    `${found.kind}: ${text}`,
-  ].join('\n');
+  return [`make random-systems SEED=${seed} COUNT=1`, describe(system), `${found.kind}: ${text}`].join('\n');
+}
+
+export function describe(system: System): string {
+  const { restarts, rounds, processes } = system;
+  const fragile = processes.filter(({ isSpared }) => isSpared !== true).map(({ id }) => `P${id}`);
+  const crashes = restarts > 0 ? `up to ${restarts} restarts of ${fragile.join(', ')}` : 'no restarts';
+  return [specText(system), `Settings: ${settingsText(system)}`, `Model: Rounds = ${rounds}, ${crashes}.`].join('\n');
 }

@@ -1,52 +1,97 @@
-/** Asks the checker about a system. */
-import { checkModel } from '../../checker/index.ts';
+/** Asks the checker about a system, with the settings of its program. */
+import { checkModel, parseSettings, prepareModel, SpecProblem } from '../../checker/index.ts';
 import type { CheckReport, PreparedModel } from '../../checker/index.ts';
 import { awaitsCrash, ownStepCount, StepFailure } from '../../checker/model/index.ts';
-import type { State } from '../../checker/model/index.ts';
+import type { Model, State } from '../../checker/model/index.ts';
+import { Source } from '../../compiler/index.ts';
 import { applyFunction, toTlaString } from '../../runtime/tla/index.ts';
-import { expectReplay, prepared } from '../checker/reduction/compare.ts';
-import { idsText, specText, twinsText } from './spec-text.ts';
-import type { System } from './system.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { expectReplay } from '../checker/reduction/compare.ts';
+import { kinds } from './grammar/kinds.ts';
+import { settingsText } from './grammar/settings.ts';
+import { idsText, localText, specText, twinsText } from './grammar/spec-text.ts';
+import { idsOf } from './grammar/system.ts';
+import type { Claim, System } from './grammar/system.ts';
+import type { Facts } from './running/ending.ts';
 
-/** Expressions of the spec, each with the value that a run has shown. */
-export type Facts = readonly (readonly [expression: string, value: string])[];
+const tla = String.raw;
+const mostStates = 2500;
 
-const mostStates = 1500;
+/** The subject of a check. */
+export interface Question {
+  /** A part of the configuration, such as `INVARIANT Safe`. */
+  readonly claims: string;
+  readonly definitions?: string;
+  /** Values for the constants that widen the model, and for `Twins`. */
+  readonly constants?: Readonly<Record<string, number | string>>;
+}
 
-export function factsText(facts: Facts): string {
-  return facts.map(([expression, value]) => `${expression} = ${value}`).join(' /\\ ');
+const ownClaims: Readonly<Record<Claim['kind'], string>> = {
+  'no deadlock': 'CHECK_DEADLOCK TRUE',
+  termination: 'PROPERTY Claimed CHECK_DEADLOCK FALSE',
+  invariant: 'INVARIANT Claimed CHECK_DEADLOCK FALSE',
+};
+
+interface StateSpace {
+  /** `fails` means that an assertion or an expression does. */
+  readonly extent: 'whole' | 'fails' | 'too large';
+  readonly states: readonly State[];
+  /** The states that no fair process can change. */
+  readonly resting: readonly State[];
 }
 
 export class SystemModel {
-  /** `fails` means that an assertion or an expression does. */
-  readonly extent: 'whole' | 'fails' | 'too large';
+  readonly ownQuestion: Question;
+  readonly extent: StateSpace['extent'];
   private readonly system: System;
-  private readonly safety: PreparedModel;
-  /** The states that only a crash can change. */
-  private readonly resting: State[] = [];
-  private readonly answers = new Map<string, boolean>();
+  private readonly settings: Awaited<ReturnType<typeof parseSettings>>;
+  private readonly own: PreparedModel;
+  /** The values of the models' states are only valid until a search begins, so this has copies. */
+  private readonly values: Record<'states' | 'resting', readonly (readonly Value[])[]>;
+  private readonly reports = new Map<string, Promise<CheckReport | undefined>>();
 
-  constructor(system: System) {
+  /** Gives undefined if the checker refuses the spec with these settings. */
+  static async of(system: System): Promise<SystemModel | undefined> {
+    try {
+      return new SystemModel(system, await parseSettings('settings.yaml', settingsText(system)));
+    } catch (error) {
+      if (error instanceof SpecProblem) return undefined;
+      throw error;
+    }
+  }
+
+  private constructor(system: System, settings: SystemModel['settings']) {
     this.system = system;
-    this.safety = this.prepare(this.claims);
-    this.extent = this.explore();
+    this.settings = settings;
+    this.ownQuestion = { claims: ownClaims[system.claim.kind] };
+    this.own = this.prepare(this.ownQuestion);
+    const { model } = this.own;
+    const { extent, states, resting } = stateSpaceOf(model);
+    const copies = (some: readonly State[]): Value[][] =>
+      extent === 'whole' ? some.map((state) => [...model.valuesOf(state)]) : [];
+    this.extent = extent;
+    this.values = { states: copies(states), resting: copies(resting) };
   }
 
-  /** A deadlock would hide most violations of the invariant from the comparison of verdicts. */
-  get checksDeadlock(): boolean {
-    return this.system.forbidden.length === 0;
+  /** Gives undefined if the model is too large. */
+  check(question: Question): Promise<CheckReport | undefined> {
+    const key = JSON.stringify(question);
+    const report = this.reports.get(key) ?? this.answer(question);
+    this.reports.set(key, report);
+    return report;
   }
 
-  async verdict(): Promise<CheckReport> {
-    return (await checkModel(this.safety)).report;
-  }
-
-  /** Also expects that each counterexample replays. */
+  /** The verdicts of the own check with `--reduce`. Also expects that each counterexample replays. */
   async reducedVerdicts(): Promise<readonly CheckReport[]> {
-    const models = [this.safety];
-    if (this.system.processes.some(({ hasTwin }) => hasTwin))
+    const { processes, variables } = this.system;
+    const models = [this.own];
+    if (processes.some(({ hasTwin }) => hasTwin) && !variables.some(({ kind }) => kinds[kind].hasIndex))
       models.push(
-        this.prepare(`${this.claims} SYMMETRY Swaps`, 'Swaps == Permutations(Twins)', '{one, two}'),
+        this.prepare({
+          claims: `${this.ownQuestion.claims} SYMMETRY Swaps`,
+          definitions: 'Swaps == Permutations(Twins)',
+          constants: { Twins: '{one, two}' },
+        }),
       );
     const reports: CheckReport[] = [];
     for (const model of models) {
@@ -57,84 +102,102 @@ export class SystemModel {
     return reports;
   }
 
-  /** Notes the ends that a resting state shows, which spares `mayEndWith` a check. Call it before any search. */
-  lookUp(ends: readonly Facts[]): void {
-    const expressions = [...new Set(ends.flat().map(([expression]) => expression))];
-    const evaluate = this.safety.model.traceExpression(`<<${expressions.join(', ')}>>`);
-    const rows = this.resting
-      .map((state) => evaluate(state, state))
-      .map((tuple) => expressions.map((_, place) => toTlaString(applyFunction(tuple, place + 1))));
-    for (const facts of ends)
-      if (
-        rows.some((row) =>
-          facts.every(([expression, value]) => row[expressions.indexOf(expression)] === value),
-        )
-      )
-        this.answers.set(factsText(facts), true);
+  /** The strongest invariant on the locals a and b of all processes. It reads them as the bits of one number. */
+  strongestInvariant(): string {
+    const locals = this.system.processes.flatMap((process) =>
+      idsOf(process).flatMap((self) => [...'ab'].map((local) => localText(process, local, self))),
+    );
+    const readers = locals.map((local) => this.readerOf(local));
+    const numbers = this.values.states.map((values) =>
+      readers.reduce((sum, read, place) => sum + 2 ** place * Number(read(values)), 0),
+    );
+    const sum = locals.map((local, place) => `${2 ** place} * ${local}`).join(' + ');
+    return tla`${sum} \in {${[...new Set(numbers)].sort((one, other) => one - other).join(', ')}}`;
   }
 
-  /** False if the checker proves that the facts cannot hold for ever under fairness. */
-  async mayEndWith(facts: Facts): Promise<boolean> {
-    const text = factsText(facts);
-    if (!this.answers.has(text)) {
-      const { report } = await checkModel(
-        this.prepare('PROPERTY Leaves CHECK_DEADLOCK FALSE', `Leaves == []<>~(${text})`),
-      );
-      if (report.result !== 'ok' && report.result !== 'property') throw new Error(report.message);
-      this.answers.set(text, report.result === 'property');
-    }
-    return this.answers.get(text) as boolean;
+  /** Tells whether a state has the facts, and whether the model can stay there. That spares most runs a check. */
+  lookUp(facts: Facts): 'resting' | 'reachable' | 'unreachable' {
+    const tests = [...facts.values].map(([expression, seen]) => ({ read: this.readerOf(expression), seen }));
+    const fits = (values: readonly Value[]): boolean =>
+      tests.every(({ read, seen }) => seen.has(toTlaString(read(values))));
+    if (this.values.resting.some(fits)) return 'resting';
+    return this.values.states.some(fits) ? 'reachable' : 'unreachable';
   }
 
-  /** True if the checker promises, without a doubt, that all processes end unless a clock does first. */
-  async promisesEnd(clock: string): Promise<boolean> {
-    const allDone = String.raw`\A p \in ${idsText(this.system.processes)} : pc[p] = "Done"`;
-    const property = String.raw`Ends == <>[]((${allDone}) \/ TimeIsUp(${clock}))`;
-    const { report } = await checkModel(this.prepare('PROPERTY Ends CHECK_DEADLOCK FALSE', property));
-    return report.result === 'ok' && !report.notes.some((note) => note.includes('TimeIsUp'));
-  }
-
-  private get claims(): string {
-    return `INVARIANT Inv CHECK_DEADLOCK ${this.checksDeadlock ? 'TRUE' : 'FALSE'}`;
-  }
-
-  private prepare(claims: string, definitions = '', twins = twinsText(this.system)): PreparedModel {
-    const { nodes, processes, restarts } = this.system;
-    const groups = nodes.map((node) => idsText(processes.filter((one) => one.node === node))).filter(Boolean);
-    return prepared({
-      spec: specText(this.system, definitions),
-      config: `SPECIFICATION Spec CONSTANTS Twins = ${twins} Origin = 0 Unit = 1 Latest = 2 Pause = 0 ${claims}`,
-      ...(restarts > 0 && {
-        restarts,
-        durable: processes.filter(({ life }) => life !== 'volatile').map(({ id }) => `A${id}`),
-        assumptions: { restarts: { nodes: `{${groups.join(', ')}}` } },
-      }),
-    });
-  }
-
-  private explore(): SystemModel['extent'] {
-    const { model } = this.safety;
-    const [states, print, ownSteps] = [new Map<string, State>(), { low: 0, high: 0 }, ownStepCount(model)];
-    const visit = (state: State): string => {
-      model.fingerprint(state, print);
-      const key = `${print.low} ${print.high}`;
-      if (!states.has(key)) states.set(key, state.slice());
-      return key;
+  /** A variable or its element is read from the slots, because compiling an expression takes far longer. */
+  private readerOf(expression: string): (values: readonly Value[]) => Value {
+    const { model } = this.own;
+    const [, name, index] = /^(\w+)(?:\[(\d+)\])?$/.exec(expression) ?? [];
+    const slot = model.slots.findIndex(
+      ({ variable, process }) =>
+        variable === name &&
+        (index === undefined || process === undefined || model.processes[process]?.self === Number(index)),
+    );
+    const isElement = index !== undefined && model.slots[slot]?.process === undefined;
+    if (slot >= 0)
+      return (values) => (isElement ? applyFunction(values[slot] as Value, Number(index)) : (values[slot] as Value));
+    let evaluate: ReturnType<Model['traceExpression']> | undefined;
+    return (values) => {
+      const state = model.stateOf(values);
+      evaluate ??= this.expressions.get(expression) ?? model.traceExpression(expression);
+      this.expressions.set(expression, evaluate);
+      return evaluate(state, state);
     };
-    model.initialStates(visit);
-    try {
-      for (const [key, state] of states) {
-        if (states.size > mostStates) return 'too large';
-        let rests = !awaitsCrash(model, state);
-        model.successors(state, (next, step) => {
-          if (visit(next) !== key && step < ownSteps) rests = false;
-        });
-        if (rests) this.resting.push(state);
-      }
-    } catch (error) {
-      if (error instanceof StepFailure) return 'fails';
-      throw error;
-    }
-    return 'whole';
   }
+
+  private readonly expressions = new Map<string, ReturnType<Model['traceExpression']>>();
+
+  private async answer(question: Question): Promise<CheckReport | undefined> {
+    const isOwn = question === this.ownQuestion;
+    const model = isOwn ? this.own : this.prepare(question);
+    const { extent } = isOwn ? this : stateSpaceOf(model.model);
+    return extent === 'too large' ? undefined : (await checkModel(model)).report;
+  }
+
+  private prepare({ claims, definitions, constants }: Question): PreparedModel {
+    const { system, settings } = this;
+    const { processes, restarts, rounds } = system;
+    const defaults = { Twins: twinsText(system), Rounds: rounds, Origin: 0, Unit: 1, Pause: 0, Slack: 0, Overtime: 0 };
+    const values = Object.entries({ ...defaults, ...constants }).map((pair) => pair.join(' = '));
+    const fragile = processes.filter(({ isSpared }) => isSpared !== true);
+    const { value, diagnostics } = prepareModel({
+      source: new Source('Spec.tla', specText(system, definitions)),
+      findModule: () => undefined,
+      config: new Source('Spec.cfg', `SPECIFICATION Spec CONSTANTS ${values.join(' ')} ${claims}`),
+      settings,
+      ...(restarts > 0 && fragile.length > 0 && { restarts, assumptions: { restarts: { mayCrash: idsText(fragile) } } }),
+    });
+    if (value === undefined) throw new SpecProblem(diagnostics);
+    return value;
+  }
+}
+
+/** The checker has no limit on the number of states, so this counts them first. */
+function stateSpaceOf(model: Model): StateSpace {
+  const states = new Map<string, State>();
+  const resting: State[] = [];
+  const print = { low: 0, high: 0 };
+  const ownSteps = ownStepCount(model);
+  const fairSteps = new Set(model.fairness.flatMap(({ steps }) => [...steps]));
+  const visit = (state: State): string => {
+    model.fingerprint(state, print);
+    const key = `${print.low} ${print.high}`;
+    if (!states.has(key)) states.set(key, state.slice());
+    return key;
+  };
+  try {
+    model.initialStates(visit);
+    for (const [key, state] of states) {
+      if (states.size > mostStates) return { extent: 'too large', states: [], resting: [] };
+      let rests = !awaitsCrash(model, state);
+      model.successors(state, (next, step) => {
+        if (visit(next) !== key && step < ownSteps && fairSteps.has(step)) rests = false;
+      });
+      if (rests) resting.push(state);
+    }
+  } catch (error) {
+    if (error instanceof StepFailure) return { extent: 'fails', states: [], resting: [] };
+    throw error;
+  }
+  return { extent: 'whole', states: [...states.values()], resting };
 }

@@ -1,7 +1,7 @@
 /** Writes a system as a spec. */
 import { kinds, ownMacros } from './kinds.ts';
-import { blockText, idsOf, mentions } from './system.ts';
-import type { Process, System, Variable } from './system.ts';
+import { blockText, idsOf, mentions, processOf } from './system.ts';
+import type { Code, LocalValue, Process, System, Variable } from './system.ts';
 
 const tla = String.raw;
 
@@ -11,10 +11,7 @@ export interface Parameter {
   readonly variable: Variable;
 }
 
-export function parametersOf(
-  { variables }: System,
-  process: Pick<Process, 'sections'>,
-): readonly Parameter[] {
+export function parametersOf({ variables }: System, process: Code): readonly Parameter[] {
   return variables
     .flatMap((variable) => {
       const { name, kind, variant } = variable;
@@ -52,9 +49,9 @@ export function specText(system: System, definitions = ''): string {
   const lines = [
     '---- MODULE Spec ----',
     'EXTENDS FiniteSets, Resources',
-    'CONSTANTS Twins, Origin, Unit, Latest, Pause',
-    'Later(time) == IF time + Unit < Latest THEN time + Unit ELSE Latest',
-    'Far == Latest + Unit',
+    'CONSTANTS Twins, Rounds, Origin, Unit, Pause, Slack, Overtime',
+    tla`Ids == (1..3) \cup Twins`,
+    tla`Ticks(time) == (time - Origin) \div Unit`,
     '(* --mpcal Spec {',
     Object.entries(ownMacros).flatMap(([name, body]) =>
       macros.includes(name) ? `  mapping macro ${name} { ${body} }` : [],
@@ -63,7 +60,7 @@ export function specText(system: System, definitions = ''): string {
     globals.length > 0 ? `  variables ${globals.join(', ')};` : [],
     processes.map((process) => instanceText(system, process)),
     '} *)',
-    invariantLines(system),
+    claimLines(system),
     definitions || [],
     '====',
   ];
@@ -75,27 +72,29 @@ function indexOf({ kind, form }: Variable): string {
 }
 
 function archetypeLines(system: System, process: Process): readonly string[] {
-  const { id, sections, hasParameter } = process;
-  const references = (user: Pick<Process, 'sections'>): string[] =>
+  const { id, sections, hasParameter, initial = '0' } = process;
+  const references = (user: Code): string[] =>
     parametersOf(system, user).map(({ name, variable }) => `ref ${name}${indexOf(variable)}`);
-  const others = [`due${id}`, `open${id}`, `result${id}`].filter((name) => mentions(process, name));
+  const others = ['round', 'stamp', 'open', 'result'].map((name) => `${name}${id}`).filter((name) => mentions(process, name));
   const procedures: string[] = [];
   const steps = sections.map((section) => {
     const { label, body, isCalled } = section;
-    const step = `${label}: ${blockText(body)}`;
-    if (!isCalled) return `    ${step}`;
+    if (!isCalled) return `    ${label}: ${blockText(body)}`;
+    const step = `${label}: ${blockText(body)}`.replaceAll(label, `${label}_body`);
     const alone = { sections: [section] };
     const locals = [`a${id}`, `b${id}`, ...others].filter((name) => mentions(alone, name));
     const header = `Do_${label}(${[...references(alone), ...locals.map((name) => `ref ${name}`)].join(', ')})`;
     const procedure = `  procedure ${header} { ${step} ${label}_end: return; }`;
     // A parameter would take the name of the local in formulas.
     procedures.push(procedure.replace(/\b[ab]\d\b/g, 'my_$&'));
-    return `    ${label}_call: call ${header};`;
+    return `    ${label}: call ${header};`;
   });
   const parameters = [...references(process), ...(hasParameter ? [`b${id}`] : [])];
-  const locals = [`a${id}`, ...(hasParameter ? [] : [`b${id}`]), ...others].map(
-    (name) => `${name} = ${name.startsWith('result') ? 'Ok(0)' : 0}`,
-  );
+  const locals = [
+    `a${id} = ${initial}`,
+    ...(hasParameter ? [] : [`b${id} = 0`]),
+    ...others.map((name) => `${name} = ${name.startsWith('result') ? 'Ok(0)' : 0}`),
+  ];
   return [
     ...procedures,
     `  archetype A${id}(${parameters.join(', ')}) variables ${locals.join(', ')}; {`,
@@ -105,7 +104,7 @@ function archetypeLines(system: System, process: Process): readonly string[] {
 }
 
 function instanceText(system: System, process: Process): string {
-  const { id, hasTwin, hasParameter } = process;
+  const { id, hasTwin, hasParameter, fairness } = process;
   const parameters = parametersOf(system, process);
   const args = parameters.map(({ variable }) =>
     variable.form === 'expression'
@@ -115,20 +114,30 @@ function instanceText(system: System, process: Process): string {
   const mappings = parameters.map(
     ({ macro, variable }, place) => ` mapping @${place + 1}${indexOf(variable)} via ${macro}`,
   );
-  const header = `fair process (P${id} ${hasTwin ? tla`\in Twins` : `= ${id}`})`;
+  const header = `${fairness === 'unfair' ? '' : `${fairness} `}process (P${id} ${hasTwin ? tla`\in Twins` : `= ${id}`})`;
   return `  ${header} == instance A${id}(${[...args, ...(hasParameter ? [0] : [])].join(', ')})${mappings.join('')};`;
 }
 
-/** Each level of the recursion passes on another local. */
-function invariantLines({ forbidden, processes }: System): readonly string[] {
+/** Defines `Claimed`, unless the claim is about deadlocks. */
+function claimLines(system: System): readonly string[] {
+  const { claim, variables, processes } = system;
+  if (claim.kind === 'no deadlock') return [];
+  if (claim.kind === 'invariant') return invariantLines(system, claim.forbidden);
+  const ids = idsText(processes.filter(({ id }) => claim.ids.includes(id)));
+  const clocks = variables.filter(({ kind, form }) => kind === 'Clock' && form === 'global');
+  const ends = [tla`(\A p \in ${ids} : pc[p] = "Done")`, ...clocks.map(({ name }) => `TimeIsUp(${name})`)];
+  return [`Claimed == <>[](${ends.join(tla` \/ `)})`];
+}
+
+/** Each level of the recursion passes on another local, which a reduction must not take for dead. */
+function invariantLines(system: System, forbidden: readonly LocalValue[]): readonly string[] {
   const [first, second = 'TRUE'] = forbidden.map(({ id, local, value }) => {
-    const process = processes.find((one) => one.id === id) as Process;
+    const process = processOf(system, id);
     return tla`(\E p \in ${idsText([process])} : ${localText(process, local, 'p')} = ${value})`;
   });
-  if (first === undefined) return ['Inv == TRUE'];
   return [
     'RECURSIVE All(_, _)',
     tla`All(n, holds) == holds /\ (n = 0 \/ All(n - 1, ${second}))`,
-    `Inv == ~All(1, ${first})`,
+    `Claimed == ~All(1, ${first})`,
   ];
 }

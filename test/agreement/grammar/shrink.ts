@@ -28,25 +28,30 @@ function smallerLists<T>(items: readonly T[], least: number, smaller: (item: T) 
 }
 
 function smallerSystems(system: System): readonly System[] {
-  const { nodes, restarts, forbidden } = system;
-  const idle = nodes.filter((node) => !system.processes.some((process) => process.node === node));
-  return [
-    ...(restarts > 0 ? [{ restarts: restarts - 1 }] : []),
+  const { restarts, rounds, roundsUnderLoad, hasTinyBuffers, claim } = system;
+  const changes: readonly (false | Partial<System>)[] = [
+    restarts > 0 && { restarts: restarts - 1 },
+    roundsUnderLoad !== undefined && { roundsUnderLoad: undefined },
+    claim.kind !== 'no deadlock' && { claim: { kind: 'no deadlock' } },
     ...smallerLists(system.processes, 1, smallerProcesses).map((processes) => ({ processes })),
-    ...idle.map((node) => ({ nodes: nodes.filter((other) => other !== node) })),
-    ...(forbidden.length > 0 ? [{ forbidden: [] }] : []),
-  ].map((change) => ({ ...system, ...change }));
+    rounds > 1 && { rounds: rounds - 1 },
+    hasTinyBuffers === true && { hasTinyBuffers: false },
+  ];
+  return changes.flatMap((change) => (change ? { ...system, ...change } : []));
 }
 
 function smallerProcesses(process: Process): readonly Process[] {
-  return [
-    ...(process.hasTwin ? [{ hasTwin: false }] : []),
+  const { life, fairness, hasTwin, hasParameter, isNeighbour, initial } = process;
+  const changes: readonly (false | Partial<Process>)[] = [
+    hasTwin === true && { hasTwin: false },
     ...smallerLists(process.sections, 1, smallerSections).map((sections) => ({ sections })),
-    ...(process.hasParameter ? [{ hasParameter: false }] : []),
-    ...(process.life === 'volatile'
-      ? []
-      : [{ life: process.life === 'instance' ? 'durable' : 'volatile' } as const]),
-  ].map((change) => ({ ...process, ...change }));
+    hasParameter === true && { hasParameter: false },
+    isNeighbour === true && { isNeighbour: false },
+    initial !== undefined && { initial: undefined },
+    fairness !== 'fair' && { fairness: 'fair' },
+    life !== 'volatile' && { life: life === 'instance' ? 'durable' : 'volatile' },
+  ];
+  return changes.flatMap((change) => (change ? { ...process, ...change } : []));
 }
 
 function smallerSections(section: Section): readonly Section[] {

@@ -1,0 +1,61 @@
+/**
+ * Swarm testing: each system turns on a few features, and uses them wherever it can. An even mix of all would seldom
+ * repeat or combine any of them.
+ */
+import type { Draw } from '../../checker/model/rows/random-algorithms.ts';
+
+/** The share of the systems that have each feature, in percent. */
+const percentages = {
+  /** A client sends to a server. */
+  conversations: 25,
+  /** A third process passes the requests on. */
+  relays: 17,
+  /** A process starts a task, and takes its result. */
+  errands: 6,
+  /** A wait for an answer may time out. */
+  timeouts: 15,
+  /** Processes take turns through a shared variable. */
+  locks: 6,
+  /** A process ends in a loop that reads a resource. */
+  services: 12,
+  /** Processes start over at their end. */
+  cycles: 10,
+  loops: 20,
+  choices: 20,
+  guards: 25,
+  fairChoices: 50,
+  assertions: 8,
+  procedures: 12,
+  valueParameters: 20,
+  /** The initial value of a local reads a resource. */
+  initialReads: 8,
+  twins: 8,
+  /** The settings put processes on one node. */
+  neighbours: 15,
+  durability: 40,
+  restarts: 40,
+  /** One process is unfair, so it may die for good. */
+  deaths: 12,
+  strongFairness: 6,
+  tinyBuffers: 25,
+  /** The program has far more rounds than the model. */
+  load: 5,
+} as const;
+
+export type Feature = keyof typeof percentages;
+
+/** A feature that does nothing by itself brings along one feature of each of its lists. */
+const needs: readonly (readonly [Feature, ...(readonly Feature[])[]])[] = [
+  ['relays', ['conversations']],
+  ['timeouts', ['conversations', 'errands']],
+  ['load', ['conversations', 'conversations', 'loops']],
+  ['strongFairness', ['cycles'], ['locks', 'locks', 'guards']],
+];
+
+export function randomFeatures(draw: Draw): ReadonlySet<Feature> {
+  const all = Object.keys(percentages) as Feature[];
+  const features = new Set(all.filter((feature) => draw(100) < percentages[feature]));
+  for (const [feature, ...lists] of needs)
+    if (features.has(feature)) for (const list of lists) features.add(list[draw(list.length)] as Feature);
+  return features;
+}

@@ -1,0 +1,46 @@
+/** The file of settings of a system. The checker and the planner of `mpcal-ts run` both read it. */
+import { kinds } from './kinds.ts';
+import { parametersOf } from './spec-text.ts';
+import type { Parameter } from './spec-text.ts';
+import { usersOf } from './system.ts';
+import type { Process, System, Variable } from './system.ts';
+
+/** The host creates these resources itself, as the `module` of the settings would. */
+export function isHandMade({ kind }: Variable): boolean {
+  return kind === 'Nested' || kind === 'FileSystem';
+}
+
+/** JSON, which is YAML too. Everything that it leaves out has its default value. */
+export function settingsText(system: System): string {
+  const archetypes = system.processes.map((process) => [
+    `A${process.id}`,
+    { durable: process.life !== 'volatile', params: paramsOf(system, process) },
+  ]);
+  const neighbours = neighboursIn(system).map(({ id }) => `P${id}`);
+  return JSON.stringify({
+    archetypes: Object.fromEntries(archetypes) as object,
+    ...(neighbours.length > 0 && { nodes: { home: { processes: neighbours } } }),
+  });
+}
+
+/** The planner cannot know that a hand-made resource stays on one node, so the settings say it. */
+function neighboursIn(system: System): readonly Process[] {
+  const sharing = system.variables
+    .filter((variable) => isHandMade(variable) && variable.form === 'global')
+    .map((variable) => usersOf(system, variable))
+    .flatMap((users) => (users.length > 1 || users[0]?.hasTwin === true ? users : []));
+  return system.processes.filter((process) => process.isNeighbour === true || sharing.includes(process));
+}
+
+function paramsOf(system: System, process: Process): object {
+  const entries = parametersOf(system, process).map((one) => [one.name, optionsOf(system, one)]);
+  return Object.fromEntries(entries) as object;
+}
+
+function optionsOf({ hasTinyBuffers }: System, { name, macro, variable }: Parameter): object | undefined {
+  const { kind, variant } = variable;
+  if (isHandMade(variable) || name !== variable.name) return undefined;
+  const hasDuration = ['Timer', 'ElectionTimer', 'IntervalChannel'].includes(macro);
+  if (hasDuration && variant % 3 > 0) return { milliseconds: 20 + 15 * variant };
+  return hasTinyBuffers === true ? kinds[kind].tinyBuffer?.(variant) : undefined;
+}

@@ -1,0 +1,107 @@
+/** A small system as plain data, so that it can be drawn, printed, run and shrunk. */
+import type { KindName } from './kinds.ts';
+
+/** Each `§` in the text stands for the next block. */
+export interface Statement {
+  readonly text: string;
+  readonly blocks: readonly Block[];
+}
+export type Block = readonly Statement[];
+
+export interface Section {
+  readonly label: string;
+  readonly body: Block;
+  /** It is the body of a procedure, which gets all resources and locals by reference. */
+  readonly isCalled?: boolean;
+}
+
+/** An archetype with its `instance` line. Number 1 has the locals a1 and b1, which are 0 or 1. */
+export interface Process {
+  readonly id: number;
+  readonly sections: readonly Section[];
+  /** An `instance` is durable too, and runs through `node.instances` if its resources allow that. */
+  readonly life: 'volatile' | 'durable' | 'instance';
+  readonly fairness: 'unfair' | 'fair' | 'fair+';
+  /** A second process runs the same archetype. */
+  readonly hasTwin?: boolean;
+  /** Its local b is a value parameter. */
+  readonly hasParameter?: boolean;
+  /** The initial value of its local a. Default: 0. */
+  readonly initial?: string | undefined;
+  /** The settings put all such processes on one node. */
+  readonly isNeighbour?: boolean;
+  /** Its node never crashes, unless another process there may. */
+  readonly isSpared?: boolean;
+}
+
+export interface Variable {
+  readonly name: string;
+  readonly kind: KindName;
+  /** A random number, from which the kind takes its options. */
+  readonly variant: number;
+  /** The argument is `ref r`, or `ref r[_]` with an element for each process, or the initial value. */
+  readonly form: 'global' | 'element' | 'expression';
+}
+
+export interface LocalValue {
+  readonly id: number;
+  readonly local: string;
+  readonly value: number;
+}
+
+/** The spec's own check. */
+export type Claim =
+  | { readonly kind: 'no deadlock' }
+  /** These processes finish, unless a clock ends first. */
+  | { readonly kind: 'termination'; readonly ids: readonly number[] }
+  /** These locals never have these values together. */
+  | { readonly kind: 'invariant'; readonly forbidden: readonly LocalValue[] };
+
+export interface System {
+  readonly processes: readonly Process[];
+  readonly variables: readonly Variable[];
+  readonly claim: Claim;
+  /** The most crashes, in the model and in each run. */
+  readonly restarts: number;
+  /** The constant `Rounds` of the model, which bounds the counted loops. */
+  readonly rounds: number;
+  /** The same constant in one of the runs. */
+  readonly roundsUnderLoad?: number | undefined;
+  /** The settings give each buffer hardly any room. */
+  readonly hasTinyBuffers?: boolean;
+}
+
+export function statement(text: string, ...blocks: readonly Block[]): Statement {
+  return { text, blocks };
+}
+
+export function blockText(block: Block): string {
+  const texts = block.map(({ text, blocks }) => {
+    const rest = [...blocks];
+    return text.replaceAll('§', () => blockText(rest.shift() as Block));
+  });
+  return texts.join(' ') || 'skip;';
+}
+
+export function idsOf({ id, hasTwin }: Process): readonly number[] {
+  return hasTwin ? [id, id + 10] : [id];
+}
+
+export function processOf({ processes }: System, self: number): Process {
+  return processes.find((process) => idsOf(process).includes(self)) as Process;
+}
+
+export type Code = Pick<Process, 'sections' | 'initial'>;
+
+export function mentions({ sections, initial = '' }: Code, pattern: string): boolean {
+  const text = [initial, ...sections.map(({ body }) => blockText(body))].join(' ');
+  return new RegExp(`\\b${pattern}\\b`).test(text);
+}
+
+export function usersOf({ processes }: System, { name }: Variable): readonly Process[] {
+  return processes.filter((process) => mentions(process, `${name}x?`));
+}
+
+export function withoutUnused(system: System): System {
+  return { ...system, variables: system.variables.filter((one) => usersOf(system, one).length > 0) };
+}

@@ -1,0 +1,147 @@
+/**
+ * Judges the runs of one system. A run that goes wrong contradicts some claim, such as "no step fails" or "the processes
+ * do not stay like this". If the check of that claim passes, the checker and the program differ.
+ */
+import { LogReader } from '../../checker/index.ts';
+import type { Log } from '../../checker/index.ts';
+import { excuseOf } from './excuses.ts';
+import { kinds, mailboxBound, mostRequests } from './grammar/kinds.ts';
+import { processOf } from './grammar/system.ts';
+import type { System } from './grammar/system.ts';
+import type { Question, SystemModel } from './model.ts';
+import type { Trial } from './running/trial.ts';
+import { Validator } from './validator.ts';
+
+/** README.md explains the kinds. */
+export interface Difference {
+  readonly kind: string;
+  readonly text: string;
+}
+
+/** It is a difference if the check of its question passes. */
+interface Suspicion extends Difference {
+  readonly question: Question;
+}
+
+const noFailure: Question = { claims: 'CHECK_DEADLOCK FALSE' };
+
+const always = (predicate: string): Question => ({
+  claims: 'INVARIANT Always CHECK_DEADLOCK FALSE',
+  definitions: `Always == ${predicate}`,
+});
+
+const neverStays = (predicate: string): Question => ({
+  claims: 'PROPERTY Leaves CHECK_DEADLOCK FALSE',
+  definitions: `Leaves == []<>~(${predicate})`,
+});
+
+export class Judge {
+  /** The number of runs whose end was compared with the model. */
+  ends = 0;
+  private readonly system: System;
+  private readonly model: SystemModel;
+  private readonly validator: Validator;
+  /** It implies any invariant of the spec that holds in the model. */
+  private readonly invariant: string;
+
+  constructor(system: System, model: SystemModel) {
+    this.system = system;
+    this.model = model;
+    this.validator = new Validator(system);
+    this.invariant = model.extent === 'whole' ? model.strongestInvariant() : 'TRUE';
+  }
+
+  async differenceOf(trial: Trial): Promise<Difference | undefined> {
+    const { outcome, complaints, options } = trial;
+    const { problem } = outcome;
+    if (problem !== undefined && problem.code !== 'NODE_FAILED') return { kind: 'throws', text: problem.message };
+    const reader = new LogReader();
+    const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
+    // A crash may come before the node has reported its failure.
+    const failure = problem ?? logs.flatMap(({ stops }) => stops).find(({ reason }) => reason === 'failure');
+    const isLoaded = options.rounds !== this.system.rounds;
+    const isModelled = !isLoaded && !hasExtraCalls(trial, logs, failure !== undefined);
+    if (failure !== undefined)
+      return this.confirmed(isModelled ? [{ kind: 'fails', text: failure.message, question: noFailure }] : []);
+    if (complaints.length > 0) return complaints[0];
+    const objection = this.validator.objectionTo(trial, logs, this.invariant);
+    if (objection?.kind === 'rejected') return objection;
+    if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
+    if (this.model.extent !== 'whole') return undefined;
+    this.ends += 1;
+    return this.confirmed([
+      ...this.breachOfClaim(trial),
+      ...(objection === undefined ? [] : [{ ...objection, question: always(this.invariant) }]),
+      ...this.strangeEnd(trial),
+    ]);
+  }
+
+  /** The first suspicion that no check excuses. */
+  private async confirmed(suspicions: readonly Suspicion[]): Promise<Difference | undefined> {
+    const { model, system } = this;
+    if (model.extent !== 'whole') return undefined;
+    const passes = async (question: Question): Promise<boolean> => excuseOf(await model.check(question)) === undefined;
+    const hasClock = system.variables.some(({ kind }) => kind === 'Clock');
+    const hasBound = system.variables.some(
+      ({ kind, variant }) => kinds[kind].hasIndex && kinds[kind].isQueue && mailboxBound(variant) > 0,
+    );
+    for (const { kind, text, question } of suspicions) {
+      if (!(await passes(question))) continue;
+      // A run may have had more unread messages than the model allows, so its own model has wider mailboxes.
+      if (hasBound && !(await passes({ ...question, constants: { Slack: 4 } }))) continue;
+      const needsTime = hasClock && (await model.check({ ...question, constants: { Overtime: 4 } }))?.trace;
+      const claim = `This check passes: ${question.claims} ${question.definitions ?? ''}`;
+      return { kind: needsTime ? 'short clock' : kind, text: `${text}\n${claim}` };
+    }
+    return undefined;
+  }
+
+  /** The end of a run may contradict the spec's own claim. Its invariant is tested with the strongest one. */
+  private breachOfClaim({ ending, hasDeath }: Trial): readonly Suspicion[] {
+    const { system, model } = this;
+    const { claim } = system;
+    const question = model.ownQuestion;
+    if (claim.kind === 'no deadlock' && ending.kind === 'stuck' && !hasDeath)
+      return [{ kind: 'deadlock', text: 'No process can go on.', question }];
+    const late = [...ending.unfinished.keys()].find(
+      (self) => claim.kind === 'termination' && claim.ids.includes(processOf(system, self).id),
+    );
+    return late === undefined ? [] : [{ kind: 'hangs', text: `Process ${late} never finishes.`, question }];
+  }
+
+  private strangeEnd({ ending: { facts, kind } }: Trial): readonly Suspicion[] {
+    switch (this.model.lookUp(facts)) {
+      case 'resting':
+        return [];
+      case 'reachable':
+        return [{ kind, text: 'No fair behaviour of the model ends so.', question: neverStays(facts.text) }];
+      case 'unreachable':
+        return [{ kind: 'unreachable', text: 'The model has no such state.', question: always(`~(${facts.text})`) }];
+    }
+  }
+
+  /** Under load, a process may wait for ever at a buffer that the few rounds of the model never fill. */
+  private congestionIn({ ending }: Trial): readonly Suspicion[] {
+    const isMailbox = (access: string): boolean =>
+      this.system.variables.some(({ name, kind }) => access.startsWith(`${name}[`) && kinds[kind].hasIndex);
+    return [...ending.unfinished].flatMap(([self, { label, blockedWrites = [] }]) => {
+      const full = blockedWrites.find(isMailbox);
+      if (full === undefined || ending.busy.has(self)) return [];
+      const text = `Process ${self} waits for ever for room in ${full}.`;
+      return { kind: 'full', text, question: neverStays(`pc[${self}] = "${label}"`) };
+    });
+  }
+}
+
+/** True if the run has read more calls than the model makes. A section that fails may have read any. */
+function hasExtraCalls({ calls }: Trial, logs: readonly Log[], hasFailed: boolean): boolean {
+  const events = logs.flatMap((log) => log.events).filter(({ isAborted }) => !isAborted);
+  return calls.some(({ variable, self }) => {
+    const shares = (other: unknown): boolean => variable.form === 'global' || other === self;
+    const offered = calls.filter((call) => call.variable === variable && shares(call.self));
+    const reads = events
+      .flatMap(({ context, accesses }) => (shares(context.self) ? accesses : []))
+      .filter((access) => access.kind === 'read' && access.variable.endsWith(`.${variable.name}`));
+    return (hasFailed ? offered : reads).length > mostRequests;
+  });
+}

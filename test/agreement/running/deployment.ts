@@ -1,0 +1,47 @@
+/** Places and binds a system with the planner of `mpcal-ts run`. */
+import { archetypesIn, planDeployment } from '../../../runtime/launch/planning/deployment.ts';
+import type { Deployment } from '../../../runtime/launch/planning/deployment.ts';
+import { Settings } from '../../../runtime/launch/planning/settings.ts';
+import { toValue } from '../../../runtime/tla/index.ts';
+import { epochMilliseconds } from '../../../simulation/clocks.ts';
+import { isHandMade, settingsText } from '../grammar/settings.ts';
+import { parametersOf } from '../grammar/spec-text.ts';
+import { idsOf } from '../grammar/system.ts';
+import type { System } from '../grammar/system.ts';
+import type { Outside } from './outside.ts';
+import type { Program } from './program.ts';
+
+/** One tick of the model's clock. */
+export const unitMilliseconds = 100;
+/** The pause of `Retry`, which is 0 in the model. */
+export const pauseMilliseconds = 30;
+
+/** Throws a Refusal. */
+export function deploymentOf(system: System, program: Program, rounds: number, outside: Outside): Deployment {
+  const settings = new Settings([
+    { data: moduleOf(system, outside), placeOf: () => 'the module' },
+    { data: JSON.parse(settingsText(system)), placeOf: () => 'the settings', folder: '' },
+  ]);
+  const twins = system.processes.filter(({ hasTwin }) => hasTwin).flatMap(idsOf);
+  return planDeployment(archetypesIn(program, 'Spec.tla'), settings, {
+    Twins: toValue(new Set(twins)),
+    Rounds: rounds,
+    Origin: epochMilliseconds,
+    Unit: unitMilliseconds,
+    Pause: pauseMilliseconds,
+    Slack: 0,
+    Overtime: 0,
+  });
+}
+
+/** The functions that a user's module would export. */
+function moduleOf(system: System, outside: Outside): object {
+  const archetypes = system.processes.map((process) => {
+    const params = parametersOf(system, process).flatMap(({ name, variable }): [string, unknown][] => {
+      if (isHandMade(variable)) return [[name, outside.makerOf(variable)]];
+      return variable.kind === 'Task' ? [[name, outside.work]] : [];
+    });
+    return [`A${process.id}`, { params: Object.fromEntries(params) }];
+  });
+  return { archetypes: Object.fromEntries(archetypes) as object };
+}

@@ -1,0 +1,155 @@
+/** One planned node in a simulation. It does what `LaunchedNode` does in a process of `mpcal-ts run`. */
+import { isMailbox } from '../../../catalogue/resource-models.ts';
+import * as rt from '../../../runtime/index.ts';
+import type { Deployment, PlannedNode } from '../../../runtime/launch/planning/deployment.ts';
+import type { BoundProcess, Reference } from '../../../runtime/launch/planning/parameters.ts';
+import type { Addresses } from '../../../runtime/launch/running/link.ts';
+import type { Wiring } from '../../../runtime/launch/running/wiring.ts';
+import type { ResourceMaker } from '../../../runtime/launch/types.ts';
+import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';
+import { currentTenant } from '../../../simulation/tenant.ts';
+import { processOf } from '../grammar/system.ts';
+import type { System, Variable } from '../grammar/system.ts';
+import { placeOf } from './outside.ts';
+import type { Outside } from './outside.ts';
+import type { Pace } from './pace.ts';
+import type { Factory, Program } from './program.ts';
+
+/** All that the nodes of a run have in common. */
+export interface Cluster {
+  readonly system: System;
+  readonly program: Program;
+  readonly deployment: Deployment;
+  readonly wiring: Wiring;
+  readonly outside: Outside;
+  readonly pace: Pace;
+  /** Waits for the moment at which a host starts its next process. */
+  beforeStart(): Promise<void> | undefined;
+  onAttempt(context: rt.MPCalContext): void;
+}
+
+/** The place of a process between two steps. */
+export interface Standing {
+  readonly label: string;
+  readonly variables: Readonly<Record<string, unknown>>;
+  readonly blockedWrites?: readonly string[] | undefined;
+}
+
+export function standingOf(context: rt.MPCalContext): Standing {
+  const { label, variables, callers, blockedWrites } = context.inspect();
+  return { label: withoutOwner(label), variables: callers.at(-1)?.variables ?? variables, blockedWrites };
+}
+
+const withoutOwner = (label: string): string => label.slice(label.lastIndexOf('.') + 1);
+
+/** It outlives the crashes of its node. */
+export class Host {
+  readonly planned: PlannedNode;
+  readonly ids: readonly number[];
+  /** By the id of the process and the name of the parameter, as in `1 r0`. */
+  readonly resources = new Map<string, rt.Resource>();
+  readonly instances = new Map<number, rt.Instances>();
+  /** The latest of each process. */
+  readonly contexts = new Map<number, rt.MPCalContext>();
+  node!: rt.SystemNode;
+  /** It has died for good. */
+  isDead = false;
+  private readonly cluster: Cluster;
+  /** A process that resumes at its end runs no section, so its latest context may have died in the last commit. */
+  private readonly finished = new Set<number>();
+
+  constructor(cluster: Cluster, planned: PlannedNode) {
+    this.cluster = cluster;
+    this.planned = planned;
+    this.ids = planned.processes.map(({ self }) => self as number);
+  }
+
+  async boot(): Promise<void> {
+    if (this.isDead) return;
+    const { cluster, planned } = this;
+    const { deployment, wiring, pace } = cluster;
+    const addresses = wiring.addresses.get(planned.name) as Addresses;
+    this.finished.clear();
+    pace.install((context) => {
+      this.contexts.set(context.self as number, context);
+      cluster.onAttempt(context);
+    });
+    this.node = await rt.openNode<rt.Plain>({
+      self: planned.self,
+      directory: planned.directory,
+      strict: true,
+      listen: addresses.address,
+      peers: (id) => wiring.addressesOf(id)?.address,
+    });
+    const monitor = deployment.hasMonitors ? await rt.newMonitor(addresses.monitor as string, this.node) : undefined;
+    for (const id of this.ids) monitor?.register(id);
+    // A process with only a MailboxLength would create the mailboxes without their addresses.
+    const rank = ({ references }: BoundProcess): number =>
+      references.filter(({ plan }) => isMailbox(plan?.model)).length;
+    for (const process of planned.processes.toSorted((one, other) => rank(other) - rank(one))) {
+      await cluster.beforeStart();
+      if (this.runsAsInstance(process) && monitor === undefined) await this.startInstance(process);
+      else await this.start(process, monitor);
+    }
+  }
+
+  async standingOf(self: number): Promise<Standing> {
+    const stored = await this.instances.get(self)?.get(self);
+    if (stored !== undefined) return { label: withoutOwner(stored.label), variables: stored.variables };
+    const standing = standingOf(this.contexts.get(self) as rt.MPCalContext);
+    return this.finished.has(self) ? { ...standing, label: 'Done' } : standing;
+  }
+
+  private async start(process: BoundProcess, monitor: rt.Monitor | undefined): Promise<void> {
+    const { title, values, references, durable } = process;
+    const self = process.self as number;
+    const params: Record<string, unknown> = { ...values };
+    for (const reference of references) params[reference.name] = await this.parameterOf(self, reference);
+    const { resources, running } = await this.node.start(this.factoryOf(process), {
+      self,
+      constants: this.cluster.deployment.constants,
+      durable: durable !== false && { name: title },
+      params,
+    });
+    void running.then(() => {
+      this.finished.add(self);
+      monitor?.markFinished(self);
+    });
+    for (const [name, resource] of Object.entries(resources))
+      this.resources.set(`${self} ${name}`, resource as rt.Resource);
+  }
+
+  /** An instance gets resources of its own, and only of some kinds. */
+  private runsAsInstance({ self, references }: BoundProcess): boolean {
+    const isOwn = ({ plan, mapping }: Reference): boolean =>
+      modelsOfInstances.includes(plan?.model as never) && mapping.isShared !== true;
+    return processOf(this.cluster.system, self as number).life === 'instance' && references.every(isOwn);
+  }
+
+  /** The planner knows no instances, so they only borrow its options. */
+  private async startInstance(process: BoundProcess): Promise<void> {
+    const self = process.self as number;
+    const params: Record<string, unknown> = {};
+    for (const reference of process.references) params[reference.name] = await this.parameterOf(self, reference);
+    const instances = (await this.node.instances(`p${self}`, this.factoryOf(process), {
+      constants: this.cluster.deployment.constants,
+      params: () => params,
+      onFailure: (_id: unknown, error: Error) => currentTenant()?.died(error),
+    } as never)) as unknown as rt.Instances;
+    this.instances.set(self, instances);
+    await instances.start(self, process.values);
+  }
+
+  private factoryOf({ archetype }: BoundProcess): Factory {
+    return this.cluster.program[`new${archetype.name}`] as Factory;
+  }
+
+  private parameterOf(self: number, { name, plan, given, stream }: Reference): unknown {
+    const { system, wiring, outside } = this.cluster;
+    if (plan === undefined) return (given as ResourceMaker).create({ node: this.node, self, constants: {} });
+    const options = wiring.optionsOf(plan, this.planned);
+    if (stream !== 'output') return options;
+    const variable = system.variables.find((one) => one.name === name) as Variable;
+    return { ...options, consumer: outside.consumerOf(placeOf(variable, self)) };
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * The faults of a run. They come in incidents of several faults around one node, because the hard cases need two at once.
+ * For example, a partition may hide a crash from one peer.
+ */
+import type { SimulatedNode, World } from '../../../simulation/index.ts';
+
+export interface Target {
+  readonly machine: SimulatedNode;
+  readonly mayCrash: boolean;
+  /** Present if the node may die for good. */
+  readonly kill?: (() => void) | undefined;
+}
+
+type Trouble = 'loss' | 'delay' | 'partition' | 'slowDisk' | 'pause';
+
+const troubles: readonly Trouble[] = ['loss', 'loss', 'loss', 'delay', 'partition', 'slowDisk', 'pause'];
+/** These keep the effects of a node's last steps, or the news of its crash, from arriving in time. */
+const troublesOfCrash: readonly Trouble[] = ['partition', 'partition', 'delay', 'delay', 'slowDisk'];
+
+/** No incident begins later. */
+export const activeMilliseconds = 800;
+/** No fault lasts longer. */
+export const faultMilliseconds = 1000;
+
+export class Incidents {
+  private readonly world: World;
+  private readonly targets: readonly Target[];
+  /** The incidents that wait for a number of further attempts at a step. */
+  private readonly waiting = new Set<{ attempts: number; readonly begin: () => void }>();
+
+  constructor(world: World, targets: readonly Target[]) {
+    this.world = world;
+    this.targets = targets;
+  }
+
+  /** Resolves when all have struck. Their faults may last on. */
+  async strike(crashes: number): Promise<void> {
+    const { world, targets } = this;
+    const fragile = targets.filter(({ mayCrash }) => mayCrash);
+    const mortal = targets.filter(({ kill }) => kill !== undefined && world.random() < 0.7);
+    await Promise.all([
+      ...this.several(fragile.length > 0 ? crashes : 0, fragile).map((victim) => this.crash(victim)),
+      ...this.several(this.pick([0, 1, 1, 2]), targets).map((victim) => this.disturb(victim)),
+      ...mortal.map((victim) => this.moment().then(victim.kill)),
+    ]);
+  }
+
+  onAttempt(): void {
+    for (const incident of this.waiting) if ((incident.attempts -= 1) < 0) incident.begin();
+  }
+
+  private async disturb(victim: Target): Promise<void> {
+    await this.moment();
+    this.trouble(victim);
+  }
+
+  private async crash(victim: Target): Promise<void> {
+    const { world } = this;
+    await this.moment();
+    if (world.random() < 0.8) {
+      this.trouble(victim, troublesOfCrash);
+      if (world.random() < 0.5) await this.moment(4, 100);
+    }
+    await victim.machine.crash({ milliseconds: 1 + 400 * world.random() ** 3 });
+    if (world.random() < 0.3) this.trouble(victim);
+  }
+
+  private trouble({ machine }: Target, kinds = troubles): void {
+    const { world } = this;
+    const kind = this.pick(kinds);
+    const milliseconds = faultMilliseconds * world.random();
+    const others = this.targets.map((target) => target.machine).filter((other) => other !== machine);
+    if (kind === 'delay') machine.fault(kind, { milliseconds: milliseconds / 4, size: 600 * world.random() });
+    else if (kind !== 'partition') machine.fault(kind, { milliseconds });
+    else if (others.length > 0) {
+      const far = world.random() < 0.7 ? [this.pick(others)] : others;
+      const options = { milliseconds, oneWay: world.random() < 0.3 };
+      if (world.random() < 0.5) world.partition([machine], far, options);
+      else world.partition(far, [machine], options);
+    }
+  }
+
+  /** Attempts put a fault near a step, while the system is busy. The time puts it into a wait. */
+  private async moment(mostAttempts = 24, mostMilliseconds = activeMilliseconds): Promise<void> {
+    const { world, waiting } = this;
+    const incident = { attempts: Math.floor(mostAttempts * world.random() ** 2), begin: (): void => undefined };
+    await new Promise<void>((begin) => {
+      incident.begin = begin;
+      if (world.random() < 0.75) waiting.add(incident);
+      void world.sleep(mostMilliseconds * world.random()).then(begin);
+    });
+    waiting.delete(incident);
+    // A few milliseconds later, the step may be on the disk, on the network, or at its receiver.
+    await world.sleep(5 * world.random() ** 2);
+  }
+
+  private several<T>(count: number, items: readonly T[]): readonly T[] {
+    return Array.from({ length: count }, () => this.pick(items));
+  }
+
+  private pick<T>(items: readonly T[]): T {
+    return items[Math.floor(this.world.random() * items.length)] as T;
+  }
+}

@@ -1,0 +1,111 @@
+/** All that the host supplies in one run, and that outlives a crash: tasks, consumers, files and nested archetypes. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import * as rt from '../../../runtime/index.ts';
+import type { ResourceMaker } from '../../../runtime/launch/types.ts';
+import type { World } from '../../../simulation/index.ts';
+import { nestedMacro } from '../grammar/kinds.ts';
+import type { Variable } from '../grammar/system.ts';
+import { programOf } from './program.ts';
+import type { Factory } from './program.ts';
+
+const nested = programOf('nested', readFileSync(new URL('nested.tla', import.meta.url), 'utf8'));
+
+/** This is longer than the default of a timer, and than the model's clock. */
+const slowTaskMilliseconds = 700;
+
+export class Outside {
+  /** By their place in the model, such as `r0` or `r0[1]`. */
+  readonly outputs = new Map<string, rt.Plain[]>();
+  private readonly world: World;
+  private readonly files = new Map<string, string>();
+  private readonly made = new WeakMap<object, Map<string, rt.Resource>>();
+  private readonly areTasksSlow: boolean;
+  private readonly failureChance: number;
+  private nestedIds = 100;
+
+  constructor(world: World) {
+    this.world = world;
+    this.areTasksSlow = world.random() < 0.35;
+    this.failureChance = world.random() < 0.5 ? 0 : 0.4;
+  }
+
+  /** Any function can throw, whatever its model lists. */
+  readonly work = async (): Promise<number> => {
+    const { world } = this;
+    await world.sleep(this.areTasksSlow ? slowTaskMilliseconds : 200 * world.random() ** 2);
+    if (world.random() < this.failureChance) throw new Error('refused');
+    return 1;
+  };
+
+  /** Some consumers are slow. Later outputs queue up behind theirs, where a crash loses them. */
+  consumerOf(place: string): (value: rt.Plain) => Promise<void> | undefined {
+    const { world, outputs } = this;
+    const taken = outputs.get(place) ?? [];
+    const isSlow = world.random() < 0.5;
+    outputs.set(place, taken);
+    return (value) => {
+      taken.push(value);
+      return isSlow && taken.length <= 4 ? world.sleep(400 * world.random()) : undefined;
+    };
+  }
+
+  /** The processes of a node share the resource of a global variable. */
+  makerOf(variable: Variable): ResourceMaker {
+    return {
+      create: ({ node, self }) => {
+        const place = placeOf(variable, self as number);
+        const made = this.made.get(node) ?? new Map<string, rt.Resource>();
+        const resource =
+          made.get(place) ??
+          (variable.kind === 'Nested' ? this.newNested(node, variable) : this.newFiles(node, variable.name));
+        this.made.set(node, made.set(place, resource));
+        return resource;
+      },
+    };
+  }
+
+  private newNested(node: rt.SystemNode, { variant }: Variable): rt.Resource {
+    const model = nestedMacro(variant);
+    const self = (this.nestedIds += 1);
+    const params = { kept: rt.newLocalSharedVariable(0), jobs: rt.newChannel(8) };
+    return node.nested(
+      (requests, answers) => [
+        (nested['newAFront'] as Factory)({ self, params: { requests, answers, model, ...params } }),
+        (nested['newABack'] as Factory)({ self, params }),
+      ],
+      { satisfiedModels: [model] },
+    );
+  }
+
+  private newFiles(node: rt.SystemNode, name: string): rt.Resource {
+    const { files } = this;
+    const keyOf = (path: string): string => `${name} ${basename(path)}`;
+    const watchers = new Map<() => void, string>();
+    const publish = (path: string, content: string): void => {
+      files.set(keyOf(path), content);
+      for (const [changed, watched] of watchers) if (watched === path) void node.sleep(1).then(changed);
+    };
+    return rt.newFileSystem(name, {
+      // A write can overtake a read.
+      async read(path) {
+        const content = files.get(keyOf(path)) ?? '0';
+        await node.sleep(10);
+        return content;
+      },
+      stage: (path, content) =>
+        node
+          .sleep(1)
+          .then(() => ({ publish: () => publish(path, content), discard: () => Promise.resolve() })),
+      watch(path, changed) {
+        watchers.set(changed, path);
+        return () => void watchers.delete(changed);
+      },
+    });
+  }
+}
+
+/** The part of a variable that a process uses. */
+export function placeOf({ name, form }: Variable, self: number): string {
+  return form === 'global' ? name : `${name}[${self}]`;
+}

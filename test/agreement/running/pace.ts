@@ -1,0 +1,70 @@
+/**
+ * Computing takes no time in the simulation, so this gives each run its own pace. A label that is slow stays slow.
+ * Random delays would let every process win a race sooner or later, but a real one may lose it each time.
+ */
+import type * as rt from '../../../runtime/index.ts';
+import type { SimulatedProcess } from '../../../simulation/process.ts';
+import { currentTenant } from '../../../simulation/tenant.ts';
+import { unitMilliseconds } from './deployment.ts';
+
+/** An endless loop gets a slow label after this many quick steps in a row. Otherwise it would use up the run. */
+const mostQuickSteps = 5;
+
+export class Pace {
+  private readonly random: () => number;
+  private readonly freeSteps: number;
+  private readonly slowShare: number;
+  /** By the id of a process and its label. */
+  private readonly delays = new Map<string, number>();
+  private readonly steps = new WeakMap<rt.MPCalContext, { all: number; quick: number }>();
+  /** The lead of each clock that runs on between two readings, by its node. */
+  private readonly leads = new Map<string, number | undefined>();
+
+  /** @param rounds A process may take the steps of so many rounds at full speed. */
+  constructor(random: () => number, rounds: number) {
+    this.random = random;
+    this.freeSteps = 8 + 4 * rounds;
+    this.slowShare = rounds > 10 || random() < 0.35 ? 0 : 0.5;
+  }
+
+  /** Applies to the simulated process that calls it. `onAttempt` sees each context before it tries a step. */
+  install(onAttempt: (context: rt.MPCalContext) => void): void {
+    const { name, environment } = currentTenant() as SimulatedProcess;
+    const { clock, simulation } = environment as Required<rt.Environment>;
+    const { delayBefore } = simulation;
+    this.letTimePass(name, clock as Required<typeof clock>);
+    simulation.delayBefore = (context) => {
+      if (context.archetype.module.name === 'nested') return delayBefore(context);
+      onAttempt(context);
+      return delayBefore(context) + this.delayBefore(context);
+    };
+  }
+
+  private letTimePass(node: string, clock: { unixMilliseconds: () => number }): void {
+    const { leads, random } = this;
+    const { unixMilliseconds } = clock;
+    if (!leads.has(node)) leads.set(node, random() < 0.5 ? 0 : undefined);
+    if (leads.get(node) === undefined) return;
+    clock.unixMilliseconds = () => {
+      const lead = leads.get(node) as number;
+      leads.set(node, lead < 3 * unitMilliseconds ? lead + Math.floor(60 * random()) : lead);
+      return unixMilliseconds() + (leads.get(node) as number);
+    };
+  }
+
+  private delayBefore(context: rt.MPCalContext): number {
+    const { delays, random } = this;
+    const key = `${context.self as number} ${context.currentLabel}`;
+    const steps = this.steps.get(context) ?? { all: 0, quick: 0 };
+    this.steps.set(context, steps);
+    if (!delays.has(key)) delays.set(key, random() < this.slowShare ? 2 * unitMilliseconds * random() : 0);
+    const isSpinning = steps.all > this.freeSteps && steps.quick >= mostQuickSteps;
+    if (isSpinning) delays.set(key, unitMilliseconds * (1 + random()));
+    const delay = delays.get(key) as number;
+    context.afterSection(() => {
+      steps.all += 1;
+      steps.quick = delay < unitMilliseconds / 2 ? steps.quick + 1 : 0;
+    });
+    return delay * (0.5 + random());
+  }
+}

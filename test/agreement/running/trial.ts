@@ -1,0 +1,231 @@
+/** One simulated run of a system: faults and callers first, then quiet, and then a look at how it ends. */
+import type { MPCalContext, Resource } from '../../../runtime/index.ts';
+import { Wiring } from '../../../runtime/launch/running/wiring.ts';
+import { hasCode } from '../../../runtime/resources/errors.ts';
+import type { SimulatedNode, World } from '../../../simulation/index.ts';
+import { settingsOf } from '../../../simulation/options.ts';
+import { Run } from '../../../simulation/run.ts';
+import type { Outcome } from '../../../simulation/run.ts';
+import { inSandbox } from '../../../simulation/sandbox.ts';
+import { kinds } from '../grammar/kinds.ts';
+import { idsOf, processOf, usersOf } from '../grammar/system.ts';
+import type { System, Variable } from '../grammar/system.ts';
+import { startCallers } from './callers.ts';
+import type { Call } from './callers.ts';
+import { deploymentOf } from './deployment.ts';
+import { Ending } from './ending.ts';
+import { Host, standingOf } from './host.ts';
+import type { Cluster } from './host.ts';
+import { faultMilliseconds, Incidents } from './incidents.ts';
+import type { Target } from './incidents.ts';
+import { Outside, placeOf } from './outside.ts';
+import { Pace } from './pace.ts';
+import type { Program } from './program.ts';
+
+const settings = settingsOf({ spec: false, faultMilliseconds, progressMilliseconds: 3_600_000 });
+
+export interface TrialOptions {
+  readonly seed: number;
+  /** The constant `Rounds` of the program. */
+  readonly rounds: number;
+  /** The run gets this long to settle, and is then watched for as long. */
+  readonly quietMilliseconds: number;
+}
+
+/** A promise that the program has broken, whatever the model says. */
+export interface Complaint {
+  readonly kind: 'held up' | 'not woken' | 'unsettled';
+  readonly text: string;
+}
+
+export class Trial {
+  readonly options: TrialOptions;
+  readonly ending: Ending;
+  readonly complaints: Complaint[] = [];
+  outcome!: Outcome;
+  calls: readonly Call[] = [];
+  private readonly system: System;
+  private readonly program: Program;
+  private readonly machines = new Map<Host, SimulatedNode>();
+  private readonly observers = new Set<(context: MPCalContext) => void>();
+  private world!: World;
+  private outside!: Outside;
+
+  constructor(system: System, program: Program, options: TrialOptions) {
+    this.system = system;
+    this.program = program;
+    this.options = options;
+    this.ending = new Ending(system);
+  }
+
+  /** The ids of the processes on each node. */
+  get nodes(): readonly (readonly number[])[] {
+    return [...this.machines.keys()].map(({ ids }) => ids);
+  }
+
+  get hasDeath(): boolean {
+    return this.living.length < this.machines.size;
+  }
+
+  async execute(): Promise<this> {
+    const run = (): Run => new Run((world) => this.scenario(world), settings, this.options.seed, []);
+    this.outcome = await inSandbox(() => run().execute());
+    return this;
+  }
+
+  private get living(): readonly Host[] {
+    return [...this.machines.keys()].filter(({ isDead }) => !isDead);
+  }
+
+  private async scenario(world: World): Promise<void> {
+    const { system } = this;
+    this.world = world;
+    this.outside = new Outside(world);
+    if (world.random() < 0.3) await world.sleep(400 * world.random() ** 2);
+    const incidents = new Incidents(world, this.startNodes());
+    this.observers.add(() => incidents.onAttempt());
+    this.calls = startCallers(system, world, (self, action) => this.on(this.hostOf(self), action));
+    await incidents.strike(system.restarts);
+    await world.sleep(faultMilliseconds);
+    if (this.machines.size > 1 && world.random() < 0.15) await this.isolate();
+    world.heal();
+    await this.settle();
+    await this.watch();
+    if (this.ending.kind === 'stuck') await this.wakeAll();
+    await this.close();
+  }
+
+  private startNodes(): readonly Target[] {
+    const { system, program, world, outside, options } = this;
+    const deployment = deploymentOf(system, program, options.rounds, outside);
+    const wiring = new Wiring(deployment);
+    wiring.addresses = new Map(
+      deployment.nodes.map(({ name }) => [name, { address: `n${name}:7000`, monitor: `n${name}:7001` }]),
+    );
+    const isStaggered = world.random() < 0.35;
+    const cluster: Cluster = {
+      system,
+      program,
+      deployment,
+      wiring,
+      outside,
+      pace: new Pace(world.random, options.rounds),
+      beforeStart: () => (isStaggered ? world.sleep(200 * world.random() ** 2) : undefined),
+      onAttempt: (context) => this.observers.forEach((observe) => observe(context)),
+    };
+    return deployment.nodes.map((planned) => this.start(new Host(cluster, planned)));
+  }
+
+  /** A node may die for good if nothing is assumed of its processes. */
+  private start(host: Host): Target {
+    const machine = this.world.start(`n${host.planned.name}`, () => host.boot());
+    const processes = host.ids.map((self) => processOf(this.system, self));
+    const kill = (): void => {
+      host.isDead = true;
+      void machine.crash({ milliseconds: Infinity });
+    };
+    this.machines.set(host, machine);
+    return {
+      machine,
+      mayCrash: processes.some(({ isSpared }) => isSpared !== true),
+      kill: processes.every(({ fairness }) => fairness === 'unfair') ? kill : undefined,
+    };
+  }
+
+  private hostOf(self: number): Host {
+    return [...this.machines.keys()].find(({ ids }) => ids.includes(self)) as Host;
+  }
+
+  private async on(host: Host, action: (host: Host) => unknown): Promise<void> {
+    await (this.machines.get(host) as SimulatedNode).call(() => (host.isDead ? undefined : action(host)));
+  }
+
+  /** The processes that complete a step in this time. */
+  private async moversWithin(milliseconds: number): Promise<ReadonlySet<number>> {
+    const movers = new Set<number>();
+    const observe = (context: MPCalContext): void =>
+      context.afterSection(() => void movers.add(context.self as number));
+    this.observers.add(observe);
+    await this.world.sleep(milliseconds);
+    this.observers.delete(observe);
+    return new Set(movers);
+  }
+
+  /** A run under load needs more time. */
+  private async settle(): Promise<void> {
+    const { rounds, quietMilliseconds } = this.options;
+    for (let turns = Math.ceil(rounds / 200); turns > 0; turns -= 1)
+      if ((await this.moversWithin(quietMilliseconds)).size === 0) return;
+  }
+
+  /** Collects every place that a process still visits. */
+  private async watch(): Promise<void> {
+    const { system, ending, observers } = this;
+    const observe = (context: MPCalContext): void => ending.addStanding(context.self as number, standingOf(context));
+    await this.observeProcesses();
+    observers.add(observe);
+    for (const self of await this.moversWithin(this.options.quietMilliseconds)) ending.busy.add(self);
+    observers.delete(observe);
+    await this.observeProcesses();
+    if (ending.kind !== 'busy') for (const variable of system.variables) this.observeVariable(variable);
+  }
+
+  private async observeProcesses(): Promise<void> {
+    for (const host of this.living)
+      for (const self of host.ids)
+        await this.on(host, async () => this.ending.addStanding(self, await host.standingOf(self)));
+  }
+
+  /** The dead show nothing, so a variable that they have used may have any value. */
+  private observeVariable(variable: Variable): void {
+    const { ending } = this;
+    const { name, kind, form } = variable;
+    const users = usersOf(this.system, variable).flatMap(idsOf);
+    if (form === 'expression' || users.some((self) => this.hostOf(self).isDead)) return;
+    for (const self of users) {
+      const place = placeOf(variable, self);
+      const isHere = (call: Call): boolean => call.variable === variable && placeOf(variable, call.self) === place;
+      if (kind === 'OutputChannel') ending.addOutputs(place, this.outside.outputs.get(place) ?? []);
+      else if (kind === 'Endpoint') ending.addCalls(place, this.calls.filter(isHere));
+      else ending.addValue(variable, place, this.hostOf(self).resources.get(`${self} ${name}`) as Resource);
+    }
+  }
+
+  /** A long partition must not hold up a process that shares nothing, or only the time. */
+  private async isolate(): Promise<void> {
+    const { system, world } = this;
+    const { quietMilliseconds } = this.options;
+    const tied = system.variables.flatMap((variable) => {
+      const users = usersOf(system, variable).flatMap(idsOf);
+      return kinds[variable.kind].needsNetwork || (variable.kind !== 'Clock' && users.length > 1) ? users : [];
+    });
+    const hasLoner = (ids: ReadonlySet<number>): boolean => [...ids].some((self) => !tied.includes(self));
+    const machines = [...this.machines.values()];
+    world.heal();
+    world.partition(machines.slice(0, 1), machines.slice(1), { milliseconds: Infinity });
+    await world.sleep(quietMilliseconds);
+    if (hasLoner(await this.moversWithin(quietMilliseconds))) return;
+    world.heal();
+    if (hasLoner(await this.moversWithin(quietMilliseconds)))
+      this.complaints.push({
+        kind: 'held up',
+        text: 'A process that needs no other node has waited for the end of a partition.',
+      });
+  }
+
+  private async wakeAll(): Promise<void> {
+    const movers = this.moversWithin(500);
+    for (const host of this.living) await this.on(host, ({ contexts }) => contexts.forEach((one) => one.wake()));
+    if ((await movers).size > 0)
+      this.complaints.push({ kind: 'not woken', text: 'A waiting section could commit, but nothing woke it.' });
+  }
+
+  private async close(): Promise<void> {
+    const closings = await Promise.allSettled(this.living.map((host) => this.on(host, ({ node }) => node.close())));
+    await this.world.sleep(1);
+    if (closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT')))
+      this.complaints.push({ kind: 'unsettled', text: 'Closing a node has timed out.' });
+    if (this.calls.some(({ isSettled }) => !isSettled))
+      this.complaints.push({ kind: 'unsettled', text: 'A call has outlived its node.' });
+  }
+}

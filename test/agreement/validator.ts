@@ -1,0 +1,56 @@
+/** Validates the logs of the runs of one system, and tests the invariants on them. */
+import { conformanceText, validateRun } from '../../checker/index.ts';
+import type { Log, TraceSpec } from '../../checker/index.ts';
+import { Source } from '../../compiler/index.ts';
+import { epochMilliseconds } from '../../simulation/clocks.ts';
+import { specText, twinsText } from './grammar/spec-text.ts';
+import type { System } from './grammar/system.ts';
+import { pauseMilliseconds, unitMilliseconds } from './running/deployment.ts';
+import type { Trial } from './running/trial.ts';
+
+export interface Objection {
+  /** With `invariant`, the run conforms, but breaks the given invariant. */
+  readonly kind: 'rejected' | 'invariant';
+  readonly text: string;
+}
+
+export class Validator {
+  private readonly system: System;
+  /** Each is compiled only once. */
+  private readonly specs = new Map<string, TraceSpec>();
+
+  constructor(system: System) {
+    this.system = system;
+  }
+
+  objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
+    if (trial.outcome.sections === 0) return undefined;
+    const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {} });
+    const { result, warnings } = report;
+    if (result !== 'conforms' && result !== 'nothing-checked')
+      return { kind: 'rejected', text: conformanceText(report) };
+    if (warnings.length === 0) return undefined;
+    const kind = warnings.every((warning) => warning.includes('AsTheCheckSaw')) ? 'invariant' : 'rejected';
+    return { kind, text: warnings.join('\n') };
+  }
+
+  /** Only a crash can make the model's outputs and calls differ from the logged ones. */
+  private specFor({ ending, outcome, options }: Trial, invariant: string): TraceSpec {
+    const { system, specs } = this;
+    const limits = outcome.sightings.faults.includes('crash') ? ending.limits : [];
+    const definitions = [
+      `AsTheHostSaw == ${['TRUE', ...new Set(limits)].join(' /\\ ')}`,
+      `AsTheCheckSaw == ${invariant}`,
+    ].join('\n');
+    const constants = `Twins = ${twinsText(system)} Rounds = ${options.rounds} Slack = 0 Overtime = 0`;
+    const times = `Origin = ${epochMilliseconds} Unit = ${unitMilliseconds} Pause = ${pauseMilliseconds}`;
+    const config = `CONSTANTS ${constants} ${times} INVARIANTS AsTheHostSaw AsTheCheckSaw`;
+    const spec = specs.get(config + definitions) ?? {
+      source: new Source('Spec.tla', specText(system, definitions)),
+      findModule: () => undefined,
+      config: new Source('Spec.cfg', config),
+    };
+    specs.set(config + definitions, spec);
+    return spec;
+  }
+}
