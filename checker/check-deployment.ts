@@ -20,6 +20,7 @@ import {
   versionNotes,
   withWholeTrace,
 } from './report/deployment-report.ts';
+import { withNotes } from './report/notes.ts';
 import { hasPassed } from './report/report.ts';
 import type { CheckReport } from './report/report.ts';
 import { safetyChecksOf } from './search/index.ts';
@@ -71,7 +72,7 @@ async function checkArrivals(
   const { model, version } = chain.later;
   const { stages, gaps } = search.history;
   if (arrivals.failure !== undefined)
-    return { ...reportWithoutSearch(model, failureFinding(arrivals.failure)), notes: versionNotes(chain) };
+    return withNotes(reportWithoutSearch(model, failureFinding(arrivals.failure)), versionNotes(chain));
   const hasVersion = arrivals.lastStep.pairs.some(([from]) => from.isDurable) && mayShareVersion(chain);
   // This search comes first, since it would invalidate the states that the next one hands to the caller.
   const unraised =
@@ -80,8 +81,8 @@ async function checkArrivals(
       : undefined;
 
   const found = withWholeTrace(arrivals, await check(arrivals.model()));
-  const report = { ...found, notes: [...found.notes, ...deploymentNotes(arrivals)] };
-  if (!hasPassed(report)) return { ...report, notes: [...report.notes, ...versionNotes(chain)] };
+  const report = withNotes(found, deploymentNotes(arrivals));
+  if (!hasPassed(report)) return withNotes(report, versionNotes(chain));
   if (unraised !== undefined && !hasPassed(unraised))
     return reportWithoutSearch(model, underOneVersion(chain, 'deployment', unraised));
   const findsHangs = model.checksDeadlock || safetyChecksOf(model).temporal.length > 0;

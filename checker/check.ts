@@ -17,11 +17,14 @@ import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked
 import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
+import { noted, notesOfKind } from './report/notes.ts';
+import type { Noted, NoteKind } from './report/notes.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import { profileOf } from './report/profile.ts';
 import { withProgramCaveats } from './report/program-report.ts';
 import type { CheckReport, Finding } from './report/report.ts';
 import { coverageOfSteps, hasPassed, traceOfFinding } from './report/report.ts';
+import { withRequiredCoverage } from './report/required-coverage.ts';
 import { withRestarts } from './report/restart-report.ts';
 import { reachedBy } from './report/unreached/index.ts';
 import { inOwnRun } from './run.ts';
@@ -57,8 +60,10 @@ export interface CheckOptions {
   readonly minimize?: boolean;
   /** Resets dead variables and merges independent steps, where no formula can tell. The counts then differ from TLC's. */
   readonly reduce?: boolean;
-  /** Gives `incomplete` instead of `ok` if a label, a branch or an action never ran. */
+  /** Gives `incomplete` instead of `ok` if some code never ran, or if another note doubts the verdict. */
   readonly requireCoverage?: boolean;
+  /** The kinds of note that do not fail `requireCoverage`. The report still has them. */
+  readonly accept?: readonly NoteKind[];
   /** Returns the state graph. Temporal properties are then checked only at the end of the search. */
   readonly keepGraph?: boolean;
   /**
@@ -88,7 +93,9 @@ export async function checkModel(prepared: PreparedModel, options: CheckOptions 
   checkRunOptions('checkModel', prepared, options);
   warnOfLateOptions('checkModel', prepared, options);
   const { report, graph } = await searched(prepared, options);
-  return { report: withProgramCaveats(prepared.model, report), graph };
+  const whole = withProgramCaveats(prepared.model, report);
+  if (options.requireCoverage !== true) return { report: whole, graph };
+  return { report: withRequiredCoverage(whole, options.accept ?? []), graph };
 }
 
 async function searched(prepared: PreparedModel, options: CheckOptions): Promise<Checked> {
@@ -166,25 +173,20 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
-  const shortfall = options.requireCoverage === true ? reached?.shortfall : undefined;
-  const told: Finding =
-    shortfall === undefined
-      ? shortest
-      : { ...shown, result: 'incomplete', message: `Coverage is required, but ${shortfall}` };
   const report = {
-    ...reportOf(model, told, outcome, expressions),
+    ...reportOf(model, shortest, outcome, expressions),
     unreached: reached?.unreached,
     checked: hasPassed(shown) ? checkedFormulas(model, reach, finding.result === 'ok') : undefined,
-    notes: [
-      ...translationNotes(model),
-      ...(options.checkpoint?.resumed === undefined ? [] : prepared.inputs.notes),
+    ...noted([
+      ...notesOfKind('scope', translationNotes(model)),
+      ...notesOfKind('search', options.checkpoint?.resumed === undefined ? [] : prepared.inputs.notes),
       ...notes,
       ...limited.notes,
       ...(reached?.notes ?? []),
       ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
-    ],
+    ]),
     workers,
     isReduced,
     seconds: (performance.now() - begin) / 1000,
@@ -242,7 +244,7 @@ function reportOf(
   finding: Finding,
   { statistics }: SearchOutcome,
   expressions: readonly TraceExpression[],
-): Omit<CheckReport, 'notes' | 'seconds' | 'workers'> {
+): Omit<CheckReport, keyof Noted | 'seconds' | 'workers'> {
   return {
     spec: model.name,
     ...finding,

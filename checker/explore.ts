@@ -4,6 +4,8 @@ import type { TlcStatistics, Model } from './model/index.ts';
 import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
 import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
+import { note } from './report/notes.ts';
+import type { Note } from './report/notes.ts';
 import type { Finding } from './report/report.ts';
 import { findingOf } from './report/report.ts';
 import type {
@@ -59,7 +61,7 @@ export interface Exploration {
   readonly graph: StateGraph | undefined;
   /** The number of threads actually used. */
   readonly workers: number;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** True if the temporal properties were tested on at least one behaviour. */
   readonly hasSeenCycles: boolean;
   /** Present if a reduction was asked for. */
@@ -91,7 +93,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     () => 'the visited states',
     () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph, monitor),
   );
-  const ownNotes = reason === undefined ? [] : [`One thread searched: ${reason}`];
+  const ownNotes = reason === undefined ? [] : [note('search', `One thread searched: ${reason}`)];
   if (check === undefined) {
     const finding = findingOf(model, outcome.verdict);
     return { finding, outcome, graph: outcome.graph, workers, notes: ownNotes, hasSeenCycles: false };
@@ -121,13 +123,13 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   }
   // Other threads would build the model with its symmetry, and a checkpoint belongs to the first search.
   const second = await explore(unreduced, { ...options, workers: 1, checkpoint: undefined });
-  const note = `Liveness could not be decided with SYMMETRY, so a second search without it visited ${grouped(second.outcome.statistics.distinct)} states`;
+  const text = `Liveness could not be decided with SYMMETRY, so a second search without it visited ${grouped(second.outcome.statistics.distinct)} states`;
   return {
     ...second,
     outcome: { verdict: second.outcome.verdict, statistics: outcome.statistics, graph: undefined },
     graph: undefined,
     workers,
-    notes: [...ownNotes, note, ...second.notes],
+    notes: [...ownNotes, note('search', text), ...second.notes],
   };
 }
 

@@ -24,6 +24,7 @@ export type { CheckerErrorCode } from './errors.ts';
 // Reports and counterexamples.
 export { reportToJson } from './report/report.ts';
 export type { CheckedFormulas } from './report/checked.ts';
+export type { Note, NoteKind } from './report/notes.ts';
 export type { Profile, SpecCost } from './report/profile.ts';
 export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report/report.ts';
 export {

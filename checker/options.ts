@@ -9,6 +9,7 @@ import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
 import type { ReadLogsOptions } from './log-files.ts';
 import type { PreparedModel, SpecTexts } from './prepare.ts';
+import { doubtKinds } from './report/notes.ts';
 import type { SimulateOptions } from './simulate-model.ts';
 import type { Formulas, TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
 
@@ -109,6 +110,11 @@ export const searchRules: Rules<CheckOptions> = {
   maximumDepth: { ...amount, aliases: ['depth'] },
   reduce: flag,
   requireCoverage: flag,
+  accept: {
+    expected: `an array of these kinds of note: ${doubtKinds.join(', ')}`,
+    accepts: (value) => isNames(value) && value.every((name) => doubtKinds.some((kind) => kind === name)),
+    resembles: isNames,
+  },
   keepGraph: flag,
   firstLivenessCheck: amount,
   checkpoint: {

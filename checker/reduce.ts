@@ -3,6 +3,7 @@ import type { Exploration, ExploreOptions } from './explore.ts';
 import { explore } from './explore.ts';
 import type { Model, Move, Reduction, State } from './model/index.ts';
 import { reductionOf, unlessStepFails } from './model/index.ts';
+import { note, notesOfKind } from './report/notes.ts';
 import { findingOf } from './report/report.ts';
 import type { Checkpoint, Verdict } from './search/index.ts';
 import { NondeterministicModel, pathTo, safetyChecksOf } from './search/index.ts';
@@ -11,7 +12,11 @@ export async function exploreReduced(model: Model, options: ExploreOptions): Pro
   const reduction = obstacleOf(model, options) ?? reductionOf(model);
   if (typeof reduction === 'string') {
     const whole = await explore(model, options);
-    return { ...whole, isReduced: false, notes: [`Not reduced: ${reduction}`, ...whole.notes] };
+    return {
+      ...whole,
+      isReduced: false,
+      notes: [note('search', `Not reduced: ${reduction}`), ...whole.notes],
+    };
   }
   const found = await exploreUntilSound(reduction, options);
   const verdict = realVerdict(model, reduction, found.outcome.verdict);
@@ -20,7 +25,7 @@ export async function exploreReduced(model: Model, options: ExploreOptions): Pro
     isReduced: gainsOf(reduction).length > 0,
     finding: findingOf(model, verdict),
     outcome: { ...found.outcome, verdict },
-    notes: [...notesOf(reduction, verdict), ...found.notes],
+    notes: [...notesOfKind('search', notesOf(reduction, verdict)), ...found.notes],
   };
 }
 

@@ -8,6 +8,7 @@ import { explain } from './report/explain.ts';
 import type { CheckReport } from './report/report.ts';
 import { coverageOfSteps, findingOf, hasPassed, traceOfFinding } from './report/report.ts';
 import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
+import { note, noted, notesOfKind } from './report/notes.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { withProgramCaveats } from './report/program-report.ts';
 import { withRestarts } from './report/restart-report.ts';
@@ -119,17 +120,16 @@ async function simulated(
     walks: { count: statistics.walks, violating: violatingWalk },
     coverage: coverageOfSteps(model, statistics.coverage),
     checked: hasPassed(finding) ? checkedFormulas(model, reach, found.result === 'ok') : undefined,
-    notes: [
+    ...noted([
       ...(hasPassed(finding) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
-      ...translationNotes(model),
+      ...notesOfKind('scope', translationNotes(model)),
       ...counterexampleNotes(model, finding, figures),
       ...(options.minimize === true ? minimizeNotes(model, judged) : []),
-      ...(liveness ? ['Walks check only safety, not liveness'] : []),
-      ...neverReached(model, statistics.reached).map(
-        ({ name, isAction }) =>
-          `No walk reached a ${isAction === true ? 'step' : 'state'} that satisfies ${name}`,
+      ...(liveness ? [note('scope', 'Walks check only safety, not liveness')] : []),
+      ...neverReached(model, statistics.reached).map(({ name, isAction }) =>
+        note('scope', `No walk reached a ${isAction === true ? 'step' : 'state'} that satisfies ${name}`),
       ),
-    ],
+    ]),
     workers,
     seed,
     seconds,

@@ -24,6 +24,8 @@ import type {
 } from './liveness/index.ts';
 import { Phase, during } from './model/index.ts';
 import type { Model, State, StateCollector, TemporalProperty } from './model/index.ts';
+import { note, notesOfKind } from './report/notes.ts';
+import type { Note } from './report/notes.ts';
 import { findingOf, hasPassed, livenessFinding, livenessNotes } from './report/report.ts';
 import type { Finding } from './report/report.ts';
 import { starvationNotes } from './report/starvation.ts';
@@ -63,7 +65,7 @@ export interface Conclusion {
   readonly finding: Finding;
   /** That of the search, or of the snapshot that has the violation. */
   readonly outcome: SearchOutcome;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
   readonly hasSeenCycles: boolean;
   /** If only the SYMMETRY leaves the properties undecided: the `ok` that trusts it, with a note. */
@@ -171,7 +173,7 @@ export class TemporalCheck implements GraphMonitor {
     return {
       finding: finding.ranOutOfRoom === true ? finding : stopped,
       outcome,
-      notes: [`The search for cycles did not finish, so liveness ${scope}`],
+      notes: [note('scope', `The search for cycles did not finish, so liveness ${scope}`)],
       hasSeenCycles: false,
     };
   }
@@ -231,8 +233,8 @@ export class TemporalCheck implements GraphMonitor {
       checked,
     );
     if (!hasPassed(early.finding)) {
-      const note = 'The search ended at this violation, so not all states were explored';
-      this.#found = { ...early, notes: [note, ...early.notes] };
+      const text = 'The search ended at this violation, so not all states were explored';
+      this.#found = { ...early, notes: [note('search', text), ...early.notes] };
       this.#endEarlyChecks();
     } else if (early.hasSeenCycles)
       this.#passedStates = graph.expanded?.reduce((sum, one) => sum + one, 0) ?? 0;
@@ -289,7 +291,8 @@ export class TemporalCheck implements GraphMonitor {
         ...result,
         warnings: result.warnings.filter((each) => !isAboutMerging(each)),
       });
-      if (finding.result !== 'ok') return { finding, outcome, notes: [...notes, text], hasSeenCycles: false };
+      if (finding.result !== 'ok')
+        return { finding, outcome, notes: [...notes, note('merging', text)], hasSeenCycles: false };
       const message = `Liveness was not decided\n  ${text}.`;
       return {
         finding: { ...finding, result: 'incomplete', message, isUndecided: true },
@@ -301,14 +304,17 @@ export class TemporalCheck implements GraphMonitor {
     if (doubt?.cause === 'other') return undecided(doubt.text);
     if (doubt !== undefined) {
       const trusting = this.#conclusionOf(outcome, { graph, result, doubt: undefined });
-      const note = `The verdict on liveness may be wrong. ${doubt.text}. Check liveness in a smaller model without SYMMETRY`;
-      return { ...undecided(doubt.text), trusting: { ...trusting, notes: [note, ...trusting.notes] } };
+      const text = `The verdict on liveness may be wrong. ${doubt.text}. Check liveness in a smaller model without SYMMETRY`;
+      return {
+        ...undecided(doubt.text),
+        trusting: { ...trusting, notes: [note('merging', text), ...trusting.notes] },
+      };
     }
     const violation = livenessFinding(graph, result);
     const verdict = result.verdicts.at(-1);
     if (violation?.path === undefined || verdict === undefined || verdict.kind === 'holds') {
       const hasSeenCycles = !result.warnings.includes('no-behaviour');
-      const told: Finding = hasSeenCycles ? finding : { ...finding, result: 'incomplete' };
+      const told = hasSeenCycles ? finding : withoutBehaviour(finding);
       return { finding: told, outcome, notes: livenessNotes(result), hasSeenCycles };
     }
     const { name, formula } = verdict.property;
@@ -324,8 +330,7 @@ export class TemporalCheck implements GraphMonitor {
         `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`,
       );
     const warnings = result.warnings.filter((each) => each !== 'incomplete' && !isAboutMerging(each));
-    const notes = [
-      ...livenessNotes({ ...result, warnings }),
+    const explanations = [
       ...(path.end?.kind === 'lasso' && path.end.reached !== undefined
         ? [
             `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. The violation assumes that they never end the loop`,
@@ -333,8 +338,17 @@ export class TemporalCheck implements GraphMonitor {
         : []),
       ...starvationNotes(model, path),
     ];
+    const notes = [...livenessNotes({ ...result, warnings }), ...notesOfKind('counterexample', explanations)];
     return { finding: { ...violation, path }, outcome, notes, hasSeenCycles: true };
   }
+}
+
+/** Every property holds if no behaviour is fair, so that is no `ok`. */
+function withoutBehaviour(finding: Finding): Finding {
+  if (finding.result !== 'ok') return finding;
+  const message =
+    'Liveness was not checked, because no behaviour is fair\n  Look for a constraint that ends every behaviour, or for fairness conditions that contradict each other.';
+  return { ...finding, result: 'incomplete', message };
 }
 
 function isAboutMerging(warning: LivenessWarning): boolean {

@@ -2,6 +2,8 @@
 import type { BuiltModel, Formula, Model } from '../model/index.ts';
 import { conjunctsOf, isStatePredicate, safetyChecksOf } from '../search/index.ts';
 import type { RecordedTrace } from '../trace/index.ts';
+import { note, notesOfKind } from './notes.ts';
+import type { Note } from './notes.ts';
 
 /** The formulas that a run tested, by the names under which they were given. */
 export interface CheckedFormulas {
@@ -77,9 +79,9 @@ export function checkedText(checked: CheckedFormulas): string {
  * Warns of properties that the constants alone make TRUE, and of state predicates under PROPERTY, which say nothing about
  * later states. Beside `[][A]_v`, such a predicate is the Init of a specification, and is meant so.
  */
-export function propertyNotes({ properties }: Model): readonly string[] {
+export function propertyNotes({ properties }: Model): readonly Note[] {
   const isOfSteps = (part: Formula): boolean => part.kind === 'always' && part.operand.kind === 'action';
-  return properties.flatMap(({ name, formula, whole = formula }) => {
+  const texts = properties.flatMap(({ name, formula, whole = formula }) => {
     const all = conjunctsOf(whole).map((part) =>
       part.kind === 'always' && part.operand.kind === 'constant' ? part.operand : part,
     );
@@ -95,22 +97,22 @@ export function propertyNotes({ properties }: Model): readonly string[] {
     const only = 'has no temporal operator, so it was checked in the initial states only';
     if (initial.length === parts.length)
       return [`Property ${name} ${only}. To check every state, name it under INVARIANT or --inv`];
-    const texts = new Set(initial.map((part) => (part.kind === 'state' ? part.text : 'a conjunct')));
-    return [...texts].map(
+    const conjuncts = new Set(initial.map((part) => (part.kind === 'state' ? part.text : 'a conjunct')));
+    return [...conjuncts].map(
       (text) => `In property ${name}, ${text} ${only}. To check every state, put [] before it`,
     );
   });
+  return notesOfKind('vacuous', texts);
 }
 
 /** Warns of archetypes that no process runs. */
-export function archetypeNotes({ spec }: BuiltModel): readonly string[] {
+export function archetypeNotes({ spec }: BuiltModel): readonly Note[] {
   const { archetypes = [], instances = [] } = spec.bound.spec.algorithm ?? {};
   const idle = archetypes.filter(({ name }) => !instances.some(({ archetype }) => archetype === name));
   const [first] = idle;
   if (first === undefined) return [];
   const names = idle.map(({ name }) => name).join(', ');
   const [subject, verb] = idle.length === 1 ? ['Archetype', 'was'] : ['Archetypes', 'were'];
-  return [
-    `${subject} ${names} ${verb} not checked. Add an instance: process (P = 1) == instance ${first.name}(...)`,
-  ];
+  const remedy = `Add an instance: process (P = 1) == instance ${first.name}(...)`;
+  return [note('no-instance', `${subject} ${names} ${verb} not checked. ${remedy}`)];
 }

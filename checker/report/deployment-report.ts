@@ -5,6 +5,8 @@ import type { Arrivals, Chain, Deployment, DeploymentStep, Failure, Leg } from '
 import type { Model } from '../model/index.ts';
 import { safetyChecksOf } from '../search/index.ts';
 import { checkedFormulas } from './checked.ts';
+import { note, noted, notesOfKind } from './notes.ts';
+import type { Note } from './notes.ts';
 import { findingOf, hasPassed } from './report.ts';
 import type { CheckReport, DeploymentReport, Finding } from './report.ts';
 import { sentence } from './restart-report.ts';
@@ -146,10 +148,10 @@ function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): re
   ];
 }
 
-export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals): readonly string[] {
+export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals): readonly Note[] {
   const fitted = fittedBy(steps.values());
   const isUnused = later.migrate !== undefined && !fitted.some(({ isMigrated }) => isMigrated);
-  return [
+  return notesOfKind('scope', [
     ...(isUnused ? ['migrate never ran, because every stored state fits. Raise version to make it run'] : []),
     ...new Set(
       fitted.flatMap(({ doubts }) =>
@@ -161,7 +163,7 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
       (names) => `Some states before the deployment were left out of ${names}, which has no value there`,
     ),
     ...(isBlocked ? ['No deployment was taken where the initial value of a local variable blocks'] : []),
-  ];
+  ]);
 }
 
 export function failureFinding(failure: Failure): TracedFinding {
@@ -185,11 +187,10 @@ function failureText(error: Error, { isRollback }: DeploymentStep): string {
 }
 
 /** For a failure under an earlier version that the caller has not given. */
-export function versionNotes({ replaced, later, isVersionKnown }: Chain): readonly string[] {
+export function versionNotes({ replaced, later, isVersionKnown }: Chain): readonly Note[] {
   if (isVersionKnown || replaced.version === later.version) return [];
-  return [
-    `The earlier version was not given, and this deployment is from version ${replaced.version}. Give --from-module or --from-version`,
-  ];
+  const text = `The earlier version was not given, and this deployment is from version ${replaced.version}. Give --from-module or --from-version`;
+  return [note('counterexample', text)];
 }
 
 /** Explains a failure that a higher version would have prevented. */
@@ -236,7 +237,7 @@ export function reportWithoutSearch(model: Model, finding: TracedFinding): Check
     seconds: 0,
     workers: 1,
     coverage: [],
-    notes: [],
+    ...noted([]),
     checked: hasPassed(finding) ? checkedFormulas(model, 'nothing') : undefined,
   };
 }

@@ -1,6 +1,8 @@
 import type { Diagnostic, ImpureUse } from '../../compiler/internals.ts';
 import { errorAt } from '../../compiler/internals.ts';
 import type { BuiltModel, Model } from '../model/index.ts';
+import { note, notesOfKind } from './notes.ts';
+import type { Note } from './notes.ts';
 import type { Finding } from './report.ts';
 import type { SearchStatistics } from '../search/index.ts';
 import { placeOf, placeText } from '../trace/index.ts';
@@ -34,23 +36,23 @@ export function qualifyVerdict(
   finding: Finding,
   statistics: Counts,
   isReduced = false,
-): { readonly finding: Finding; readonly notes: readonly string[] } {
+): { readonly finding: Finding; readonly notes: readonly Note[] } {
   if (finding.result !== 'ok' || model.variables.length === 0) return { finding, notes: [] };
   const notes = [
-    ...registerNotes(model),
-    ...(isReduced ? [] : stepNotes(model, statistics)),
-    ...claimNotes(model),
-    ...(statistics.skipped ?? [])
-      .toSorted()
-      .map(
-        (name) =>
-          `${name} was skipped in states where an output that it reads is unsent, and does not hold in some of them`,
-      ),
+    ...notesOfKind('search-order', registerNotes(model)),
+    ...notesOfKind('no-step', isReduced ? [] : stepNotes(model, statistics)),
+    ...notesOfKind('no-claim', claimNotes(model)),
+    ...(statistics.skipped ?? []).toSorted().map(skippedNote),
   ];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };
   const message = `Nothing wrong was found with the values that were drawn at random: ${placesOf(draws)}`;
   return { finding: { ...finding, result: 'incomplete', message }, notes };
+}
+
+function skippedNote(formula: string): Note {
+  const text = `${formula} was skipped in states where an output that it reads is unsent, and does not hold in some of them`;
+  return note('scope', text);
 }
 
 /** The expressions in steps that read TLC registers or search statistics. */

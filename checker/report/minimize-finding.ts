@@ -1,5 +1,7 @@
 import type { Model } from '../model/index.ts';
 import { readsStatistics } from '../model/index.ts';
+import { note } from './notes.ts';
+import type { Note } from './notes.ts';
 import type { Finding } from './report.ts';
 import { safetyChecksOf } from '../search/index.ts';
 import { minimize } from '../trace/index.ts';
@@ -15,9 +17,11 @@ export function minimizeFinding(model: Model, finding: Finding): Finding {
 }
 
 /** Explains why a trace was not shortened. */
-export function minimizeNotes(model: Model, { path }: Finding): readonly string[] {
+export function minimizeNotes(model: Model, { path }: Finding): readonly Note[] {
   if (path === undefined || !readsStatistics(model)) return [];
-  return ['The trace was not minimized: TLCGet may have other values on a shorter one'];
+  return [
+    note('counterexample', 'The trace was not minimized: TLCGet may have other values on a shorter one'),
+  ];
 }
 
 function targetOf(model: Model, { result, violated, path }: Finding): Target | undefined {

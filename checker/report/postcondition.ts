@@ -2,6 +2,8 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { TlcStatistics, Model, Possibility, Postcondition } from '../model/index.ts';
 import { counterExampleValue, statisticOf, uses, withHooks } from '../model/index.ts';
+import { note } from './notes.ts';
+import type { Note } from './notes.ts';
 import type { Finding } from './report.ts';
 import { placeOf, placeText } from '../trace/index.ts';
 
@@ -18,11 +20,7 @@ export function withPostconditions(model: Model, finding: Finding, figures: TlcS
  * After a violation, evaluates the postconditions for what they do with `CounterExample`, such as writing it to a file.
  * One that fails is noted, but the violation stays the result.
  */
-export function counterexampleNotes(
-  model: Model,
-  finding: Finding,
-  figures: TlcStatistics,
-): readonly string[] {
+export function counterexampleNotes(model: Model, finding: Finding, figures: TlcStatistics): readonly Note[] {
   const { path } = finding;
   if (path === undefined || !uses(model, 'CounterExample')) return [];
   const lasso = path.end?.kind === 'lasso' ? path.end : undefined;
@@ -34,7 +32,7 @@ export function counterexampleNotes(
   );
   const statistics = (name: string): Value | undefined => (name === 'CounterExample' ? graph : undefined);
   const judged = withHooks(model, { statistics }, () => withPostconditions(model, finding, figures));
-  return judged === finding ? [] : [judged.message];
+  return judged === finding ? [] : [note('counterexample', judged.message)];
 }
 
 function withPostcondition(

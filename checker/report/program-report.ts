@@ -2,6 +2,7 @@
 import { capacitiesOf, changesMemory, isInBytes } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramSettings } from '../config/index.ts';
+import { notesOfKind, withNotes } from './notes.ts';
 import { hasPassed } from './report.ts';
 import type { CheckReport } from './report.ts';
 import { sentence } from './restart-report.ts';
@@ -28,17 +29,15 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const { placement, crashes, lowered } = model;
   if (placement === undefined) return report;
   const { settings } = placement;
-  const caveats = [
-    ...(crashes === undefined ? [] : ofFlags(crashes, placement)),
-    ...(settings === undefined ? [] : ofSettings(model, settings, placement)),
+  // Without settings, the user's own host may well keep the promises of the flags.
+  const kindOfFlags = settings === undefined ? 'host' : 'other-program';
+  const notes = [
+    ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
+    ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
   ];
   const overflow = lowered.capacities?.find(({ name }) => name === report.violated);
-  const lines = hasPassed(report) ? caveats : [overflow?.advice ?? []].flat();
-  return {
-    ...report,
-    message: [report.message, ...lines].join('\n  '),
-    notes: [...report.notes, ...caveats],
-  };
+  const lines = hasPassed(report) ? notes.map(({ text }) => text) : [overflow?.advice ?? []].flat();
+  return withNotes({ ...report, message: [report.message, ...lines].join('\n  ') }, notes);
 }
 
 /** The promises of `--durable` and `--assumptions` that a program would not keep. */

@@ -1,6 +1,7 @@
 import type { Model } from '../model/index.ts';
 import { checkedByReplay, checkedFormulas } from './checked.ts';
 import type { CheckedFormulas } from './checked.ts';
+import { noted } from './notes.ts';
 import type { CheckReport } from './report.ts';
 import { traceOf } from '../trace/index.ts';
 import type { RecordedTrace, ReplayOutcome, TraceExpression } from '../trace/index.ts';
@@ -47,7 +48,7 @@ export function replayReport(
       statistics: undefined,
       walks: undefined,
       coverage: [],
-      notes: [],
+      ...noted([]),
       seconds: 0,
       workers: 1,
       seed: undefined,

@@ -12,6 +12,8 @@ import type {
   StepCoverage,
   Verdict,
 } from '../search/index.ts';
+import { note, notesOfKind } from './notes.ts';
+import type { Note, Noted } from './notes.ts';
 import type { Profile } from './profile.ts';
 import type { RestartReport } from './restart-report.ts';
 import { placeOf, placeText, traceOf, traceToJson } from '../trace/index.ts';
@@ -70,7 +72,7 @@ export interface DeploymentReport {
 }
 
 /** The result of a check or a simulation. */
-export interface CheckReport extends Finding {
+export interface CheckReport extends Finding, Noted {
   readonly spec: string;
   /** Undefined if there is no violation, or if evaluation failed before the first state. */
   readonly trace: Trace | undefined;
@@ -84,8 +86,6 @@ export interface CheckReport extends Finding {
   readonly coverage: readonly LabelCoverage[];
   /** The code that never ran. Present if a complete search found no violation. */
   readonly unreached?: readonly UnreachedCode[] | undefined;
-  /** Caveats on the verdict, one sentence each. */
-  readonly notes: readonly string[];
   readonly seconds: number;
   readonly workers: number;
   /** Present if a reduction was asked for. True if the counts are those of a reduced search. */
@@ -124,6 +124,8 @@ export interface JsonReport {
   /** Simulations only. */
   readonly walks: number | null;
   readonly notes: readonly string[];
+  /** The same notes as data. */
+  readonly noteDetails: readonly Note[];
   readonly collisionProbability: number | null;
   readonly coverage: readonly LabelCoverage[];
   /** Present if a complete search found no violation. */
@@ -165,6 +167,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     seed: report.seed ?? null,
     walks: report.walks?.count ?? null,
     notes: report.notes,
+    noteDetails: report.noteDetails,
     collisionProbability: report.statistics?.collisionProbability.calculated ?? null,
     coverage: report.coverage,
     ...(report.unreached && { unreached: report.unreached }),
@@ -338,18 +341,28 @@ function behaviourPath(graph: StateGraph, { kind, states, loop }: Counterexample
   };
 }
 
-const warnings: Readonly<Record<LivenessWarning, string>> = {
-  constraint:
+const warnings: Readonly<Record<LivenessWarning, Note>> = {
+  constraint: note(
+    'scope',
     'The constraints truncate behaviours, so liveness violations that need excluded states are missed',
-  symmetry:
+  ),
+  symmetry: note(
+    'merging',
     'With SYMMETRY, the verdict on liveness assumes that each predicate of the properties and of fairness is symmetric',
-  view: 'With VIEW, the verdict on liveness assumes that the hidden parts of a state affect neither its steps nor the properties',
-  incomplete: 'Not all states were explored, so liveness violations may have been missed',
-  'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness conditions of the specification',
+  ),
+  view: note(
+    'merging',
+    'With VIEW, the verdict on liveness assumes that the hidden parts of a state affect neither its steps nor the properties',
+  ),
+  incomplete: note('scope', 'Not all states were explored, so liveness violations may have been missed'),
+  'no-behaviour': note(
+    'vacuous',
+    'Nothing was checked: no behaviour satisfies the fairness conditions of the specification',
+  ),
 };
 
 /** Caveats on the verdicts for temporal properties. */
-export function livenessNotes({ verdicts, warnings: given }: LivenessResult): readonly string[] {
+export function livenessNotes({ verdicts, warnings: given }: LivenessResult): readonly Note[] {
   // Only the remainder of a property is checked in the middle of a behaviour. Its premise may have held before.
   const vacuous = verdicts.flatMap((verdict) =>
     verdict.kind === 'holds' && verdict.property.whole === undefined
@@ -371,7 +384,11 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
       ? `Property ${verdict.property.name} ${excuses[verdict.excuse]}`
       : [],
   );
-  return [...given.map((warning) => warnings[warning]), ...vacuous, ...excused];
+  return [
+    ...given.map((warning) => warnings[warning]),
+    ...notesOfKind('vacuous', vacuous),
+    ...notesOfKind('excused', excused),
+  ];
 }
 
 /** `coverage` is indexed like `Model.steps`. The steps of one action, such as Send(1) and Send(2), are added up. */

@@ -8,7 +8,7 @@ import {
   prepareModel,
   reportToJson,
 } from '../../checker/index.ts';
-import { parseSettings } from '../../checker/internals.ts';
+import { note, noted, notesOfKind, parseSettings, withNotes } from '../../checker/internals.ts';
 import type { WritableTrace } from '../../checker/internals.ts';
 import type { CheckOptions, CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
 import { checkedFormulas } from '../../checker/report/checked.ts';
@@ -46,6 +46,7 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly minimize: boolean;
   readonly coverage: boolean;
   readonly requireCoverage?: boolean;
+  readonly accept?: readonly string[];
   readonly settings?: string | undefined;
   readonly replay?: string | undefined;
   readonly statistics: boolean;
@@ -242,7 +243,7 @@ export class ModelRun {
     const stoppedBy =
       given.result !== 'incomplete' ? undefined : given.ranOutOfRoom === true ? 'shortage' : cause;
     const report =
-      stoppedBy === 'time-limit' ? { ...given, notes: [...given.notes, 'The time limit ran out'] } : given;
+      stoppedBy === 'time-limit' ? withNotes(given, [note('search', 'The time limit ran out')]) : given;
     if (json) this.printJson({ ...reportToJson(report), stoppedBy });
     else
       this.#terminal.out(
@@ -271,12 +272,14 @@ export class ModelRun {
       ...this.figures,
       ...{ statistics: undefined, walks: undefined, coverage: [] },
       checked: model && checkedFormulas(model, (this.figures.generated ?? 0) > 0 ? 'safety' : 'nothing'),
-      notes: [
-        'The figures are those of the last progress report',
-        ...(checkpoint === undefined
-          ? []
-          : ['The last checkpoint stays valid, but may be older than these figures']),
-      ],
+      ...noted(
+        notesOfKind('search', [
+          'The figures are those of the last progress report',
+          ...(checkpoint === undefined
+            ? []
+            : ['The last checkpoint stays valid, but may be older than these figures']),
+        ]),
+      ),
       seconds: this.stopper.limit.elapsedSeconds,
       profile: this.#prepared && profileOf(this.#prepared),
     });

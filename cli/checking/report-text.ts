@@ -1,6 +1,6 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
-import { counted, nothingClaimed } from '../../checker/internals.ts';
-import type { CheckReport, Painter } from '../../checker/index.ts';
+import { counted } from '../../checker/internals.ts';
+import type { CheckReport, Note, Painter } from '../../checker/index.ts';
 import { checkedText } from '../../checker/report/checked.ts';
 import { explanationLines, isAction } from '../../checker/report/explanation-text.ts';
 import { unreachedText } from '../../checker/report/unreached/index.ts';
@@ -24,16 +24,17 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   if (trace !== undefined) blocks.push(renderTrace(trace, painter).trimEnd(), '');
   if (options.coverage) blocks.push(...coverageLines(report), '');
   if (report.profile !== undefined) blocks.push(...profileLines(report.profile, report.workers, painter), '');
-  // The verdict already includes this note, and the caveats below.
-  const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
-  const caveats = report.message.split('\n  ').slice(1);
-  const notes = report.notes.filter((note) => !isUnclaimed(note) && !caveats.includes(note));
-  blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
+  // The verdict already includes this note, and those that are further lines of its message.
+  const isUnclaimed = ({ kind }: Note): boolean => report.result === 'ok' && kind === 'no-claim';
+  const notes = report.noteDetails.filter(
+    (note) => !isUnclaimed(note) && !report.message.includes(note.text),
+  );
+  blocks.push(...notes.map(({ text }) => `${painter.heading('Note:')} ${text}`));
   blocks.push(...deploymentLines(report, painter), ...restartLines(report, painter));
   if (report.checked !== undefined) blocks.push(checkedText(report.checked));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
-  const scope = report.notes.some(isUnclaimed) ? '; no invariant or property was given' : '';
+  const scope = report.noteDetails.some(isUnclaimed) ? '; no invariant or property was given' : '';
   blocks.push(verdictText(report, scope, painter));
   const { explanation } = report;
   if (explanation !== undefined) blocks.push(...explanationLines(explanation, painter));

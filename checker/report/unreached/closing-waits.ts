@@ -7,6 +7,8 @@ import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State } from '../../model/index.ts';
 import { Random, unlessStepFails } from '../../model/index.ts';
 import { pastEnd } from '../../model/machine/clocks.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
 import { boundsOf } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
@@ -31,9 +33,9 @@ export class ClosingWaits implements Lookout {
     this.tries = model.steps.map(() => 0);
   }
 
-  get notes(): readonly string[] {
+  get notes(): readonly Note[] {
     const closing = `Not checked: a process that comes too late blocks at ${[...this.closing].join(', ')}, but the clock ends before that. Raise its end`;
-    return this.closing.size === 0 ? [] : [closing];
+    return this.closing.size === 0 ? [] : [note('short-clock', closing)];
   }
 
   trips(): readonly (readonly Bound[])[] {

@@ -8,6 +8,8 @@ import { sameState } from '../../model/index.ts';
 import { elementsOf, servedBy } from '../../model/machine/callers.ts';
 import { MappedReference } from '../../model/machine/reference.ts';
 import { referencesOf } from '../../model/machine/references.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
 import { boundsOf } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
@@ -62,8 +64,11 @@ export class Favours implements Lookout {
     );
   }
 
-  get notes(): readonly string[] {
-    return [this.answer, this.suspicion].filter((note) => note !== undefined);
+  get notes(): readonly Note[] {
+    return [
+      ...(this.answer === undefined ? [] : [note('shared-endpoint', this.answer)]),
+      ...(this.suspicion === undefined ? [] : [note('suspicion', this.suspicion)]),
+    ];
   }
 
   trips(): readonly (readonly Bound[])[] {

@@ -6,6 +6,8 @@ import type { BuiltModel } from '../../model/index.ts';
 import type { SearchStatistics } from '../../search/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
+import { note, notesOfKind } from '../notes.ts';
+import type { Note } from '../notes.ts';
 import type { ModelBound } from './bounds.ts';
 import { boundsOf, boundsText, withRestart } from './bounds.ts';
 import { Causes } from './causes.ts';
@@ -31,9 +33,7 @@ export interface UnreachedCode {
 
 export interface Reached {
   readonly unreached: readonly UnreachedCode[];
-  readonly notes: readonly string[];
-  /** The problem and its remedy, if the coverage is not full. */
-  readonly shortfall: string | undefined;
+  readonly notes: readonly Note[];
 }
 
 /** The scout may generate this many states, and one more for each thousand of the search. */
@@ -41,23 +41,6 @@ const FEWEST_STATES = 1200;
 const harmless = new Set(['Print', 'PrintT', 'AssertEq', 'TLCGet']);
 const MOST_NOTES = 4;
 const MOST_IN_NOTE = 3;
-
-/** A note that doubts a verdict, or only qualifies it. */
-interface Remark {
-  readonly kind: 'never ran' | 'clock too short' | 'cut short' | 'skipped' | 'assumed';
-  readonly text: string;
-}
-
-/** For each kind of note that fails `--require-coverage`, the problem and its remedy. The first kind that occurs is named. */
-const shortfalls: readonly (readonly [Remark['kind'], string])[] = [
-  ['never ran', 'some code never ran\n  Widen the model or shorten its waits.'],
-  ['clock too short', 'a clock ends too early\n  Widen the model or shorten its waits.'],
-  [
-    'cut short',
-    'a search past the bounds was cut short\n  Use smaller sets in the steps, and none that grows with the time, such as 0..clock.',
-  ],
-  ['skipped', 'the search past the bounds was skipped\n  Check a variant that uses no files or registers.'],
-];
 
 export function reachedBy(
   model: BuiltModel,
@@ -75,40 +58,31 @@ export function reachedBy(
     const bounds = (causes.get(gap) ?? []).map((bound) => ({ kind: bound.kind, name: bound.name }));
     return needsBound && bounds.length === 0 ? [] : [{ kind, label, text, place: placeOf(span), bounds }];
   });
-  const remarks: Remark[] = [];
-  const add = (kind: Remark['kind'], texts: readonly string[]): void => {
-    remarks.push(...texts.map((text) => ({ kind, text })));
-  };
-  add('never ran', notesOf(unreached));
-  if (branches === undefined)
-    add('never ran', [
-      'Some branches may never have run: the version that saved this search did not record them',
-    ]);
+  const notes = [...notesOfKind('never-ran', neverRanTexts(unreached))];
+  if (branches === undefined) {
+    const text = 'Some branches may never have run: the version that saved this search did not record them';
+    notes.push(note('never-ran', text));
+  }
 
   const isClock = ({ kind }: ModelBound): boolean => kind === 'clock';
   const hasClock = boundsOf(model).some(isClock);
   if (hasClock && !unreached.some(({ bounds }) => bounds.some(isClock)))
-    add('clock too short', scouts.notesOf(LateFailures, 1 / 3));
-  if (hasClock && model.parts.waiting.checksProgress) add('clock too short', scouts.notesOf(ClosingWaits));
+    notes.push(...scouts.notesOf(LateFailures, 1 / 3));
+  if (hasClock && model.parts.waiting.checksProgress) notes.push(...scouts.notesOf(ClosingWaits));
   const mayAssume = !new Favours(model).isSatisfied;
-  if (mayAssume) add('assumed', scouts.notesOf(Favours));
+  if (mayAssume) notes.push(...scouts.notesOf(Favours));
 
   const effect = hasClock || mayAssume ? effectOf(model) : undefined;
-  if (effect !== undefined)
-    add('skipped', [
-      `Skipped: the search for what the models of resources hide, because it would run ${effect} again`,
-    ]);
-  if (scouts.wereCutShort)
-    add('cut short', [
-      'Cut short: the search for what the bounds hide, because some steps past them are too costly',
-    ]);
-  return { unreached, notes: remarks.map(({ text }) => text), shortfall: shortfallOf(remarks, unreached) };
-}
-
-function shortfallOf(remarks: readonly Remark[], unreached: readonly UnreachedCode[]): string | undefined {
-  const [, shortfall] = shortfalls.find(([kind]) => remarks.some((remark) => remark.kind === kind)) ?? [];
-  const isUnexplained = unreached.some(({ bounds }) => bounds.length === 0);
-  return isUnexplained ? `${shortfall} Begin code that must not run with assert FALSE.` : shortfall;
+  if (effect !== undefined) {
+    const text = `Skipped: the search for what the models of resources hide, because it would run ${effect} again`;
+    notes.push(note('skipped', text));
+  }
+  if (scouts.wereCutShort) {
+    const text =
+      'Cut short: the search for what the bounds hide, because some steps past them are too costly';
+    notes.push(note('cut-short', text));
+  }
+  return { unreached, notes };
 }
 
 /** The searches past the bounds of one model. */
@@ -124,8 +98,8 @@ class Scouts {
   }
 
   /** @param share The part of the usual effort that it gets. */
-  notesOf(Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours, share = 1): readonly string[] {
-    const search = (): readonly string[] => this.scouted(this.model, (copy) => new Kind(copy), share).notes;
+  notesOf(Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours, share = 1): readonly Note[] {
+    const search = (): readonly Note[] => this.scouted(this.model, (copy) => new Kind(copy), share).notes;
     return beyond(this.model, search) ?? [];
   }
 
@@ -173,7 +147,7 @@ function beyond<Result>(model: ExecutableModel, search: () => Result): Result | 
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 
-function notesOf(unreached: readonly UnreachedCode[]): readonly string[] {
+function neverRanTexts(unreached: readonly UnreachedCode[]): readonly string[] {
   const causeOf = ({ bounds }: UnreachedCode): string => boundsText(bounds);
   const causes = [...new Set(unreached.map(causeOf))]
     .filter((cause) => cause !== '')

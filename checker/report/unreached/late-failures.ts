@@ -11,6 +11,8 @@ import { asClock } from '../../model/machine/clocks.ts';
 import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
 import { constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
 import { boundsOf, boundsText } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
@@ -18,7 +20,7 @@ import { stepText } from './scout.ts';
 
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
-  readonly notes: string[] = [];
+  readonly notes: Note[] = [];
   private readonly model: ExecutableModel;
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
   /** The earliest end of a clock, and the largest number in the code and in an initial state. */
@@ -59,10 +61,9 @@ export class LateFailures implements Lookout {
   see({ state, passed }: Position, _: readonly Move[], failure: StepFailure | undefined): void {
     if (passed.length === 0) return;
     const claim = (failure && this.failedIn(failure)) ?? this.brokenIn(state);
-    if (claim !== undefined)
-      this.notes.push(
-        `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Shorten the delays or raise that end to see it`,
-      );
+    if (claim === undefined) return;
+    const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Raise that end to see the trace`;
+    this.notes.push(note('short-clock', text));
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */

@@ -1,12 +1,21 @@
 import { availableParallelism } from 'node:os';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { doubtKinds } from '../../../checker/internals.ts';
 import { bytesOf, countOf, secondsOf, workersOf } from '../../checking/amounts.ts';
 import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import { timeLimitOf } from '../../checking/time-limit.ts';
 import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
-import { flag, numberOption, textOption, withExamples, withSwitchOff, workersOption } from '../../options.ts';
+import {
+  flag,
+  numberOption,
+  severalValues,
+  textOption,
+  withExamples,
+  withSwitchOff,
+  workersOption,
+} from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { watch } from '../../watch.ts';
 import { checkDeploymentArguments, withDeploymentOptions } from './deployment.ts';
@@ -20,6 +29,7 @@ interface CheckArguments extends ModelArguments, DeploymentArguments, TlcArgumen
   readonly 'depth-first': boolean;
   readonly reduce: boolean;
   readonly 'require-coverage': boolean;
+  readonly accept: string[];
   readonly depth: number | undefined;
   readonly optimize: boolean;
   readonly profile: boolean;
@@ -46,8 +56,12 @@ export const checkCommand: Command<CheckArguments> = {
         'optimize',
         'Use no packed code and no caches, for a slower second opinion',
       )
-        .option('require-coverage', flag('Exit with 1 if a label, a branch or an action never ran'))
-        .group(['require-coverage'], 'What to check:')
+        .option('require-coverage', flag('Exit with 1 if some code never ran, or a note doubts the verdict'))
+        .option('accept', {
+          ...severalValues,
+          describe: 'Let this kind of note pass --require-coverage; can be repeated',
+        })
+        .group(['require-coverage', 'accept'], 'What to check:')
         .option('workers', workersOption)
         .option('depth', numberOption('Limit behaviours to this many states'))
         .option('depth-first', flag('Search depth-first; traces may not be the shortest'))
@@ -128,6 +142,9 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
   // A script may always pass it. --replay and --init-cfg make no search, so it asks nothing of them.
   if (args.requireCoverage && args.engine === 'tlc')
     throw new UsageError('--require-coverage cannot be combined with --engine tlc');
+  const unknownKind = args.accept.find((name) => !doubtKinds.some((kind) => kind === name));
+  if (unknownKind !== undefined)
+    throw new UsageError(`--accept ${unknownKind} is no kind of note. Choose from ${doubtKinds.join(', ')}.`);
   for (const option of ['profile', 'reduce'] as const)
     if (args[option] && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
       throw new UsageError(`--${option} cannot be combined with --replay, --init-cfg or --engine tlc`);

@@ -10,6 +10,7 @@ import {
 } from '../../../checker/index.ts';
 import {
   MemoryGuard,
+  doubtKinds,
   spillPlanFor,
   hasSpareProcessors,
   replayDeployment,
@@ -150,6 +151,7 @@ async function search(
         minimize: request.minimize,
         reduce: request.reduce,
         requireCoverage: request.requireCoverage === true,
+        accept: doubtKinds.filter((kind) => request.accept?.includes(kind)),
         keepGraph: request.dump !== undefined,
         ...stop,
         onProgress: (state) => {

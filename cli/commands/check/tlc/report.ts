@@ -1,4 +1,5 @@
 import { checkedFormulas, propertyNotes } from '../../../../checker/report/checked.ts';
+import { note, noted, notesOfKind } from '../../../../checker/report/notes.ts';
 import { explain } from '../../../../checker/report/explain.ts';
 import { replay } from '../../../../checker/index.ts';
 import { replayReport, traceExpressions } from '../../../../checker/internals.ts';
@@ -49,13 +50,13 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
     walks: undefined,
     coverage: [],
     checked: hasPassed(finding) ? checkedFormulas(model, reach) : undefined,
-    notes: [
-      ...output.warnings.map((text) => `TLC warns: ${text}`),
+    ...noted([
+      ...output.warnings.map((text) => note('search', `TLC warns: ${text}`)),
       ...notes,
       ...(hasPassed(finding) ? propertyNotes(model) : []),
-      ...untested,
-      ...notesOf(output, outcome),
-    ],
+      ...notesOfKind('scope', untested),
+      ...notesOfKind('counterexample', notesOf(output, outcome)),
+    ]),
     seconds: request.seconds,
     workers: request.workers,
     seed: undefined,

@@ -1,0 +1,85 @@
+/**
+ * A verdict is only as good as its assumptions, so a report has notes that name them. Programs must be able to act on a
+ * note without parsing its sentence. So each note has a kind, and the kind says whether the note doubts the verdict.
+ *
+ * A note *doubts* an `ok` if the check has found a reason why the claim may be empty, or false for the program. For
+ * example, a branch never ran, or a property needs a fairness that the runtime does not give. `requireCoverage` turns
+ * such an `ok` into `incomplete`. Any other note only describes what was checked, such as a bound that the user chose.
+ */
+
+/** For each kind of note that doubts a verdict, the problem. If several occur, the verdict names the first of this table. */
+const doubts = {
+  'never-ran': 'some code never ran',
+  'short-clock': 'a clock ends too early',
+  'cut-short': 'a search past the bounds was cut short',
+  skipped: 'the search past the bounds was skipped',
+  'no-instance': 'an archetype has no instance',
+  'no-step': 'no step leads to a new state',
+  vacuous: 'a property says less than it seems to',
+  excused: 'TimeIsUp may excuse a hang',
+  merging: 'the verdict on liveness trusts a VIEW or a SYMMETRY',
+  'search-order': 'steps depend on the order of the search',
+  'other-program': 'the settings start another program than was checked',
+  'shared-endpoint': 'a process answers the call of another',
+  suspicion: 'a process waits to suspect a peer that may stay alive',
+} as const;
+
+type DoubtKind = keyof typeof doubts;
+
+export type NoteKind =
+  | DoubtKind
+  /** No invariant or property was given. */
+  | 'no-claim'
+  /** The verdict covers only a part, for example the behaviours inside a constraint. */
+  | 'scope'
+  /** The check relies on the host program or on its settings. */
+  | 'host'
+  /** How the search ran, for example on one thread. */
+  | 'search'
+  /** An explanation of the counterexample. */
+  | 'counterexample';
+
+export interface Note {
+  readonly kind: NoteKind;
+  /** One sentence or a few, with the remedy if there is one. */
+  readonly text: string;
+  /** True if the note fails `requireCoverage`. The kind decides that. */
+  readonly doubtsVerdict: boolean;
+}
+
+/** The notes of a report. The two lists have the same notes in the same order. */
+export interface Noted {
+  /** Caveats on the verdict, as text. */
+  readonly notes: readonly string[];
+  /** The same notes as data. */
+  readonly noteDetails: readonly Note[];
+}
+
+/** The kinds of note that doubt a verdict. */
+export const doubtKinds = Object.keys(doubts) as readonly DoubtKind[];
+
+export function note(kind: NoteKind, text: string): Note {
+  return { kind, text, doubtsVerdict: kind in doubts };
+}
+
+export function notesOfKind(kind: NoteKind, texts: readonly string[]): readonly Note[] {
+  return texts.map((text) => note(kind, text));
+}
+
+/** The fields of a report that has these notes. */
+export function noted(notes: readonly Note[]): Noted {
+  return { notes: notes.map(({ text }) => text), noteDetails: notes };
+}
+
+export function withNotes<Report extends Noted>(report: Report, further: readonly Note[]): Report {
+  return { ...report, ...noted([...report.noteDetails, ...further]) };
+}
+
+/** The kind and the problem of the first doubt that is not accepted. Undefined if there is none. */
+export function firstDoubt(
+  notes: readonly Note[],
+  accepted: readonly NoteKind[],
+): { readonly kind: NoteKind; readonly problem: string } | undefined {
+  const kind = doubtKinds.find((one) => !accepted.includes(one) && notes.some((each) => each.kind === one));
+  return kind === undefined ? undefined : { kind, problem: doubts[kind] };
+}
