@@ -13,6 +13,7 @@ import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepare.ts';
 import { exploreReduced } from './reduce.ts';
+import { assumedNotes, weakenedNotes } from './report/assumed/index.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
 import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
@@ -183,7 +184,9 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...notes,
       ...limited.notes,
       ...(reached?.notes ?? []),
-      ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
+      ...(hasPassed(shown)
+        ? [...assumedNotes(model), ...propertyNotes(model), ...archetypeNotes(model)]
+        : weakenedNotes(model)),
       ...counterexampleNotes(model, shortest, figures),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
     ]),

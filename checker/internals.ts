@@ -18,7 +18,7 @@ export { filesOf } from './parallel/recipe.ts';
 export { threadOnSources } from './parallel/thread.ts';
 export { explainedVerdict } from './report/explanation-text.ts';
 export { nothingClaimed } from './report/limits-of-verdict.ts';
-export { doubtKinds, note, noted, notesOfKind, withNotes } from './report/notes.ts';
+export { doubtKinds, firstDoubt, note, noted, notesOfKind, withNotes } from './report/notes.ts';
 export { replayReport } from './report/replay-report.ts';
 export {
   CheckpointMismatch,

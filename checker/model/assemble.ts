@@ -66,8 +66,10 @@ export function assemble(
       planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers, lowered.settings),
     );
   if (hasRestarts && restarts === undefined) return undefined;
-  const programPlan =
-    (restarts ?? lowered.settings) && planProgram(bound.spec, layout, lowered.settings, expressions);
+  // A verdict on a replicated variable depends on which of its nodes may die.
+  const hasReplicas = layout.declarations.some(({ instance }) => instance?.mappings.includes('Replicated'));
+  const needsNodes = hasRestarts || lowered.settings !== undefined || hasReplicas;
+  const programPlan = needsNodes ? planProgram(bound.spec, layout, lowered.settings, expressions) : undefined;
   const { all, transitions } = expressions;
   // Packed code usually evaluates all that depends on a state, and then the generated code for it is never needed.
   const defers = (core: Core): boolean => tuning.packs !== false && spec.levels.of(core) > levelOf.constant;

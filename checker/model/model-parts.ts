@@ -64,7 +64,7 @@ export interface ModelParts {
   readonly population: Population;
   readonly plan: Plan;
   readonly restarts: RestartPlan | undefined;
-  /** Undefined without restarts and settings. */
+  /** See `BuiltModel`. */
   readonly placement: Placement | undefined;
   readonly waiting: WaitSettings;
   readonly impurities: ModelImpurities;

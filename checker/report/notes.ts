@@ -9,6 +9,7 @@
 
 /** For each kind of note that doubts a verdict, the problem. If several occur, the verdict names the first of this table. */
 const doubts = {
+  'two-deciders': 'a node would refuse a step',
   'never-ran': 'some code never ran',
   'short-clock': 'a clock ends too early',
   'cut-short': 'a search past the bounds was cut short',
@@ -22,6 +23,12 @@ const doubts = {
   'other-program': 'the settings start another program than was checked',
   'shared-endpoint': 'a process answers the call of another',
   suspicion: 'a process waits to suspect a peer that may stay alive',
+  'strong-fairness': 'the runtime gives no strong fairness',
+  majority: 'a replicated variable may lose its majority',
+  'output-order': 'the outputs of several processes may come in another order',
+  'late-start': 'a process may start later than in the model',
+  'task-error': 'a task may fail with another error',
+  'untyped-input': 'an input has no type',
 } as const;
 
 type DoubtKind = keyof typeof doubts;

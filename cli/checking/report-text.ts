@@ -1,5 +1,5 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
-import { counted } from '../../checker/internals.ts';
+import { counted, firstDoubt } from '../../checker/internals.ts';
 import type { CheckReport, Note, Painter } from '../../checker/index.ts';
 import { checkedText } from '../../checker/report/checked.ts';
 import { explanationLines, isAction } from '../../checker/report/explanation-text.ts';
@@ -34,7 +34,11 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   if (report.checked !== undefined) blocks.push(checkedText(report.checked));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
-  const scope = report.noteDetails.some(isUnclaimed) ? '; no invariant or property was given' : '';
+  const doubt = report.result === 'ok' ? firstDoubt(report.noteDetails, []) : undefined;
+  const scope = [
+    doubt === undefined ? '' : `, but ${doubt.problem}`,
+    report.noteDetails.some(isUnclaimed) ? '; no invariant or property was given' : '',
+  ].join('');
   blocks.push(verdictText(report, scope, painter));
   const { explanation } = report;
   if (explanation !== undefined) blocks.push(...explanationLines(explanation, painter));

@@ -150,4 +150,4 @@ export function resolveExpression(
   };
 }
 export { isOfLibrary } from './module-loader.ts';
-export { resourceStates } from './library-resources.ts';
+export { anyTaskError, resourceStates } from './library-resources.ts';

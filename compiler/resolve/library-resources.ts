@@ -44,6 +44,12 @@ const ownInputs = tla`{i \in DOMAIN $variable.arrived : $variable.arrived[i].at 
 const hasOwnInput = tla`"arrived" \in DOMAIN $variable /\ ${ownInputs} # {}`;
 const oldestInput = tla`CHOOSE one \in ${ownInputs} : \A other \in 1..(one - 1) : $variable.arrived[other].at # self`;
 
+/** The message of the failure that a task has if its results list none. */
+export const anyTaskError = 'any error';
+/** A real function can always throw. A task without results stands for one that never ends. */
+const taskResults = tla`IF \E one \in $variable.results : ~one.ok THEN $variable.results
+                       ELSE $variable.results \cup {[ok |-> FALSE, error |-> "${anyTaskError}"] : one \in $variable.results}`;
+
 const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
 
 /** The macro Task has no `if`, because the PlusCal form would copy the rest of the user's step into each branch. */
@@ -263,6 +269,8 @@ LOCAL Task_Restart(task, crash) ==
                ELSE NewTask(task.results)
   IN  Becomes(task, IF "effects" \in DOMAIN task THEN [effects |-> task.effects, key |-> task.key] @@ after ELSE after,
               crash)
+\* A task need not end before its timeout. So a branch that awaits the result is not starved if another step takes it.
+LOCAL Task_Fair(task, access) == IF access.kind = "read" THEN {"end"} ELSE {}
 LOCAL Task_Refused(task, accesses) == WithArrived(task, ValuesRead(accesses))
 LOCAL Task_Validate(task, access) ==
   LET result == IF access.value.ok THEN Ok(access.value.value) ELSE Failed(access.value.error)
@@ -392,7 +400,7 @@ ${crdtModel.operators}
     read {
       ${isStarted};
       await $variable.status # "idle";
-      with (result \in IF $variable.status = "running" THEN (${offered('$variable.results')})
+      with (result \in IF $variable.status = "running" THEN (${offered(taskResults)})
                        ELSE {[ok |-> FALSE, error |-> "interrupted"]}) {
         await ${keepsEffects} /\ result.ok =>
           \A own \in ${repeatedBy('$variable.input')} :

@@ -1,3 +1,4 @@
+import { twoDecidersRemedy } from '../../catalogue/resource-models.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Resource } from './resource.ts';
 import { VariableResource } from './variable-resource.ts';
@@ -34,7 +35,7 @@ export function deciderAmong(touched: Iterable<Resource>): Decider | undefined {
     if (!(resource instanceof Decider)) continue;
     if (found !== undefined)
       throw new ContextConfigError(
-        'the section uses two replicated variables or other deciders, which cannot commit together. Put a label between the accesses, or keep both values in one variable as a record.',
+        `the section uses two replicated variables or other deciders, which cannot commit together. ${twoDecidersRemedy}`,
       );
     found = resource;
   }

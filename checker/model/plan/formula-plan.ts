@@ -71,3 +71,11 @@ export type StepsPlan =
   | { readonly kind: 'if'; readonly condition: number; readonly then: StepsPlan; readonly else: StepsPlan }
   | { readonly kind: 'union'; readonly parts: readonly StepsPlan[] }
   | { readonly kind: 'exists'; readonly range: Range; readonly body: StepsPlan };
+
+/** A formula and all its subformulas. A fairness condition counts as one. */
+export function partsOfPlan(plan: FormulaPlan): readonly FormulaPlan[] {
+  if ('operands' in plan) return [plan, ...plan.operands.flatMap(partsOfPlan)];
+  if ('left' in plan) return [plan, ...partsOfPlan(plan.left), ...partsOfPlan(plan.right)];
+  if ('operand' in plan) return [plan, ...partsOfPlan(plan.operand)];
+  return 'body' in plan ? [plan, ...partsOfPlan(plan.body)] : [plan];
+}

@@ -11,10 +11,12 @@ import {
   coreChildren,
   definitionChildren,
   definitionUsedBy,
+  isExpression,
   stepExpressions,
   stepsWithin,
 } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { partsOfPlan } from './formula-plan.ts';
 import type { FormulaPlan } from './formula-plan.ts';
 import type { BoundSpec } from './front-end.ts';
 import type { NamedRole, Plan } from './plan.ts';
@@ -64,18 +66,40 @@ function livenessIn(plan: FormulaPlan): readonly number[] {
 }
 
 function leavesIn(plan: FormulaPlan): readonly number[] {
-  if ('operands' in plan) return plan.operands.flatMap(leavesIn);
-  if ('left' in plan) return [plan.left, plan.right].flatMap(leavesIn);
-  if ('operand' in plan) return leavesIn(plan.operand);
-  if ('body' in plan) return leavesIn(plan.body);
-  if ('formula' in plan) return leavesIn(plan.formula);
-  return 'index' in plan ? [plan.index] : [];
+  return partsOfPlan(plan).flatMap((part) => {
+    if ('formula' in part) return leavesIn(part.formula);
+    return 'index' in part ? [part.index] : [];
+  });
 }
 
 /** True if a property mentions TimeIsUp. */
 export function hasExcuse(spec: Spec, roles: readonly NamedRole[]): boolean {
   const cores = spec.bound.added.filter((_, at) => roles[at]?.role === 'property').map(bodyOf);
   return nodesBehind(spec, cores).some((node) => definitionUsedBy(node)?.name === 'TimeIsUp');
+}
+
+/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
+export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+  const { globals, declarations } = spec.layout;
+  const initialValues = [
+    ...globals.flatMap(({ initial }) => initial?.value ?? []),
+    ...declarations
+      .flatMap(({ instance }) => instance?.args ?? [])
+      .flatMap((one) => (one.kind === 'value' ? one.value : [])),
+  ];
+  const ends = nodesBehind(spec, initialValues).flatMap((node) =>
+    node.kind === 'apply' && node.operator.name === 'NewClock' ? node.args.filter(isExpression) : [],
+  );
+  const namesIn = (cores: readonly Core[]): readonly object[] =>
+    nodesBehind(spec, cores).flatMap((node): object[] => {
+      if (node.kind === 'name' && node.symbol.kind === 'constant') return [node.symbol];
+      const used = definitionUsedBy(node);
+      return used !== undefined && node.kind === 'apply' && node.args.length === 0 ? [used] : [];
+    });
+  const ofEnds = new Set(namesIn(ends));
+  const mentionsEnd = (position: number): boolean =>
+    namesIn([bodyOf(spec.bound.added[position] as LoweredOperator)]).some((name) => ofEnds.has(name));
+  return new Set(roles.flatMap(({ expression }, position) => (mentionsEnd(position) ? expression.name : [])));
 }
 
 function invariantsIn(plan: FormulaPlan): readonly number[] {
@@ -89,17 +113,23 @@ export function constantsOfSteps(spec: Spec, label: string): readonly Value[] {
   const cores = spec.sections
     .filter(({ section }) => section.label === label)
     .flatMap(({ section }) => stepsWithin(section.body).flatMap(stepExpressions));
-  const valueOf = (node: CoreArgument, around: readonly CoreArgument[]): Value | undefined => {
-    if (node.kind === 'integer') return Number(node.value);
-    if (node.kind === 'name' && node.symbol.kind === 'constant') return spec.bound.values.get(node.symbol);
-    if (node.kind !== 'apply' || around.includes(node)) return undefined;
-    const [body] = node.args.length === 0 ? bodyUsedBy(spec, node) : [];
-    if (body !== undefined) return valueOf(body, [...around, node]);
-    const operate = arithmetic.get(node.operator.name);
-    const [a, b] = operate === undefined ? [] : node.args.map((each) => valueOf(each, around));
-    return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
-  };
-  return nodesBehind(spec, cores).flatMap((node) => valueOf(node, []) ?? []);
+  return nodesBehind(spec, cores).flatMap((node) => constantOf(spec, node) ?? []);
+}
+
+/** The value of a constant, of an integer, or of arithmetic on those. `around` has the definitions that are being unfolded. */
+export function constantOf(
+  spec: Spec,
+  node: CoreArgument,
+  around: readonly CoreArgument[] = [],
+): Value | undefined {
+  if (node.kind === 'integer') return Number(node.value);
+  if (node.kind === 'name' && node.symbol.kind === 'constant') return spec.bound.values.get(node.symbol);
+  if (node.kind !== 'apply' || around.includes(node)) return undefined;
+  const [body] = node.args.length === 0 ? bodyUsedBy(spec, node) : [];
+  if (body !== undefined) return constantOf(spec, body, [...around, node]);
+  const operate = arithmetic.get(node.operator.name);
+  const [a, b] = operate === undefined ? [] : node.args.map((each) => constantOf(spec, each, around));
+  return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
 }
 
 const arithmetic = new Map<string, (a: number, b: number) => number>([
@@ -110,7 +140,7 @@ const arithmetic = new Map<string, (a: number, b: number) => number>([
 ]);
 
 /** The nodes of some expressions, and of the definitions that they use. */
-function nodesBehind(spec: Spec, cores: readonly Core[]): readonly CoreArgument[] {
+export function nodesBehind(spec: Spec, cores: readonly Core[]): readonly CoreArgument[] {
   const nodes = new Set<CoreArgument>(cores);
   for (const node of nodes)
     for (const child of [...coreChildren(node), ...bodyUsedBy(spec, node)]) nodes.add(child);

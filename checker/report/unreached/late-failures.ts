@@ -9,7 +9,7 @@ import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
-import { constantsOfSteps } from '../../model/plan/time-uses.ts';
+import { claimsAboutEnd, constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -23,6 +23,8 @@ export class LateFailures implements Lookout {
   readonly notes: Note[] = [];
   private readonly model: ExecutableModel;
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
+  /** The names of the invariants and properties that mention the end of a clock. */
+  private readonly claimsAboutEnd: ReadonlySet<string>;
   /** The earliest end of a clock, and the largest number in the code and in an initial state. */
   private end = Infinity;
   private largest = 1;
@@ -30,6 +32,7 @@ export class LateFailures implements Lookout {
   constructor(model: ExecutableModel) {
     this.model = model;
     this.checks = safetyChecksOf(model).always;
+    this.claimsAboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
     this.bounds = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3)).filter(
       ({ kind }) => kind === 'clock' || kind === 'constraint',
     );
@@ -69,15 +72,15 @@ export class LateFailures implements Lookout {
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
   private brokenIn(state: State): string | undefined {
     const { model, end, largest } = this;
-    // With short delays, an invariant may well count on the number of ticks.
-    if (this.largest <= this.end) return undefined;
+    // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
+    const checks = this.checks.filter(({ name }) => largest > end || !this.claimsAboutEnd.has(name));
     const early = (value: Value): Value =>
       typeof value !== 'number'
         ? withListedParts(value, early)
         : Math.abs(value) > largest + end
           ? end
           : value;
-    const check = this.checks.find(
+    const check = checks.find(
       (each) => !each.holds(state) && !each.holds(model.stateOf(model.valuesOf(state).map(early))),
     );
     return check && `the ${check.kind} ${check.name}`;

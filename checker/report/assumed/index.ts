@@ -1,0 +1,48 @@
+/**
+ * A model has some things for free that no runtime gives: strong fairness, one order among all outputs, a start of all
+ * processes at the same moment. A search cannot notice that it relies on them. So each file here finds one such construct
+ * in the text of the spec, and names it in a note that doubts the verdict.
+ *
+ * A rule should stay silent for a spec that cannot depend on its construct. docs/verdicts.md lists the rules.
+ */
+import { ExecutableModel } from '../../model/executable-model.ts';
+import type { BuiltModel } from '../../model/index.ts';
+import type { Note } from '../notes.ts';
+import { CheckedProgram } from './checked-program.ts';
+import { deciderNotes } from './deciders.ts';
+import { lateStartNotes } from './late-starts.ts';
+import { majorityNotes } from './majorities.ts';
+import { outputOrderNotes } from './output-order.ts';
+import { strongFairnessNotes } from './strong-fairness.ts';
+import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
+import { untypedInputNotes } from './untyped-inputs.ts';
+
+type Rule = (program: CheckedProgram) => readonly Note[];
+
+const rules: readonly Rule[] = [
+  deciderNotes,
+  lateStartNotes,
+  outputOrderNotes,
+  errorTextNotes,
+  untypedInputNotes,
+  strongFairnessNotes,
+  majorityNotes,
+];
+
+/** The notes for a check that has found no violation. */
+export function assumedNotes(model: BuiltModel): readonly Note[] {
+  const program = programOf(model);
+  return program === undefined ? [] : rules.flatMap((rule) => rule(program));
+}
+
+/** The notes for a counterexample, which may use a behaviour that the spec does not list. */
+export function weakenedNotes(model: BuiltModel): readonly Note[] {
+  const program = programOf(model);
+  return program === undefined ? [] : addedFailureNotes(program);
+}
+
+/** Undefined for a spec without archetypes, which becomes no program. */
+function programOf(model: BuiltModel): CheckedProgram | undefined {
+  const hasInstances = model.spec.layout.declarations.some(({ instance }) => instance !== undefined);
+  return hasInstances && model instanceof ExecutableModel ? new CheckedProgram(model) : undefined;
+}

@@ -1,0 +1,31 @@
+/**
+ * A process without fairness stands for one that may die. The model of a replicated variable works on without it, but the
+ * real one needs a majority of its replicas. A node counts as alive if it has a fair process.
+ */
+import type { ModelStep } from '../../model/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+export function majorityNotes(program: CheckedProgram): readonly Note[] {
+  const { model } = program;
+  if (model.parts.waiting.checksLiveness !== true || model.placement === undefined) return [];
+  const { nodes } = model.placement;
+  const fairSteps = model.fairness.flatMap(({ steps }) => [...steps]);
+  const fair = new Set(fairSteps.map((step) => (model.steps[step] as ModelStep).process));
+  const replicated = program.parameters.filter((one) => one.model === 'Replicated');
+  return [...new Set(replicated.map(({ variable }) => variable))].flatMap((variable) => {
+    const users = replicated
+      .filter((one) => one.variable === variable && one.mapping.variable !== undefined)
+      .flatMap(({ declaration }) => program.processesOf(declaration));
+    const replicas = nodes.filter((processes) => processes.some((process) => users.includes(process)));
+    const mortal = replicas.filter((processes) => !processes.some((process) => fair.has(process)));
+    const hasMajority = 2 * mortal.length < replicas.length;
+    if (hasMajority || !users.some((process) => fair.has(process))) return [];
+    const names = mortal.flat().map((process) => program.processName(process));
+    const text =
+      `Assumed: ${variable.name} keeps a majority of its ${replicas.length} replicas, although ${names.join(', ')} may stop for good. ` +
+      'Without one, each step that uses it waits. Give it more replicas with fair processes, or make these fair';
+    return [note('majority', text)];
+  });
+}

@@ -1,0 +1,90 @@
+/**
+ * Strong fairness, as in `fair+`, promises a step to a process that is enabled only now and then. The runtime gives only weak
+ * fairness: a process that waits for a lock may find it taken each time that it looks.
+ *
+ * The two are the same for a step that stays enabled until it is taken, such as the read of a mailbox. So the rule looks
+ * for a step that can wait for something which others, or the time, can take away again.
+ */
+import { stepsWithin } from '../../../compiler/internals.ts';
+import type { Section } from '../../../compiler/internals.ts';
+import type { ModelStep } from '../../model/index.ts';
+import { partsOfPlan } from '../../model/plan/formula-plan.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import { accessesOf, placeTextOf } from './checked-program.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+/** Other processes only add to what these resources offer, or have no effect on them. */
+const lasting: readonly unknown[] = [
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'OutputChannel',
+  'SingleOutputChannel',
+  'Immutable',
+  'Dummy',
+];
+
+const remedy =
+  'A program gets only weak fairness. Write fair instead of fair+, and let the protocol give each process its turn, for example with a queue';
+
+export function strongFairnessNotes(program: CheckedProgram): readonly Note[] {
+  const { model } = program;
+  if (model.parts.waiting.checksLiveness !== true) return [];
+  const steps = model.fairness.flatMap(({ strong, steps }) => (strong ? [...steps] : []));
+  const texts = new Set(steps.flatMap((step) => textOfStep(program, model.steps[step] as ModelStep) ?? []));
+  const [first] = texts.size > 0 ? texts : textsOfFormulas(program);
+  return first === undefined ? [] : [note('strong-fairness', `${first} ${remedy}`)];
+}
+
+function textOfStep(program: CheckedProgram, step: ModelStep): string | undefined {
+  const { sections, population } = program.model.parts;
+  const declaration = population.places[step.process]?.declaration;
+  const section = sections.find((one) => one.section.span === step.span)?.section;
+  if (declaration === undefined || section === undefined || step.isOfArchetype !== true) return undefined;
+  const contested = awaitedBy(program, section, declaration).find((one) =>
+    canBeTakenAway(program, one, step.process),
+  );
+  if (contested === undefined) return undefined;
+  return `Assumed: ${step.owner}.${step.label} (${placeTextOf(step.span)}) gets its turn, although ${contested.variable.name} may let it pass only now and then.`;
+}
+
+/** The arguments on which the section may block. */
+function awaitedBy(
+  program: CheckedProgram,
+  section: Section,
+  declaration: number,
+): readonly ProgramParameter[] {
+  const steps = stepsWithin(section.body);
+  const hasGuard = steps.some(({ kind }) => kind === 'await' || kind === 'choose');
+  return steps.flatMap(accessesOf).flatMap((access) =>
+    program.targetsOf(access, declaration).filter(({ model }) => {
+      const blocksByItself = model === undefined || model === 'Channel';
+      return blocksByItself || (hasGuard && !access.isWrite);
+    }),
+  );
+}
+
+function canBeTakenAway(program: CheckedProgram, argument: ProgramParameter, process: number): boolean {
+  const { model, mapping } = argument;
+  if (model === 'Clock') return true;
+  if (lasting.includes(model) || mapping.variable === undefined || mapping.isOwnElement === true)
+    return false;
+  const others = program.parameters.filter(
+    (other) =>
+      other.mapping.variable === mapping.variable &&
+      program.processesOf(other.declaration).some((one) => one !== process),
+  );
+  // A channel changes for the worse only if another process competes for the same end of it.
+  if (model === 'Channel')
+    return others.some((other) => [...other.mapping.uses].some((use) => mapping.uses.includes(use)));
+  return others.some((other) => model === undefined || other.mapping.uses.includes('w'));
+}
+
+/** `SF_vars(A)` for an action that is not simply a set of labels. We cannot tell which steps it needs. */
+function textsOfFormulas({ model }: CheckedProgram): readonly string[] {
+  return model.parts.plan.specification.assumptions
+    .flatMap(partsOfPlan)
+    .filter((part) => part.kind === 'fairness' && part.strong && part.steps === undefined)
+    .map(({ span }) => `Assumed: strong fairness of an action${span ? ` (${placeTextOf(span)})` : ''}.`);
+}

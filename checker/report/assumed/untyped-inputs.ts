@@ -1,0 +1,22 @@
+/**
+ * A model gets only the inputs that it lists, but `run` takes any line of JSON unless the parameter has a type. A program that
+ * stores a malformed line can fail on it at every start. Only settings say that the program is `run` and stores data.
+ */
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+const stored: readonly unknown[] = ['Persistent', 'PersistentLog', 'Replicated'];
+
+export function untypedInputNotes({ model, parameters }: CheckedProgram): readonly Note[] {
+  const { settings } = model.lowered;
+  if (settings === undefined) return [];
+  const storesData = settings.durable.length > 0 || parameters.some((one) => stored.includes(one.model));
+  const untyped = parameters.filter(
+    (one) => (one.model === 'Endpoint' || one.model === 'InputChannel') && one.reads === undefined,
+  );
+  if (!storesData || untyped.length === 0) return [];
+  const names = [...new Set(untyped.map(({ name }) => name))].join(', ');
+  const text = `Assumed: ${names} gets only inputs like those of the model. A run could store a malformed one, and fail on it at every start. Give it a type with @reads`;
+  return [note('untyped-input', text)];
+}
