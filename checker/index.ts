@@ -3,7 +3,7 @@
  *
  * Start reading at `check` in check-files.ts. It compiles a spec (`prepareModel`), explores it (explore.ts) and builds
  * a report (report/). The files in this folder connect the subfolders, which do the work. Add an option to
- * `CheckOptions` in check.ts, a report field to report/report.ts, and a caveat on an `ok` to limits-of-verdict.ts there.
+ * `CheckOptions` in check.ts, a report field to report/report.ts, and a kind of note to report/notes.ts.
  */
 
 // Checking and simulation.

@@ -16,7 +16,7 @@ import type { Note } from '../notes.ts';
 import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
-const comparisons: readonly string[] = ['=', '#', '\\in', '\\notin'];
+const comparisons: readonly string[] = ['=', '/=', '\\in', '\\notin'];
 
 export function errorTextNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();

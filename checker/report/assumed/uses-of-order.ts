@@ -17,9 +17,9 @@ import type { Core, CoreArgument, CoreDefinition, Span } from '../../../compiler
 
 /**
  * The part that an expression plays. A number stands for the sequence, or for a function that gives the sequence after that
- * many indices. `positions` is its domain, and `position` an element of that.
+ * many indices. `domain` has all its positions, `positions` a selection of them, and `position` is one.
  */
-type Part = number | 'length' | 'positions' | 'position' | 'other';
+type Part = number | 'length' | 'domain' | 'positions' | 'position' | 'other';
 
 /** The parts of the bound names and parameters around an expression. */
 type Scope = ReadonlyMap<object, Part>;
@@ -39,6 +39,10 @@ export function firstUseOfOrder(
   return search.found;
 }
 
+function hasPositions(part: Part): boolean {
+  return part === 'domain' || part === 'positions';
+}
+
 class OrderSearch {
   found: Span | undefined;
   private readonly definitions: Map<object, CoreDefinition>;
@@ -55,7 +59,7 @@ class OrderSearch {
   }
 
   private used(node: CoreArgument, part: Part): 'other' {
-    if (typeof part === 'number' || part === 'position') this.found ??= node.span;
+    if (typeof part === 'number' || part === 'positions' || part === 'position') this.found ??= node.span;
     return 'other';
   }
 
@@ -85,7 +89,7 @@ class OrderSearch {
           node.predicate,
           this.within([{ names: patternSymbols(node.pattern), set: node.set }], scope),
         );
-        return this.partOf(node.set, scope) === 'positions' ? 'positions' : 'other';
+        return hasPositions(this.partOf(node.set, scope)) ? 'positions' : 'other';
       default:
         for (const child of coreChildren(node)) this.plain(child, scope);
         return 'other';
@@ -97,8 +101,8 @@ class OrderSearch {
     const scope = new Map(outer);
     for (const { names, set } of ranges) {
       const part = this.partOf(set, outer);
-      this.used(set, part);
-      for (const name of names) scope.set(name, part === 'positions' ? 'position' : 'other');
+      if (!hasPositions(part)) this.used(set, part);
+      for (const name of names) scope.set(name, hasPositions(part) ? 'position' : 'other');
     }
     return scope;
   }
@@ -113,14 +117,14 @@ class OrderSearch {
   private ofPrimitive(operator: string, args: readonly Core[], scope: Scope): Part {
     const parts = args.map((argument) => this.partOf(argument, scope));
     const [first = 'other', second] = parts;
-    const [left, right] = args;
+    const [, right] = args;
     if (operator === "'") return first;
     if (operator === 'UNCHANGED') return 'other';
-    if (operator === 'DOMAIN' && typeof first === 'number') return first === 0 ? 'positions' : 'other';
-    if (operator === '..' && left?.kind === 'integer' && left.value === 1n && second === 'length')
-      return 'positions';
-    if (operator === '=' || operator === '#') {
-      const hasEmpty = args.some((one) => one.kind === 'tuple' && one.elements.length === 0);
+    if (operator === 'DOMAIN' && typeof first === 'number') return first === 0 ? 'domain' : 'other';
+    if (operator === '=' || operator === '/=') {
+      const hasEmpty = args.some(
+        (one) => (one.kind === 'tuple' || one.kind === 'set') && one.elements.length === 0,
+      );
       if (first === second || hasEmpty) return 'other';
     }
     if (
@@ -149,6 +153,10 @@ class OrderSearch {
     const definition = symbol && this.definitions.get(symbol);
     if (definition !== undefined) return this.ofDefinition(definition, parts, scope);
     const { name } = call.operator;
+    const [from] = call.args;
+    if (name === '..' && from?.kind === 'integer' && from.value === 1n && parts[1] === 'length')
+      return 'domain';
+    if (parts[0] === 'positions' && name === 'Cardinality') return 'other';
     if (parts[0] === 0 && name === 'Len') return 'length';
     if (parts[0] === 0 && name === 'SelectSeq') return 0;
     if (parts[0] === 0 && blindOperators.includes(name)) return 'other';

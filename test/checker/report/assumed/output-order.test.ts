@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+/** Two processes take turns, so the model's output is always a prefix of `<<1, 2>>`. */
+function claiming(claim: string, units = '', kind: 'invariants' | 'properties' = 'invariants'): Case {
+  return {
+    algorithm: tla`archetype A(ref turn, ref out) { a: await turn = self; out := self; turn := self + 1; }
+      variables next = 1, lines = <<>>;
+      process (P \in 1..2) == instance A(ref next, ref lines) mapping lines via OutputChannel;`,
+    units,
+    options: { [kind]: [claim] },
+  };
+}
+
+it.each<[string, string?]>([
+  [tla`\A i \in DOMAIN lines : lines[i] = i`],
+  [tla`\A i, j \in 1..Len(lines) : i < j => lines[i] < lines[j]`],
+  [tla`lines # <<>> => Head(lines) = 1`],
+  [tla`Len(lines) = 2 => lines[Len(lines)] = 2`],
+  [tla`lines \in {<<>>, <<1>>, <<1, 2>>}`],
+  [tla`lines # <<2, 1>>`],
+  [tla`{i \in DOMAIN lines : lines[i] = 2} \subseteq {2}`],
+  [tla`DOMAIN SelectSeq(lines, LAMBDA n : n > 0) # {} => SelectSeq(lines, LAMBDA n : n > 0)[1] = 1`],
+  ['IsSorted(lines)', tla`IsSorted(s) == \A i \in 2..Len(s) : s[i - 1] < s[i]`],
+  [tla`\A i \in DOMAIN Log : LET line == Log[i] IN line = i`, 'Log == lines'],
+])('doubts %s, which sees the order of two processes', async (claim, units) => {
+  expect(await notesOf('output-order', claiming(claim, units))).toEqual([
+    expect.stringContaining('several processes write to lines'),
+  ]);
+});
+
+it.each<[string, string?]>([
+  [tla`Len(lines) = next - 1`],
+  [tla`lines = <<>> \/ next > 1`],
+  [tla`lines \in Seq(1..2)`],
+  [tla`\A i, j \in DOMAIN lines : i # j => lines[i] # lines[j]`],
+  [tla`\A i \in 1..Len(lines) : lines[i] < next`],
+  [tla`Cardinality({i \in DOMAIN lines : lines[i] = 1}) <= 1`],
+  [tla`Len(SelectSeq(lines, LAMBDA n : n = 1)) <= 1`],
+  [tla`Elements(lines) \subseteq 1..2`, tla`Elements(s) == {s[i] : i \in DOMAIN s}`],
+  [tla`LET all == lines IN \A i \in DOMAIN all : all[i] > 0`],
+])('accepts %s, which holds in every order', async (claim, units) => {
+  expect(await notesOf('output-order', claiming(claim, units))).toEqual([]);
+});
+
+it('reads properties too', async () => {
+  const sees = claiming(tla`[][lines = <<>> \/ lines'[1] = 1]_lines`, '', 'properties');
+  const counts = claiming(tla`[][Len(lines') = Len(lines) + 1]_lines`, '', 'properties');
+  expect(await notesOf('output-order', sees)).toHaveLength(1);
+  expect(await notesOf('output-order', counts)).toEqual([]);
+});
+
+it.each([
+  ['self', 0],
+  ['1', 1],
+])('gives the outputs at the index %s %i notes', async (index, count) => {
+  const algorithm = tla`archetype A(ref out[_]) { a: out[${index}] := 1; } variables lines = [id \in 1..2 |-> <<>>];
+    process (P \in 1..2) == instance A(ref lines[_]) mapping lines[_] via OutputChannel;`;
+  const invariants = [tla`lines[1] # <<>> => lines[1][1] = 1`];
+  expect(await notesOf('output-order', { algorithm, options: { invariants } })).toHaveLength(count);
+});

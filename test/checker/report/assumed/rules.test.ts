@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import { parseSettings } from '../../../../checker/index.ts';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+const withSettings = async (yaml: string): Promise<Case['options']> => ({
+  settings: await parseSettings('app.yaml', yaml),
+});
+const claimingSold = await withSettings('macros: { sold: Replicated }');
+
+describe('two replicated variables', () => {
+  const using = (code: string, procedures = '', second = 'mapping sold via Replicated'): Case => ({
+    algorithm: `${procedures} archetype A(ref from, ref to) { ${code} } variables stock = 1, sold = 0;
+      process (P = 1) == instance A(ref stock, ref sold) mapping stock via Replicated ${second};`,
+  });
+  const set = 'procedure Set(ref x) { set: x := 1; return; }';
+
+  it.each<[string, Case]>([
+    ['one after the other', using('a: from := 0; to := 1;')],
+    ['in a test and its branch', using('a: if (from > 0) { to := 1 };')],
+    ['in one branch and after it', using('a: either { from := 0 } or { skip }; to := 1;')],
+    ['inside an expression', using(tla`a: await \E n \in {0, 1} : from = n /\ to = 0;`)],
+    [
+      'in a procedure',
+      using('a: call Move(ref from, ref to);', 'procedure Move(ref x, ref y) { m: y := x; return; }'),
+    ],
+    ['by a claim', { ...using('a: to := from;', '', ''), options: claimingSold }],
+  ])('are named if a step uses them %s', async (_, given) => {
+    expect(await notesOf('two-deciders', given)).toEqual([
+      expect.stringMatching(/^Cannot run: .* stock and sold in one step \(Spec.tla:4:\d+\).* Put a label/),
+    ]);
+  });
+
+  it.each<[string, Case]>([
+    ['in two steps', using('a: from := 0; b: to := 1;')],
+    ['in two branches', using('a: either { from := from - 1 } or { to := 1 };')],
+    ['in two calls of a procedure', using('a: call Set(ref from); b: call Set(ref to);', set)],
+    ['beside a stored one', using('a: to := from;', '', 'mapping sold via Persistent')],
+  ])('may be used %s', async (_, given) => {
+    expect(await notesOf('two-deciders', given)).toEqual([]);
+  });
+});
+
+describe('an initial value that reads a variable', () => {
+  const reader = (macro: string, writerCode: string): Case => ({
+    algorithm: `archetype Writer(ref v) variables own = v; { w: ${writerCode}; }
+      archetype Reader(ref v) variables seen = v + 1; { r: skip; } variables version = 0;
+      process (W = 1) == instance Writer(ref version) mapping version via ${macro};
+      process (R = 2) == instance Reader(ref version) mapping version via ${macro};`,
+  });
+  const pair = (index: string): Case => ({
+    algorithm: tla`archetype A(ref v[_]) variables seen = v[${index}]; { a: v[self] := 1; }
+      variables all = [id \in 1..2 |-> 0]; process (P \in 1..2) == instance A(ref all[_]);`,
+  });
+
+  it.each(['SharedVariable', 'Persistent', 'Replicated'])(
+    'is named if another process writes its %s',
+    async (macro) => {
+      expect(await notesOf('late-start', reader(macro, 'v := 1'))).toEqual([
+        expect.stringMatching(/Reader.seen reads version \(Spec.tla:5:\d+\) before W\(1\) takes a step/),
+      ]);
+    },
+  );
+
+  it('is named if a process of the same archetype writes it', async () => {
+    expect(await notesOf('late-start', pair('3 - self'))).toHaveLength(1);
+  });
+
+  it('needs no note if no other process writes it', async () => {
+    expect(await notesOf('late-start', reader('SharedVariable', 'skip'))).toEqual([]);
+    expect(await notesOf('late-start', pair('self'))).toEqual([]);
+  });
+});
+
+describe('the majority of a replicated variable', () => {
+  const replicas = (fair: number, unfair: number, property = '<>(pc[1] = "Done")'): Case => ({
+    algorithm: tla`archetype A(ref v) { a: v := 1; } variables leader = 0;
+      fair process (F \in 1..${fair}) == instance A(ref leader) mapping leader via Replicated;
+      process (U \in 11..${10 + unfair}) == instance A(ref leader) mapping leader via Replicated;`,
+    options: { properties: [property] },
+  });
+
+  it.each([
+    [1, 1],
+    [1, 2],
+    [2, 2],
+  ])('is doubted with %i fair and %i unfair replicas', async (fair, unfair) => {
+    expect(await notesOf('majority', replicas(fair, unfair))).toEqual([
+      expect.stringContaining(`leader keeps a majority of its ${fair + unfair} replicas, although U(11)`),
+    ]);
+  });
+
+  it('is safe if most replicas are fair, or only safety is checked', async () => {
+    expect(await notesOf('majority', replicas(2, 1))).toEqual([]);
+    expect(await notesOf('majority', replicas(1, 1, '[](leader < 2)'))).toEqual([]);
+  });
+
+  it('counts nodes, and not processes', async () => {
+    const { options, ...rest } = replicas(2, 1);
+    const together = await withSettings('nodes: { one: { processes: [F] } }');
+    expect(await notesOf('majority', { ...rest, options: { ...options, ...together } })).toHaveLength(1);
+  });
+});
+
+describe('strong fairness', () => {
+  const lock = (fairness: string, mark: string, macro: string): Case => ({
+    algorithm: tla`archetype A(ref lock) { take:${mark} await lock = 0; lock := self; give: lock := 0; goto take; }
+      variables owner = 0; ${fairness} process (P \in 1..2) == instance A(ref owner) mapping owner via ${macro};`,
+    units: tla`Strong == Spec /\ \A id \in 1..2 : SF_vars(P(id))
+      Partly == Spec /\ \A id \in 1..2 : SF_vars(P(id) /\ owner' = id)`,
+    options: { properties: ['[]<>(owner = 1)'] },
+  });
+
+  it.each<[string, Case]>([
+    ['fair+ on a replicated lock', lock('fair+', '', 'Replicated')],
+    ['fair+ on a lock in memory', lock('fair+', '', 'SharedVariable')],
+    ['a label with +', lock('fair', '+', 'Persistent')],
+    ['SF in the specification', { ...lock('fair', '', 'SharedVariable'), config: 'SPECIFICATION Strong' }],
+    ['SF of a part of a step', { ...lock('fair', '', 'SharedVariable'), config: 'SPECIFICATION Partly' }],
+  ])('is doubted for %s', async (_, given) => {
+    expect(await notesOf('strong-fairness', given)).toEqual([expect.stringContaining('only weak fairness')]);
+  });
+
+  it('needs no note without liveness', async () => {
+    expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options: {} })).toEqual([]);
+  });
+
+  it('needs no note for steps that stay enabled, or for the environment', async () => {
+    const algorithm = tla`archetype A(ref net[_], ref count) { send: net[3 - self] := 1; count := count + 1; get: await net[self] = 1; }
+      variables network = NewMailboxes(1..2), total = 0;
+      fair+ process (P \in 1..2) == instance A(ref network[_], ref total) mapping network[_] via TcpMailbox;
+      fair+ process (Watcher = 3) { watch: await total = 2; }`;
+    expect(await notesOf('strong-fairness', { algorithm, options: { properties: ['Termination'] } })).toEqual(
+      [],
+    );
+  });
+});
+
+describe('an input without a type', () => {
+  const counter = async (annotation: string, yaml: string): Promise<Case> => ({
+    algorithm: `${annotation}\narchetype A(ref in) variables sum = 0; { a: sum := in; }
+      process (P = 1) == instance A(NewInputChannel({1}, 1)) mapping @1 via InputChannel;`,
+    options: await withSettings(yaml),
+  });
+  const durable = 'archetypes: { A: { durable: true } }';
+
+  it('is doubted only if the settings store data', async () => {
+    expect(await notesOf('untyped-input', await counter('', durable))).toEqual([
+      expect.stringContaining('A.in'),
+    ]);
+    expect(await notesOf('untyped-input', await counter('', '{}'))).toEqual([]);
+    expect(await notesOf('untyped-input', await counter(tla`\* @reads in: Nat`, durable))).toEqual([]);
+  });
+});

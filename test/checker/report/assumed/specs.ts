@@ -1,0 +1,23 @@
+import type { CheckReport, NoteKind } from '../../../../checker/index.ts';
+import { checked } from '../../checked.ts';
+
+export interface Case {
+  /** The inside of the algorithm. */
+  readonly algorithm: string;
+  /** Definitions after it. */
+  readonly units?: string;
+  readonly config?: string;
+  readonly options?: Parameters<typeof checked>[2];
+}
+
+export function reportOf({ algorithm, units = '', config = '', options }: Case): Promise<CheckReport> {
+  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, Resources\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
+  return checked(spec, `CHECK_DEADLOCK FALSE ${config}`, options);
+}
+
+/** The notes of one kind. Throws unless the check passes. */
+export async function notesOf(kind: NoteKind, given: Case): Promise<readonly string[]> {
+  const { result, message, noteDetails } = await reportOf(given);
+  if (result !== 'ok') throw new Error(message);
+  return noteDetails.filter((note) => note.kind === kind).map(({ text }) => text);
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf, reportOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+function calling(results: string, use: string, units = ''): Case {
+  return {
+    algorithm: tla`define { ${units} Unused == 0 }
+      archetype A(ref work) variables r = Ok(0), n = 0; { start: work := 1; take: r := work; use: ${use}; }
+      fair process (P = 1) == instance A(NewTask(${results})) mapping @1 via Task;`,
+  };
+}
+
+describe('a task whose results list no failure', () => {
+  it('fails all the same, and a note explains the counterexample', async () => {
+    const { result, notes } = await reportOf(calling('{Ok(3)}', 'n := r.value'));
+    expect(result).toBe('error');
+    expect(notes).toEqual([expect.stringMatching(/A.work list no failure.*Failed\("any error"\)$/)]);
+  });
+
+  it('passes without a note if the code handles a failure', async () => {
+    const { result, noteDetails } = await reportOf(
+      calling('{Ok(3)}', 'if (r.ok) { n := r.value } else { n := 1 }'),
+    );
+    expect(result).toBe('ok');
+    expect(noteDetails.filter(({ doubtsVerdict }) => doubtsVerdict)).toEqual([]);
+  });
+
+  it('never ends if it has no result at all', async () => {
+    const given = { ...calling('{}', 'skip'), options: { invariants: ['pc[1] # "use"'] } };
+    expect((await reportOf(given)).result).toBe('ok');
+  });
+});
+
+describe('a task that lists failures', () => {
+  const declined = '{Ok(3), Failed("declined")}';
+
+  it('gets no further one', async () => {
+    const given = {
+      ...calling(declined, 'skip'),
+      options: { invariants: ['r.ok \\/ r.error = "declined"'] },
+    };
+    expect((await reportOf(given)).result).toBe('ok');
+  });
+
+  it.each<[string, string?]>([
+    [tla`n := IF ~r.ok /\ r.error = "declined" THEN 0 ELSE r.value`],
+    [tla`n := IF r = Failed("declined") THEN 0 ELSE r.value`],
+    [tla`n := IF r # Failed("declined") THEN r.value ELSE 0`],
+    [tla`assert r.ok \/ r.error \in Known`, 'Known == {"declined"}'],
+  ])('is doubted if the code tests for each: %s', async (use, units) => {
+    expect(await notesOf('task-error', calling(declined, use, units))).toEqual([
+      expect.stringContaining('A.work fails only with "declined"'),
+    ]);
+  });
+
+  it.each([
+    [
+      '{Ok(3), Failed("declined"), Failed("other")}',
+      tla`n := IF ~r.ok /\ r.error = "declined" THEN 0 ELSE 1`,
+    ],
+    [declined, 'n := IF r.ok THEN 0 ELSE Len(r.error)'],
+  ])('needs no note if one of %s stands for the others', async (results, use) => {
+    expect(await notesOf('task-error', calling(results, use))).toEqual([]);
+  });
+});
+
+describe('@fair', () => {
+  const racing = (afterTimeout: string): Case => ({
+    algorithm: tla`archetype A(ref work, ref timer) variables r = Ok(0); {
+        start: work := 1;
+        wait:
+          \* @fair
+          either { r := work; goto Done } or { await timer; timer := FALSE };
+        late: ${afterTimeout};
+      }
+      fair process (P = 1) == instance A(NewTask({Ok(1), Failed("down")}), NewTimer) mapping @1 via Task mapping @2 via Timer;`,
+    options: { properties: ['Termination'] },
+  });
+
+  it('does not let a task beat its timeout', async () => {
+    expect((await reportOf(racing('r := work; goto start'))).result).toBe('property');
+  });
+
+  it('lets a task end that is awaited again and again', async () => {
+    expect((await reportOf(racing('goto wait'))).result).toBe('ok');
+  });
+});
