@@ -9,8 +9,10 @@ import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
-import { constantsOfSteps } from '../../model/plan/time-uses.ts';
+import { claimsAboutEnd, constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
 import { boundsOf, boundsText } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
@@ -18,9 +20,11 @@ import { stepText } from './scout.ts';
 
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
-  readonly notes: string[] = [];
+  readonly notes: Note[] = [];
   private readonly model: ExecutableModel;
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
+  /** The names of the invariants and properties that mention the end of a clock. */
+  private readonly claimsAboutEnd: ReadonlySet<string>;
   /** The earliest end of a clock, and the largest number in the code and in an initial state. */
   private end = Infinity;
   private largest = 1;
@@ -28,6 +32,7 @@ export class LateFailures implements Lookout {
   constructor(model: ExecutableModel) {
     this.model = model;
     this.checks = safetyChecksOf(model).always;
+    this.claimsAboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
     this.bounds = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3)).filter(
       ({ kind }) => kind === 'clock' || kind === 'constraint',
     );
@@ -59,24 +64,23 @@ export class LateFailures implements Lookout {
   see({ state, passed }: Position, _: readonly Move[], failure: StepFailure | undefined): void {
     if (passed.length === 0) return;
     const claim = (failure && this.failedIn(failure)) ?? this.brokenIn(state);
-    if (claim !== undefined)
-      this.notes.push(
-        `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Shorten the delays or raise that end to see it`,
-      );
+    if (claim === undefined) return;
+    const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Raise that end to see the trace`;
+    this.notes.push(note('short-clock', text));
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
   private brokenIn(state: State): string | undefined {
     const { model, end, largest } = this;
-    // With short delays, an invariant may well count on the number of ticks.
-    if (this.largest <= this.end) return undefined;
+    // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
+    const checks = this.checks.filter(({ name }) => largest > end || !this.claimsAboutEnd.has(name));
     const early = (value: Value): Value =>
       typeof value !== 'number'
         ? withListedParts(value, early)
         : Math.abs(value) > largest + end
           ? end
           : value;
-    const check = this.checks.find(
+    const check = checks.find(
       (each) => !each.holds(state) && !each.holds(model.stateOf(model.valuesOf(state).map(early))),
     );
     return check && `the ${check.kind} ${check.name}`;
