@@ -1,11 +1,39 @@
 /** The only excuse for a program that hangs or fails is a check that did not pass. */
 import type { CheckReport } from '../../checker/index.ts';
+import type { NoteKind } from '../../checker/report/notes.ts';
 
-/** Gives the reason why a check promises nothing, or undefined if it has passed. */
-export function excuseOf(report: CheckReport | undefined): string | undefined {
+/** The ways in which a run can go wrong. */
+export type Symptom = 'failure' | 'wrong state' | 'no progress' | 'no behaviour';
+
+/** A model may lack behaviours of the program, but validation must still explain each run. */
+const usually: readonly Symptom[] = ['failure', 'wrong state', 'no progress'];
+
+/** A note that doubts a verdict excuses only the symptoms that it is about. Other kinds excuse the usual ones. */
+const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
+  'two-deciders': ['failure'],
+  'strong-fairness': ['no progress'],
+  majority: ['no progress'],
+  suspicion: ['no progress'],
+  excused: ['no progress'],
+  'late-start': [...usually, 'no behaviour'],
+  // The campaign's hosts send only the inputs of the model.
+  'untyped-input': [],
+  // Code that never ran counts only if a bound has cut it off.
+  'never-ran': [],
+};
+
+/**
+ * Gives the reason why a check promises nothing about a symptom, or undefined if it has passed.
+ * @param report Undefined if the model is too large to check.
+ * @param symptom Default: any.
+ */
+export function excuseOf(report: CheckReport | undefined, symptom?: Symptom): string | undefined {
   if (report === undefined) return 'too large';
   if (report.result !== 'ok') return report.result;
-  if (report.unreached?.some(({ bounds }) => bounds.length > 0)) return 'cut off';
-  const doubts = /TimeIsUp|^Not checked|^Never reached|^Assumed|^Cut short|^Skipped/;
-  return report.notes.some((note) => doubts.test(note)) ? 'doubted' : undefined;
+  const covers = (symptoms: readonly Symptom[]): boolean =>
+    symptom === undefined ? symptoms.length > 0 : symptoms.includes(symptom);
+  const doubt = report.noteDetails.find(({ kind, doubtsVerdict }) => doubtsVerdict && covers(excusedBy[kind] ?? usually));
+  // No run has more restarts than its model.
+  const isCutOff = report.unreached?.some(({ bounds }) => bounds.some(({ kind }) => kind !== 'restarts')) === true;
+  return doubt?.kind ?? (isCutOff && covers(usually) ? 'cut off' : undefined);
 }

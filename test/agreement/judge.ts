@@ -5,6 +5,7 @@
 import { LogReader } from '../../checker/index.ts';
 import type { Log } from '../../checker/index.ts';
 import { excuseOf } from './excuses.ts';
+import type { Symptom } from './excuses.ts';
 import { kinds, mailboxBound, mostRequests } from './grammar/kinds.ts';
 import { processOf } from './grammar/system.ts';
 import type { System } from './grammar/system.ts';
@@ -20,8 +21,22 @@ export interface Difference {
 
 /** It is a difference if the check of its question passes. */
 interface Suspicion extends Difference {
+  readonly kind: keyof typeof symptoms;
   readonly question: Question;
 }
+
+const symptoms = {
+  fails: 'failure',
+  rejected: 'no behaviour',
+  invariant: 'wrong state',
+  unreachable: 'wrong state',
+  deadlock: 'no progress',
+  hangs: 'no progress',
+  full: 'no progress',
+  done: 'no progress',
+  stuck: 'no progress',
+  busy: 'no progress',
+} as const satisfies Record<string, Symptom>;
 
 const noFailure: Question = { claims: 'CHECK_DEADLOCK FALSE' };
 
@@ -65,7 +80,11 @@ export class Judge {
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure.message, question: noFailure }] : []);
     if (complaints.length > 0) return complaints[0];
     const objection = this.validator.objectionTo(trial, logs, this.invariant);
-    if (objection?.kind === 'rejected') return objection;
+    if (objection?.kind === 'rejected') {
+      // Only a check can tell whether the model's simultaneous start is the cause.
+      const readsAtStart = this.system.processes.some(({ initial }) => initial !== undefined);
+      return readsAtStart ? this.confirmed([{ ...objection, question: noFailure }]) : objection;
+    }
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
     if (this.model.extent !== 'whole') return undefined;
     this.ends += 1;
@@ -80,12 +99,12 @@ export class Judge {
   private async confirmed(suspicions: readonly Suspicion[]): Promise<Difference | undefined> {
     const { model, system } = this;
     if (model.extent !== 'whole') return undefined;
-    const passes = async (question: Question): Promise<boolean> => excuseOf(await model.check(question)) === undefined;
     const hasClock = system.variables.some(({ kind }) => kind === 'Clock');
     const hasBound = system.variables.some(
       ({ kind, variant }) => kinds[kind].hasIndex && kinds[kind].isQueue && mailboxBound(variant) > 0,
     );
     for (const { kind, text, question } of suspicions) {
+      const passes = async (asked: Question): Promise<boolean> => excuseOf(await model.check(asked), symptoms[kind]) === undefined;
       if (!(await passes(question))) continue;
       // A run may have had more unread messages than the model allows, so its own model has wider mailboxes.
       if (hasBound && !(await passes({ ...question, constants: { Slack: 4 } }))) continue;

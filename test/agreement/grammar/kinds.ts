@@ -41,6 +41,8 @@ export interface Kind {
   readonly isQueue?: true;
   /** True if writes in an endless loop make the model infinite. */
   grows?(variant: number): boolean;
+  /** The type of its reads, for `@reads`. */
+  readonly reads?: string;
   /** The options in the settings that leave it hardly any room. */
   tinyBuffer?(variant: number): object;
   /** The expression that `name` is bound to, a bit that depends on it, and perhaps a statement that must follow. */
@@ -122,6 +124,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   Endpoint: {
     weight: 5,
     sharing: 30,
+    reads: 'Calls({0, 1})',
     initial: () => `NewEndpoint({0, 1}, ${mostRequests})`,
     read: ({ at, id, variant }, name) => [
       at,
@@ -144,6 +147,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   InputChannel: {
     weight: 3,
     sharing: 15,
+    reads: '{0, 1}',
     initial: () => `NewInputChannel({0, 1}, ${mostRequests})`,
     tinyBuffer: () => ({ capacity: 1 }),
     read,

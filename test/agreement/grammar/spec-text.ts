@@ -95,8 +95,13 @@ function archetypeLines(system: System, process: Process): readonly string[] {
     ...(hasParameter ? [] : [`b${id} = 0`]),
     ...others.map((name) => `${name} = ${name.startsWith('result') ? 'Ok(0)' : 0}`),
   ];
+  const types = parametersOf(system, process).flatMap(({ name, variable: { kind, variant } }) => {
+    const { reads } = kinds[kind];
+    return reads === undefined || variant % 3 === 0 ? [] : tla`  \* @reads A${id}.${name}: ${reads}`;
+  });
   return [
     ...procedures,
+    ...types,
     `  archetype A${id}(${parameters.join(', ')}) variables ${locals.join(', ')}; {`,
     ...steps,
     '  }',
