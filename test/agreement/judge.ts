@@ -73,7 +73,7 @@ export class Judge {
     const reader = new LogReader();
     const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
     // A crash may come before the node has reported its failure.
-    const failure = problem ?? logs.flatMap(({ stops }) => stops).find(({ reason }) => reason === 'failure');
+    const failure = problem ?? logs.flatMap(({ stops }) => stops).find(({ reason, context }) => reason === 'failure' && !trial.wasInterrupted(context.self as number));
     const isLoaded = options.rounds !== this.system.rounds;
     const isModelled = !isLoaded && !hasExtraCalls(trial, logs, failure !== undefined);
     if (failure !== undefined)

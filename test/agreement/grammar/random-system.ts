@@ -28,14 +28,14 @@ export function randomSystem(seed: number): System {
     isSpared: !fragile.includes(process),
   }));
   const hasLoad = draft.has('load') && processes.some((process) => mentions(process, 'Rounds'));
-  const hasTinyBuffers = draft.has('tinyBuffers');
+  const hasTinyBuffers = draft.has('tinyBuffers') || (hasLoad && draft.chance(50));
   return withoutUnused({
     processes,
     variables: [...draft.users.keys()],
     claim: randomClaim(draft, processes),
     restarts: draft.has('restarts') ? draft.pick([1, 1, 1, processes.length === 1 ? 2 : 1]) : 0,
     rounds: draft.pick(draft.has('restarts') ? [1, 2, 2] : [1, 2, 2, 3]),
-    roundsUnderLoad: hasLoad ? (hasTinyBuffers ? 40 : draft.pick([40, 40, 300, heavyRounds])) : undefined,
+    roundsUnderLoad: hasLoad ? (hasTinyBuffers ? 40 : draft.pick([300, heavyRounds])) : undefined,
     hasTinyBuffers,
   });
 }

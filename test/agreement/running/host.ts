@@ -51,9 +51,12 @@ export class Host {
   readonly instances = new Map<number, rt.Instances>();
   /** The latest of each process. */
   readonly contexts = new Map<number, rt.MPCalContext>();
+  /** The processes whose step failed because the node closed, for example while it waited for a majority. */
+  readonly interrupted = new Set<number>();
   node!: rt.SystemNode;
   /** It has died for good. */
   isDead = false;
+  private isClosing = false;
   private readonly cluster: Cluster;
   /** A process that resumes at its end runs no section, so its latest context may have died in the last commit. */
   private readonly finished = new Set<number>();
@@ -100,6 +103,11 @@ export class Host {
     return this.finished.has(self) ? { ...standing, label: 'Done' } : standing;
   }
 
+  close(): Promise<void> {
+    this.isClosing = true;
+    return this.node.close();
+  }
+
   private async start(process: BoundProcess, monitor: rt.Monitor | undefined): Promise<void> {
     const { title, values, references, durable } = process;
     const self = process.self as number;
@@ -111,10 +119,16 @@ export class Host {
       durable: durable !== false && { name: title },
       params,
     });
-    void running.then(() => {
-      this.finished.add(self);
-      monitor?.markFinished(self);
-    });
+    void running.then(
+      () => {
+        this.finished.add(self);
+        monitor?.markFinished(self);
+      },
+      (error: unknown) => {
+        if (!this.isClosing) throw error;
+        this.interrupted.add(self);
+      },
+    );
     for (const [name, resource] of Object.entries(resources))
       this.resources.set(`${self} ${name}`, resource as rt.Resource);
   }

@@ -17,22 +17,24 @@ export class Pace {
   /** By the id of a process and its label. */
   private readonly delays = new Map<string, number>();
   private readonly steps = new WeakMap<rt.MPCalContext, { all: number; quick: number }>();
-  /** The lead of each clock that runs on between two readings, by its node. */
-  private readonly leads = new Map<string, number | undefined>();
+  /** In some runs, time passes between any two readings of a clock. All clocks then have this lead. */
+  private leadMilliseconds = 0;
+  private readonly mostLeadMilliseconds: number;
 
   /** @param rounds A process may take the steps of so many rounds at full speed. */
   constructor(random: () => number, rounds: number) {
     this.random = random;
+    this.mostLeadMilliseconds = random() < 0.5 ? 0 : 3 * unitMilliseconds;
     this.freeSteps = 8 + 4 * rounds;
     this.slowShare = rounds > 10 || random() < 0.35 ? 0 : 0.5;
   }
 
   /** Applies to the simulated process that calls it. `onAttempt` sees each context before it tries a step. */
   install(onAttempt: (context: rt.MPCalContext) => void): void {
-    const { name, environment } = currentTenant() as SimulatedProcess;
+    const { environment } = currentTenant() as SimulatedProcess;
     const { clock, simulation } = environment as Required<rt.Environment>;
     const { delayBefore } = simulation;
-    this.letTimePass(name, clock as Required<typeof clock>);
+    this.letTimePass(clock as Required<typeof clock>);
     simulation.delayBefore = (context) => {
       if (context.archetype.module.name === 'nested') return delayBefore(context);
       onAttempt(context);
@@ -40,15 +42,11 @@ export class Pace {
     };
   }
 
-  private letTimePass(node: string, clock: { unixMilliseconds: () => number }): void {
-    const { leads, random } = this;
+  private letTimePass(clock: { unixMilliseconds: () => number }): void {
     const { unixMilliseconds } = clock;
-    if (!leads.has(node)) leads.set(node, random() < 0.5 ? 0 : undefined);
-    if (leads.get(node) === undefined) return;
     clock.unixMilliseconds = () => {
-      const lead = leads.get(node) as number;
-      leads.set(node, lead < 3 * unitMilliseconds ? lead + Math.floor(60 * random()) : lead);
-      return unixMilliseconds() + (leads.get(node) as number);
+      if (this.leadMilliseconds < this.mostLeadMilliseconds) this.leadMilliseconds += Math.floor(60 * this.random());
+      return unixMilliseconds() + this.leadMilliseconds;
     };
   }
 

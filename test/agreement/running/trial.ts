@@ -67,6 +67,10 @@ export class Trial {
     return this.living.length < this.machines.size;
   }
 
+  wasInterrupted(self: number): boolean {
+    return [...this.machines.keys()].some(({ interrupted }) => interrupted.has(self));
+  }
+
   async execute(): Promise<this> {
     const run = (): Run => new Run((world) => this.scenario(world), settings, this.options.seed, []);
     this.outcome = await inSandbox(() => run().execute());
@@ -221,7 +225,7 @@ export class Trial {
   }
 
   private async close(): Promise<void> {
-    const closings = await Promise.allSettled(this.living.map((host) => this.on(host, ({ node }) => node.close())));
+    const closings = await Promise.allSettled(this.living.map((host) => this.on(host, () => host.close())));
     await this.world.sleep(1);
     if (closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT')))
       this.complaints.push({ kind: 'unsettled', text: 'Closing a node has timed out.' });
