@@ -38,13 +38,11 @@ export class Validator {
   private specFor({ ending, outcome, options }: Trial, invariant: string): TraceSpec {
     const { system, specs } = this;
     const limits = outcome.sightings.faults.includes('crash') ? ending.limits : [];
-    const definitions = [
-      `AsTheHostSaw == ${['TRUE', ...new Set(limits)].join(' /\\ ')}`,
-      `AsTheCheckSaw == ${invariant}`,
-    ].join('\n');
+    const ofHost = limits.length > 0 ? `AsTheHostSaw == ${[...new Set(limits)].join(' /\\ ')}` : '';
+    const definitions = `AsTheCheckSaw == ${invariant}\n${ofHost}`;
     const constants = `Twins = ${twinsText(system)} Rounds = ${options.rounds} Slack = 0 Overtime = 0`;
     const times = `Origin = ${epochMilliseconds} Unit = ${unitMilliseconds} Pause = ${pauseMilliseconds}`;
-    const config = `CONSTANTS ${constants} ${times} INVARIANTS AsTheHostSaw AsTheCheckSaw`;
+    const config = `CONSTANTS ${constants} ${times} INVARIANTS AsTheCheckSaw ${ofHost && 'AsTheHostSaw'}`;
     const spec = specs.get(config + definitions) ?? {
       source: new Source('Spec.tla', specText(system, definitions)),
       findModule: () => undefined,

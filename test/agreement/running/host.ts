@@ -57,6 +57,8 @@ export class Host {
   /** It has died for good. */
   isDead = false;
   private isClosing = false;
+  /** The place of each process at its latest attempt. While a step waits for other replicas, its context shows its changes. */
+  private readonly attempts = new Map<number, Standing>();
   private readonly cluster: Cluster;
   /** A process that resumes at its end runs no section, so its latest context may have died in the last commit. */
   private readonly finished = new Set<number>();
@@ -75,6 +77,7 @@ export class Host {
     this.finished.clear();
     pace.install((context) => {
       this.contexts.set(context.self as number, context);
+      this.attempts.set(context.self as number, standingOf(context));
       cluster.onAttempt(context);
     });
     this.node = await rt.openNode<rt.Plain>({
@@ -100,7 +103,9 @@ export class Host {
     const stored = await this.instances.get(self)?.get(self);
     if (stored !== undefined) return { label: withoutOwner(stored.label), variables: stored.variables };
     const standing = standingOf(this.contexts.get(self) as rt.MPCalContext);
-    return this.finished.has(self) ? { ...standing, label: 'Done' } : standing;
+    const attempt = this.attempts.get(self) as Standing;
+    if (this.finished.has(self)) return { ...standing, label: 'Done' };
+    return attempt.label === standing.label ? { ...standing, variables: attempt.variables } : standing;
   }
 
   close(): Promise<void> {
