@@ -31,7 +31,7 @@ export interface BuiltModel extends Model {
   readonly context: EvaluationContext;
   /** Undefined unless restarts are explored. */
   readonly crashes: CrashSteps | undefined;
-  /** The program's nodes and resources. Undefined without restarts, settings and replicated variables. */
+  /** The program's nodes and resources. Undefined unless restarts, settings, replicas or clocks need them. */
   readonly placement: Placement | undefined;
   /** True if it begins in the middle of a behaviour, so that earlier code does not run. */
   readonly isContinuation?: boolean;

@@ -27,6 +27,8 @@ const doubts = {
   majority: 'a replicated variable may lose its majority',
   'output-order': 'the outputs of several processes may come in another order',
   'late-start': 'a process may start later than in the model',
+  race: 'a task may always miss its deadline',
+  'clock-skew': 'the clocks of the nodes may differ',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

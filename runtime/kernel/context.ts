@@ -31,6 +31,9 @@ import type { Resource, Supervisor, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
 
+const initialValueWaits =
+  'an initial value reads a resource that has nothing to give yet, and only a step can wait. Read it in the first step.';
+
 /** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
 const blockedSignal = Symbol('blocked');
 
@@ -234,7 +237,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
-      this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, error));
+      const cause = error === blockedSignal ? new ContextConfigError(initialValueWaits) : error;
+      this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause));
       return;
     }
     if (this.keeper?.instance !== undefined) this.keeper.save(this.frame, this.label, this);

@@ -82,7 +82,7 @@ export function recordDeletion(
   const stay = { name, owner, after: stampOf(stored.value), shared: [], deleted: true } as const;
   const recorder = new Recorder({ archetype, self, constants: new Map(), stay }, tracing, scheduler);
   recorder.start();
-  recorder.end(undefined);
+  recorder.end();
 }
 
 function tracingOf({

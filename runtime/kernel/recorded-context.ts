@@ -14,6 +14,7 @@ import type { StateHome } from './durable-state/keeper.ts';
 import { stampOf } from './durable-state/stored-state.ts';
 import { hasElements } from './durable-state/tasks.ts';
 import { ContextConfigError } from './errors.ts';
+import { loggedFailureOf } from './logged-failure.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
 import { mayReadStale } from './resource.ts';
@@ -231,9 +232,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     if (this.isResuming && error === undefined && this.home?.instance === undefined) this.beginLog();
     // The reads of a failed attempt often show why it failed.
     if (this.running !== undefined) this.recorder.abort();
-    const fail = (cause: unknown): void => this.recorder.end(String(cause));
+    const fail = (cause: unknown): void => this.recorder.fail(String(cause), loggedFailureOf(cause));
     // An orderly end says that nothing was lost, so it waits for the disk.
-    if (error === undefined) this.pending.release(() => this.recorder.end(undefined), fail);
+    if (error === undefined) this.pending.release(() => this.recorder.end(), fail);
     else fail(error);
     // A failed instance is parked, and its process goes on.
     if (error !== undefined && this.home?.instance === undefined)

@@ -8,7 +8,7 @@ export { Disruption } from './disruption.ts';
 export { bootOf, nameNode } from './lives.ts';
 export { tracingFault, tracingOfEnvironment } from './options.ts';
 export type { TracingOptions } from './options.ts';
-export type { Listener, Witness } from './recorder.ts';
+export type { Listener, LoggedFailure, Witness } from './recorder.ts';
 export { Recorder, traceFormat } from './recorder.ts';
 export { clocksFeature, sealed, unsealed } from './sealed-message.ts';
 export type { RecordingTarget, TraceSink } from './target.ts';

@@ -16,6 +16,17 @@ import { mostCharacters } from './variable-text.ts';
 /** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
 
+/** The reason why a context failed. An assertion and an expression are parts of the spec, and all else is like a crash. */
+export type LoggedFailure =
+  | { readonly kind: 'storage' | 'other' }
+  | {
+      readonly kind: 'assertion' | 'expression';
+      /** Such as `AServer.serve`. */
+      readonly label: string;
+      readonly cause: string;
+      readonly place?: { readonly file: string; readonly line: number; readonly column: number };
+    };
+
 /** Validation cannot compute stored data, so the log has them in full up to this length. */
 const mostStoredCharacters = 1 << 24;
 
@@ -353,8 +364,12 @@ export class Recorder {
     };
   }
 
-  end(failure: string | undefined): void {
-    this.files.close(failure === undefined ? { stopped: 'end' } : { stopped: 'failure', message: failure });
+  end(): void {
+    this.files.close({ stopped: 'end' });
+  }
+
+  fail(message: string, failure: LoggedFailure): void {
+    this.files.close({ stopped: 'failure', message, failure });
   }
 
   private log(ending: string): Clock {

@@ -3,6 +3,7 @@ import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf, fullDigestOf } from '../../../runtime/tracing/index.ts';
+import type { LoggedFailure } from '../../../runtime/tracing/index.ts';
 import type { LogPlace } from '../../config/json-fields.ts';
 import type { Decimal } from './decimals.ts';
 
@@ -185,6 +186,8 @@ export interface LoggedStop {
   readonly place: LogPlace;
   readonly reason: 'end' | 'failure' | 'limit';
   readonly message: string;
+  /** Present if the reason is `failure`. */
+  readonly failure?: LoggedFailure | undefined;
   /** The limit was the recorder's default, so the user did not ask for it. */
   readonly isDefault?: boolean;
 }

@@ -10,15 +10,12 @@ const plain = { place: undefined, condition: undefined, choices: [] };
 /** The first context that an assertion or an expression of the spec ended. Failures of resources are like crashes. */
 export function failureInSpec(histories: readonly History[], explained: number): Violation | undefined {
   for (const { context, stop } of histories) {
-    if (stop?.reason !== 'failure') continue;
-    const [, file, line, column] = /\(([^()\n]+\.tla):(\d+):(\d+)\)/.exec(stop.message) ?? [];
-    const isAssertion = /\bassertion failed\b/.test(stop.message);
-    if (!isAssertion && file === undefined) continue;
-    const [, label = '', cause = stop.message] = /^\w+: (\S+) .*?failed: (.*)/.exec(stop.message) ?? [];
-    const place = file === undefined ? undefined : { file, line: Number(line), column: Number(column) };
+    const failure = stop?.failure;
+    if (stop === undefined || (failure?.kind !== 'assertion' && failure?.kind !== 'expression')) continue;
+    const { kind, label, cause, place } = failure;
     return {
       ...stop.place,
-      summary: `the program stopped at ${isAssertion ? 'a failed assertion' : 'an error in an expression'} of the spec`,
+      summary: `the program stopped at ${kind === 'assertion' ? 'a failed assertion' : 'an error in an expression'} of the spec`,
       process: context.name,
       label: splitName(label)[1],
       explained,

@@ -26,7 +26,7 @@ export function unsentAccesses(
  * ends for another reason does not say what became of them.
  */
 function unreleasedIn({ events, released, stop }: History): readonly LoggedEvent[] {
-  return stop !== undefined && !stop.message.startsWith('DurabilityError')
+  return stop !== undefined && stop.failure?.kind !== 'storage'
     ? []
     : events.filter((event) => event.isHeld === true && (ownCount(event) ?? 0) > released);
 }

@@ -59,13 +59,22 @@ export class CheckedProgram {
     );
   }
 
-  /** The processes that write the global variable of an argument. None if each process has its own variable or element. */
-  writersOf({ mapping }: ProgramParameter): readonly number[] {
+  /** The processes that use the global variable of an argument. None if each has its own variable or element. */
+  usersOf(argument: ProgramParameter): readonly number[] {
+    return this.sharersOf(argument, (uses) => uses !== '');
+  }
+
+  /** Those of them that write it. */
+  writersOf(argument: ProgramParameter): readonly number[] {
+    return this.sharersOf(argument, (uses) => uses.includes('w'));
+  }
+
+  private sharersOf({ mapping }: ProgramParameter, isWanted: (uses: string) => boolean): readonly number[] {
     if (mapping.variable === undefined || mapping.isOwnElement === true) return [];
-    const writing = this.parameters.filter(
-      (other) => other.mapping.variable === mapping.variable && other.mapping.uses.includes('w'),
+    const sharing = this.parameters.filter(
+      (other) => other.mapping.variable === mapping.variable && isWanted(other.mapping.uses),
     );
-    return [...new Set(writing.flatMap(({ declaration }) => this.processesOf(declaration)))];
+    return [...new Set(sharing.flatMap(({ declaration }) => this.processesOf(declaration)))];
   }
 
   private symbolsOf({ parameter, declaration }: ProgramParameter): ReadonlySet<object> {

@@ -9,10 +9,12 @@ import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { Note } from '../notes.ts';
 import { CheckedProgram } from './checked-program.ts';
+import { clockSkewNotes } from './clock-skew.ts';
 import { deciderNotes } from './deciders.ts';
 import { lateStartNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
+import { raceNotes } from './races.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -27,6 +29,8 @@ const rules: readonly Rule[] = [
   untypedInputNotes,
   strongFairnessNotes,
   majorityNotes,
+  raceNotes,
+  clockSkewNotes,
 ];
 
 /** The notes for a check that has found no violation. */

@@ -1,30 +1,55 @@
 /**
- * A model computes the initial values of all locals before any process takes a step. A host starts its processes one after
- * the other. So `variables seen = version` may see a value that no initial state has, if another process writes `version`.
+ * A model computes the initial values of all locals at one moment, before any process takes a step. A host starts its
+ * processes one after the other, and an initial value cannot wait as a step can. So `variables seen = version` may see a
+ * value that no initial state has, if another process writes `version`.
  */
 import { coreNodes } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
+/** The first read of these resources may have to wait. */
+const slow: readonly unknown[] = [
+  'Endpoint',
+  'InputChannel',
+  'Task',
+  'Channel',
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'FileSystem',
+  'Nested',
+];
+
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
-  for (const [declaration, { body }] of program.model.spec.layout.declarations.entries()) {
-    const readers = program.processesOf(declaration);
+  for (const [declaration, { body }] of program.model.spec.layout.declarations.entries())
     for (const { symbol, initial } of body.variables) {
-      const reads = coreNodes(initial === undefined ? [] : [initial.value]).filter(
-        (node) => node.kind === 'nestedRead',
-      );
-      for (const { parameter, span } of reads)
+      const nodes = coreNodes(initial === undefined ? [] : [initial.value]);
+      for (const { parameter, span } of nodes.filter((node) => node.kind === 'nestedRead'))
         for (const target of program.targetsOf({ symbol: parameter }, declaration)) {
-          const writer = program.writersOf(target).find((one) => readers.some((reader) => reader !== one));
-          if (writer === undefined || target.model === 'Dummy') continue;
+          const assumption = assumptionAbout(program, target);
+          if (assumption === undefined) continue;
           texts.add(
-            `Assumed: the initial value of ${body.name}.${symbol.name} reads ${target.variable.name} (${placeTextOf(span)}) before ${program.processName(writer)} takes a step. Real processes start one after the other. Read it in the first step instead`,
+            `Assumed: the initial value of ${body.name}.${symbol.name} reads ${target.variable.name} (${placeTextOf(span)}) ${assumption}. Read it in the first step instead`,
           );
         }
     }
-  }
   return [...texts].map((text) => note('late-start', text));
+}
+
+/** Undefined if a real process reads the same as the model does, whenever it starts. */
+function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
+  const { model, mapping, declaration } = target;
+  if (mapping.isOwnMacro !== true && slow.includes(mapping.macro))
+    return 'at once. A real read may have to wait, and the process then fails to start';
+  if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
+  if (model === 'Dummy') return undefined;
+  const readers = program.processesOf(declaration);
+  // The time moves on while other processes take their steps.
+  const others = model === 'Clock' ? program.usersOf(target) : program.writersOf(target);
+  const other = others.find((one) => readers.some((reader) => reader !== one));
+  if (other === undefined) return undefined;
+  return `before ${program.processName(other)} takes a step. Real processes start one after the other`;
 }

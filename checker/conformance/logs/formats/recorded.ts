@@ -5,6 +5,7 @@ import { TlaEvaluationError, makeSet, makeTuple } from '../../../../runtime/tla/
 import { traceFormat } from '../../../../runtime/tracing/index.ts';
 import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStay, LoggedStop } from '../log.ts';
 import { Digest, LogProblem } from '../log.ts';
+import { failureIn } from './failures.ts';
 import type { Fields, Interner } from './fields.ts';
 import { badField, isCount, isFields, listIn, textIn, valueIn } from './fields.ts';
 
@@ -192,14 +193,16 @@ export class RecordedLines {
     (this.start[stage] ??= []).push([count, position]);
   }
 
-  stop({ stopped: reason, message = '', default: isDefault }: Fields, place: LogPlace): LoggedStop {
+  stop({ stopped: reason, message = '', failure, default: isDefault }: Fields, place: LogPlace): LoggedStop {
     if (reason !== 'end' && reason !== 'failure' && reason !== 'limit')
       throw badField('stopped', '"end", "failure" or "limit"', place);
+    const text = textIn(message, 'message', place);
     return {
       context: this.start.context,
       place,
       reason,
-      message: textIn(message, 'message', place),
+      message: text,
+      failure: reason === 'failure' ? failureIn(failure, text, place) : undefined,
       isDefault: isDefault === true,
     };
   }

@@ -54,14 +54,22 @@ describe('an initial value that reads a variable', () => {
       variables all = [id \in 1..2 |-> 0]; process (P \in 1..2) == instance A(ref all[_]);`,
   });
 
-  it.each(['SharedVariable', 'Persistent', 'Replicated'])(
-    'is named if another process writes its %s',
-    async (macro) => {
-      expect(await notesOf('late-start', reader(macro, 'v := 1'))).toEqual([
-        expect.stringMatching(/Reader.seen reads version \(Spec.tla:5:\d+\) before W\(1\) takes a step/),
-      ]);
-    },
-  );
+  it.each(['SharedVariable', 'Persistent'])('is named if another process writes its %s', async (macro) => {
+    expect(await notesOf('late-start', reader(macro, 'v := 1'))).toEqual([
+      expect.stringMatching(/Reader.seen reads version \(Spec.tla:5:\d+\) before W\(1\) takes a step/),
+    ]);
+  });
+
+  it.each([
+    ['Replicated', '0', 'r', 1, 'may be stale'],
+    ['FileSystem', '[p \\in {"f"} |-> [exists |-> TRUE, content |-> ""]]', 'r["f"]', 1, 'fails to start'],
+    ['Clock', 'NewClock(1)', 'r', 2, 'one after the other'],
+  ])('is named for a %s that no process writes', async (macro, initial, read, count, cause) => {
+    const index = read === 'r' ? '' : '[_]';
+    const algorithm = tla`archetype A(ref r${index}) variables seen = ${read}; { a: skip; } variables v = ${initial};
+      process (P \in 1..${count}) == instance A(ref v${index}) mapping v${index} via ${macro};`;
+    expect(await notesOf('late-start', { algorithm })).toEqual([expect.stringContaining(cause)]);
+  });
 
   it('is named if a process of the same archetype writes it', async () => {
     expect(await notesOf('late-start', pair('3 - self'))).toHaveLength(1);
@@ -150,6 +158,32 @@ describe('an input without a type', () => {
       expect.stringContaining('A.in'),
     ]);
     expect(await notesOf('untyped-input', await counter('', '{}'))).toEqual([]);
-    expect(await notesOf('untyped-input', await counter(tla`\* @reads in: Nat`, durable))).toEqual([]);
+    expect(await notesOf('untyped-input', await counter(tla`\* @reads A.in: Nat`, durable))).toEqual([]);
+  });
+});
+
+describe('a clock of several nodes', () => {
+  const sending = (code: string, clock = 'ref time'): Case => ({
+    algorithm: tla`procedure Send(ref net[_], value) { send: net[3 - self] := value; return; }
+      archetype A(ref net[_], ref clock) variables due = 0; { ${code} }
+      variables network = NewMailboxes(1..2), time = NewClock(1);
+      process (P \in 1..2) == instance A(ref network[_], ${clock}) mapping @1[_] via TcpMailbox mapping @2 via Clock;`,
+  });
+
+  it.each([
+    'a: net[3 - self] := [until |-> clock + 1];',
+    'a: with (now = clock) { due := now + 1 }; b: net[3 - self] := due;',
+    'a: call Send(ref net[_], clock);',
+  ])('is doubted if a time travels: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([
+      expect.stringContaining('same time from time'),
+    ]);
+  });
+
+  it('needs no note if each node keeps its times, or has a clock of its own', async () => {
+    expect(
+      await notesOf('clock-skew', sending('a: due := clock; b: await clock >= due; net[3 - self] := 1;')),
+    ).toEqual([]);
+    expect(await notesOf('clock-skew', sending('a: net[3 - self] := clock;', 'NewClock(1)'))).toEqual([]);
   });
 });

@@ -87,3 +87,28 @@ describe('@fair', () => {
     expect((await reportOf(racing('goto wait'))).result).toBe('ok');
   });
 });
+
+describe('a deadline on the clock', () => {
+  const racing = (afterTimeout: string): Case => ({
+    algorithm: tla`archetype A(ref work, ref clock) variables r = Ok(0), due = 0, tries = 0; {
+        start: work := 1; due := clock + 1;
+        wait: either { r := work; goto Done } or { await clock >= due };
+        late: r := work; ${afterTimeout};
+      }
+      fair process (P = 1) == instance A(NewTask({Ok(1), Failed("down")}), NewClock(2)) mapping @1 via Task mapping @2 via Clock;`,
+    options: { properties: ['Termination'] },
+  });
+
+  it('is doubted if the task is started again for ever', async () => {
+    expect(await notesOf('race', racing('goto start'))).toEqual([
+      expect.stringContaining('A.work beats the deadline in A.wait'),
+    ]);
+  });
+
+  it.each(['skip', 'tries := tries + 1; if (tries < 2) { goto start }', 'if (clock < 2) { goto start }'])(
+    'needs no note if the attempts end: %s',
+    async (code) => {
+      expect(await notesOf('race', racing(code))).toEqual([]);
+    },
+  );
+});

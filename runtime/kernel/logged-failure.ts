@@ -1,0 +1,31 @@
+/** Describes the end of a failed context for its log, so that validation need not read the error's sentence. */
+import { TlaAssertionError, TlaEvaluationError } from '../tla/index.ts';
+import type { LoggedFailure } from '../tracing/index.ts';
+import { DurabilityError } from './durable-store.ts';
+import { ArchetypeError } from './errors.ts';
+
+export function loggedFailureOf(error: unknown): LoggedFailure {
+  if (error instanceof DurabilityError) return { kind: 'storage' };
+  if (!(error instanceof ArchetypeError)) return { kind: 'other' };
+  const cause = evaluationErrorBehind(error);
+  const isAssertion = cause instanceof TlaAssertionError;
+  // An evaluation error without a place comes from a resource.
+  if (cause === undefined || (!isAssertion && cause.site === undefined)) return { kind: 'other' };
+  const { site, message } = cause;
+  return {
+    kind: isAssertion ? 'assertion' : 'expression',
+    label: error.label,
+    cause: message.split('\n')[0] as string,
+    ...(site && { place: { file: site.file, line: site.line, column: site.column } }),
+  };
+}
+
+/** The failure of a nested archetype lies several causes deep. */
+function evaluationErrorBehind(error: Error): TlaEvaluationError | undefined {
+  const chain = new Set([error]);
+  for (const link of chain) {
+    if (link instanceof TlaEvaluationError) return link;
+    if (link.cause instanceof Error) chain.add(link.cause);
+  }
+  return undefined;
+}
