@@ -48,7 +48,9 @@ describe('the check of a deployment', () => {
   });
 
   it('interrupts tasks, and takes their results from the new spec', async () => {
-    expect(labelsOf(await checkIn(folderWith(task), { invariants: ['r[1].ok'] }))).toBe('a (deploy) b');
+    expect(labelsOf(await checkIn(folderWith(task), { invariants: ['r[1] # Failed("interrupted")'] }))).toBe(
+      'a (deploy) b',
+    );
     const wider = folderWith(task, ['{Ok(1)}', '{Ok(1), Ok(2)}']);
     expect(labelsOf(await checkIn(wider, { invariants: ['r[1] # Ok(2)'] }))).toBe('(deploy) a b');
   });

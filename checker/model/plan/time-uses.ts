@@ -45,7 +45,7 @@ export function watchesTime(spec: Spec, plan: Plan, expressions: readonly ModelE
 export function watchesCalls(spec: Spec, plan: Plan, expressions: readonly ModelExpression[]): boolean {
   if (spec.layout.declarations.every(({ instance }) => !instance?.mappings.includes('Endpoint')))
     return false;
-  const indices = plan.properties.flatMap(({ formula }) => livenessIn(formula));
+  const indices = plan.properties.flatMap(({ formula }) => livenessIn(formula)).flatMap(leavesIn);
   const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
   return nodesBehind(spec, cores).some((node) =>
     node.kind === 'field'
@@ -58,11 +58,13 @@ export function checksLiveness({ properties }: Plan): boolean {
   return properties.some(({ formula }) => livenessIn(formula).length > 0);
 }
 
-function livenessIn(plan: FormulaPlan): readonly number[] {
+/** The parts of a property that only an infinite behaviour can violate. */
+function livenessIn(plan: FormulaPlan): readonly FormulaPlan[] {
   if (plan.kind === 'and') return plan.operands.flatMap(livenessIn);
   if (plan.kind === 'forAll') return livenessIn(plan.body);
   if (plan.kind === 'always') return livenessIn(plan.operand);
-  return 'index' in plan ? [] : leavesIn(plan);
+  const isAboutEnd = partsOfPlan(plan).some(({ kind }) => kind === 'terminated');
+  return 'index' in plan || (leavesIn(plan).length === 0 && !isAboutEnd) ? [] : [plan];
 }
 
 function leavesIn(plan: FormulaPlan): readonly number[] {

@@ -109,6 +109,11 @@ describe('a guard does not choose', () => {
     expect(await resultOf(system(...parts), `<>(${done})`)).toBe('property');
   });
 
+  it('what a detector gives to a loop that polls, if Termination is the only property', async () => {
+    const block = system('FailureDetector', detector, 'while (r[2]) { skip }');
+    expect(await resultOf(block, 'Termination')).toBe('property');
+  });
+
   it('a suspicion, unless the peer is unfair and so may die', async () => {
     const block = system('FailureDetector', detector, 'await r[2]', 'await FALSE');
     expect(await resultOf(block, `<>(${done})`)).toBe('property');

@@ -141,7 +141,7 @@ describe('a crash hits what the node uses', () => {
     withResources(`
       archetype ABoss(ref notify[_]) variables peer = 0; {
         start: peer := 2; notify[${index}] := "go";
-        wait: assert notify[${index}].ok;
+        wait: assert notify[${index}] # Failed("interrupted");
       }
       archetype AWorker(ref own[_]) { work: own[3] := "go"; }
       variables tasks = [w \\in {2, 3} |-> NewTask({Ok(0)})];

@@ -112,7 +112,7 @@ describe('a crash', () => {
       '',
       ', Resources',
     );
-    const options = { restarts: 1, invariants: ['result[1].ok'] };
+    const options = { restarts: 1, invariants: ['result[1] # Failed("interrupted")'] };
     expect((await reportOf(spec, options)).result).toBe('ok');
     expect(labelsOf(await reportOf(spec, { ...options, durable: ['AWork'] }))).toEqual([
       'start',

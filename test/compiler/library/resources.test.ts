@@ -133,8 +133,8 @@ describe('the models of the resources', () => {
   });
 
   it.each([
-    [['A'], ['Ok(1)', 'Failed("interrupted")']],
-    [[], ['Ok(1)']],
+    [['A'], ['Ok(1)', 'Failed("any error")', 'Failed("interrupted")']],
+    [[], ['Ok(1)', 'Failed("any error")']],
   ])('a task of the durable archetypes %j gives %j', async (durable, results) => {
     const block = single('Task', 'NewTask({Ok(1)})', 'a: r := 1; b: x := r');
     await expectValues(block, [done, 'x', results], { restarts: 1, durable });
@@ -176,9 +176,13 @@ describe('the models of the resources', () => {
     });
 
     it('give one value for one key', async () => {
-      const body = `a: ${call}; b: x := <<r.value>>; ${call}; c: x := Append(x, r.value)`;
+      const body = `a: ${call}; b: x := <<r>>; ${call}; c: x := Append(x, r)`;
       const block = single('Task', 'NewTaskWithKey({Ok(1), Ok(2)}, "key")', body);
-      await expectValues(block, [done, 'x', ['<<1, 1>>', '<<2, 2>>']]);
+      await expectValues(block, [
+        `${done} /\\ x[1].ok /\\ x[2].ok`,
+        'x',
+        ['<<Ok(1), Ok(1)>>', '<<Ok(2), Ok(2)>>'],
+      ]);
     });
 
     it.each([

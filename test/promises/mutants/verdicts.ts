@@ -382,9 +382,34 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'late-failure-unsought',
     promise: 'An ok says if an invariant fails past the end of a clock.',
     file: 'checker/report/unreached/late-failures.ts',
-    edit: ['this.largest <= this.end', 'true'],
+    edit: ['largest > end || !this.claimsAboutEnd.has(name)', 'false'],
     caughtBy: [
       ['checker/report/unreached.test.ts', 'gets a note if it breaks more than a bound on times (%#)'],
     ],
+  },
+  {
+    name: 'doubt-passes',
+    promise: 'With --require-coverage, an ok has no note that doubts it.',
+    file: 'checker/report/notes.ts',
+    edit: ['!accepted.includes(one) &&', "one === 'never-ran' &&"],
+    caughtBy: [
+      ['checker/report/required-coverage.test.ts', 'fails for a doubt, and names the way to accept it'],
+    ],
+  },
+  {
+    name: 'task-cannot-fail',
+    promise: 'The model of a task can fail, although its results list no failure.',
+    file: 'compiler/resolve/library-resources.ts',
+    edit: ['offered(taskResults)', "offered('$variable.results')"],
+    caughtBy: [
+      ['checker/report/assumed/tasks.test.ts', 'fails all the same, and a note explains the counterexample'],
+    ],
+  },
+  {
+    name: 'half-is-a-majority',
+    promise: 'An ok says if the fair replicas of a variable are no majority.',
+    file: 'checker/report/assumed/majorities.ts',
+    edit: ['2 * mortal.length < replicas.length', '2 * mortal.length <= replicas.length'],
+    caughtBy: [['checker/report/assumed/rules.test.ts', 'is doubted with %i fair and %i unfair replicas']],
   },
 ];
