@@ -2,6 +2,8 @@
 import type { CheckReport } from '../../checker/index.ts';
 import type { NoteKind } from '../../checker/report/notes.ts';
 
+export type Verdict = Pick<CheckReport, 'result' | 'noteDetails' | 'unreached'>;
+
 /** The ways in which a run can go wrong. */
 export type Symptom = 'failure' | 'wrong state' | 'no progress' | 'no behaviour';
 
@@ -14,6 +16,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'strong-fairness': ['no progress'],
   majority: ['no progress'],
   suspicion: ['no progress'],
+  race: ['no progress'],
   excused: ['no progress'],
   'late-start': [...usually, 'no behaviour'],
   // The campaign's hosts send only the inputs of the model.
@@ -27,7 +30,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
  * @param report Undefined if the model is too large to check.
  * @param symptom Default: any.
  */
-export function excuseOf(report: CheckReport | undefined, symptom?: Symptom): string | undefined {
+export function excuseOf(report: Verdict | undefined, symptom?: Symptom): string | undefined {
   if (report === undefined) return 'too large';
   if (report.result !== 'ok') return report.result;
   const covers = (symptoms: readonly Symptom[]): boolean =>

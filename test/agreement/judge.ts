@@ -8,7 +8,7 @@ import { excuseOf } from './excuses.ts';
 import type { Symptom } from './excuses.ts';
 import { kinds, mailboxBound, mostRequests } from './grammar/kinds.ts';
 import { processOf } from './grammar/system.ts';
-import type { System } from './grammar/system.ts';
+import type { System, Variable } from './grammar/system.ts';
 import type { Question, SystemModel } from './model.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
@@ -27,7 +27,6 @@ interface Suspicion extends Difference {
 
 const symptoms = {
   fails: 'failure',
-  rejected: 'no behaviour',
   invariant: 'wrong state',
   unreachable: 'wrong state',
   deadlock: 'no progress',
@@ -80,17 +79,14 @@ export class Judge {
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure.message, question: noFailure }] : []);
     if (complaints.length > 0) return complaints[0];
     const objection = this.validator.objectionTo(trial, logs, this.invariant);
-    if (objection?.kind === 'rejected') {
-      // Only a check can tell whether the model's simultaneous start is the cause.
-      const readsAtStart = this.system.processes.some(({ initial }) => initial !== undefined);
-      return readsAtStart ? this.confirmed([{ ...objection, question: noFailure }]) : objection;
-    }
+    if (objection?.kind === 'rejected')
+      return excuseOf(this.model.assumed, 'no behaviour') === undefined ? objection : undefined;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
     if (this.model.extent !== 'whole') return undefined;
     this.ends += 1;
     return this.confirmed([
       ...this.breachOfClaim(trial),
-      ...(objection === undefined ? [] : [{ ...objection, question: always(this.invariant) }]),
+      ...(objection === undefined ? [] : [{ kind: 'invariant' as const, text: objection.text, question: always(this.invariant) }]),
       ...this.strangeEnd(trial),
     ]);
   }
@@ -101,14 +97,14 @@ export class Judge {
     if (model.extent !== 'whole') return undefined;
     const hasClock = system.variables.some(({ kind }) => kind === 'Clock');
     const hasBound = system.variables.some(
-      ({ kind, variant }) => kinds[kind].hasIndex && kinds[kind].isQueue && mailboxBound(variant) > 0,
+      (variable) => isMailbox(variable) && mailboxBound(variable.variant) > 0,
     );
     for (const { kind, text, question } of suspicions) {
       const passes = async (asked: Question): Promise<boolean> => excuseOf(await model.check(asked), symptoms[kind]) === undefined;
       if (!(await passes(question))) continue;
       // A run may have had more unread messages than the model allows, so its own model has wider mailboxes.
-      if (hasBound && !(await passes({ ...question, constants: { Slack: 4 } }))) continue;
-      const needsTime = hasClock && (await model.check({ ...question, constants: { Overtime: 4 } }))?.trace;
+      if (hasBound && !(await passes(widened(question, { Slack: 4 })))) continue;
+      const needsTime = hasClock && (await model.check(widened(question, { Overtime: 4 })))?.trace;
       const claim = `This check passes: ${question.claims} ${question.definitions ?? ''}`;
       return { kind: needsTime ? 'short clock' : kind, text: `${text}\n${claim}` };
     }
@@ -139,17 +135,29 @@ export class Judge {
     }
   }
 
-  /** Under load, a process may wait for ever at a buffer that the few rounds of the model never fill. */
-  private congestionIn({ ending }: Trial): readonly Suspicion[] {
-    const isMailbox = (access: string): boolean =>
-      this.system.variables.some(({ name, kind }) => access.startsWith(`${name}[`) && kinds[kind].hasIndex);
+  /**
+   * Under load, a process may wait for ever at a buffer that the few rounds of the model never fill. An unbounded mailbox
+   * promises room for any number of rounds. A limit in the spec or the settings must be checked with the program's number.
+   */
+  private congestionIn({ ending, options }: Trial): readonly Suspicion[] {
+    const { variables, hasTinyBuffers } = this.system;
     return [...ending.unfinished].flatMap(([self, { label, blockedWrites = [] }]) => {
-      const full = blockedWrites.find(isMailbox);
-      if (full === undefined || ending.busy.has(self)) return [];
-      const text = `Process ${self} waits for ever for room in ${full}.`;
-      return { kind: 'full', text, question: neverStays(`pc[${self}] = "${label}"`) };
+      const isFull = ({ name }: Variable): boolean => blockedWrites.some((one) => one.startsWith(`${name}[`));
+      const mailbox = variables.filter(isMailbox).find(isFull);
+      if (mailbox === undefined || ending.busy.has(self)) return [];
+      const hasLimit = hasTinyBuffers === true || mailboxBound(mailbox.variant) > 0;
+      const question = { ...neverStays(`pc[${self}] = "${label}"`), constants: hasLimit ? { Rounds: options.rounds } : {} };
+      return { kind: 'full', text: `Process ${self} waits for ever for room in ${mailbox.name}.`, question };
     });
   }
+}
+
+function isMailbox({ kind }: Variable): boolean {
+  return kinds[kind].hasIndex === true && kinds[kind].isQueue === true;
+}
+
+function widened(question: Question, constants: Question['constants']): Question {
+  return { ...question, constants: { ...question.constants, ...constants } };
 }
 
 /** True if the run has read more calls than the model makes. A section that fails may have read any. */

@@ -3,10 +3,12 @@ import { checkModel, parseSettings, prepareModel, SpecProblem } from '../../chec
 import type { CheckReport, PreparedModel } from '../../checker/index.ts';
 import { awaitsCrash, ownStepCount, StepFailure } from '../../checker/model/index.ts';
 import type { Model, State } from '../../checker/model/index.ts';
+import { assumedNotes } from '../../checker/report/assumed/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { applyFunction, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { expectReplay } from '../checker/reduction/compare.ts';
+import type { Verdict } from './excuses.ts';
 import { kinds } from './grammar/kinds.ts';
 import { settingsText } from './grammar/settings.ts';
 import { idsText, localText, specText, twinsText } from './grammar/spec-text.ts';
@@ -48,6 +50,7 @@ export class SystemModel {
   private readonly own: PreparedModel;
   /** The values of the models' states are only valid until a search begins, so this has copies. */
   private readonly values: Record<'states' | 'resting', readonly (readonly Value[])[]>;
+  private readonly expressions = new Map<string, ReturnType<Model['traceExpression']>>();
   private readonly reports = new Map<string, Promise<CheckReport | undefined>>();
 
   /** Gives undefined if the checker refuses the spec with these settings. */
@@ -71,6 +74,11 @@ export class SystemModel {
       extent === 'whole' ? some.map((state) => [...model.valuesOf(state)]) : [];
     this.extent = extent;
     this.values = { states: copies(states), resting: copies(resting) };
+  }
+
+  /** The doubts that the text of the spec raises. They count for validation too, which needs no search. */
+  get assumed(): Verdict {
+    return { result: 'ok', noteDetails: assumedNotes(this.own.model) };
   }
 
   /** Gives undefined if the model is too large. */
@@ -136,16 +144,13 @@ export class SystemModel {
     const isElement = index !== undefined && model.slots[slot]?.process === undefined;
     if (slot >= 0)
       return (values) => (isElement ? applyFunction(values[slot] as Value, Number(index)) : (values[slot] as Value));
-    let evaluate: ReturnType<Model['traceExpression']> | undefined;
     return (values) => {
       const state = model.stateOf(values);
-      evaluate ??= this.expressions.get(expression) ?? model.traceExpression(expression);
+      const evaluate = this.expressions.get(expression) ?? model.traceExpression(expression);
       this.expressions.set(expression, evaluate);
       return evaluate(state, state);
     };
   }
-
-  private readonly expressions = new Map<string, ReturnType<Model['traceExpression']>>();
 
   private async answer(question: Question): Promise<CheckReport | undefined> {
     const isOwn = question === this.ownQuestion;
