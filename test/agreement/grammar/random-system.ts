@@ -3,10 +3,10 @@ import { drawFrom } from '../../checker/model/rows/random-algorithms.ts';
 import { Draft } from './draft.ts';
 import type { DraftProcess } from './draft.ts';
 import { Idioms } from './idioms.ts';
-import { kinds, sharedKinds } from './kinds.ts';
+import { kinds, mailboxBound, sharedKinds } from './kinds.ts';
 import type { KindName } from './kinds.ts';
 import { mentions, withoutUnused } from './system.ts';
-import type { Claim, Process, System } from './system.ts';
+import type { Claim, Process, System, Variable } from './system.ts';
 
 const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
   new Array<KindName>(weight).fill(name as KindName),
@@ -28,16 +28,23 @@ export function randomSystem(seed: number): System {
     isSpared: !fragile.includes(process),
   }));
   const hasLoad = draft.has('load') && processes.some((process) => mentions(process, 'Rounds'));
-  const hasTinyBuffers = draft.has('tinyBuffers') || (hasLoad && draft.chance(50));
+  const hasTinyBuffers = draft.has('tinyBuffers') || (hasLoad && draft.chance(30));
+  const variables = [...draft.users.keys()];
   return withoutUnused({
     processes,
-    variables: [...draft.users.keys()],
+    variables,
     claim: randomClaim(draft, processes),
     restarts: draft.has('restarts') ? draft.pick([1, 1, 1, processes.length === 1 ? 2 : 1]) : 0,
     rounds: draft.pick(draft.has('restarts') ? [1, 2, 2] : [1, 2, 2, 3]),
-    roundsUnderLoad: hasLoad ? (hasTinyBuffers ? 40 : draft.pick([300, heavyRounds])) : undefined,
+    roundsUnderLoad: hasLoad ? loadOf(variables, hasTinyBuffers) : undefined,
     hasTinyBuffers,
   });
+}
+
+/** A heavy load takes seconds, so it is kept for the mailboxes whose model promises room for all of it. */
+function loadOf(variables: readonly Variable[], hasTinyBuffers: boolean): number {
+  const isUnbounded = ({ kind, variant }: Variable): boolean => kind === 'TcpMailbox' && mailboxBound(variant) === 0;
+  return !hasTinyBuffers && variables.some(isUnbounded) ? heavyRounds : 40;
 }
 
 function addVariables(draft: Draft, count: number): void {
