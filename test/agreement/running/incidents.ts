@@ -18,8 +18,8 @@ const troubles: readonly Trouble[] = ['loss', 'loss', 'loss', 'delay', 'partitio
 const troublesOfCrash: readonly Trouble[] = ['partition', 'partition', 'delay', 'delay', 'slowDisk'];
 
 /** No incident begins later. */
-export const activeMilliseconds = 800;
-/** No fault lasts longer. */
+const activeMilliseconds = 800;
+/** No fault of an incident lasts longer. */
 export const faultMilliseconds = 1000;
 
 export class Incidents {
@@ -38,6 +38,7 @@ export class Incidents {
     const { world, targets } = this;
     const fragile = targets.filter(({ mayCrash }) => mayCrash);
     const mortal = targets.filter(({ kill }) => kill !== undefined && world.random() < 0.7);
+    this.chooseWeather();
     await Promise.all([
       ...this.several(fragile.length > 0 ? crashes : 0, fragile).map((victim) => this.crash(victim)),
       ...this.several(this.pick([0, 1, 1, 2]), targets).map((victim) => this.disturb(victim)),
@@ -47,6 +48,15 @@ export class Incidents {
 
   onAttempt(): void {
     for (const incident of this.waiting) if ((incident.attempts -= 1) < 0) incident.begin();
+  }
+
+  /** A brief fault seldom meets one of the few messages or writes. So half of the runs have one from their start on. */
+  private chooseWeather(): void {
+    const { world, targets } = this;
+    const kind = this.pick([undefined, undefined, undefined, undefined, 'loss', 'loss', 'delay', 'slowDisk'] as const);
+    if (kind === undefined) return;
+    const size = kind === 'loss' ? 0.05 + 0.15 * world.random() : 60 * world.random();
+    for (const { machine } of targets) machine.fault(kind, { milliseconds: 2 * faultMilliseconds, size });
   }
 
   private async disturb(victim: Target): Promise<void> {
