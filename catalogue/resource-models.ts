@@ -10,8 +10,6 @@ export interface ModelTraits {
   readonly hasState?: true;
   /** The state is in one node, so several nodes would each have a copy. */
   readonly isLocal?: true;
-  /** Others decide its commits, and cannot take back their approval. A step may use only one such resource. */
-  readonly isDecider?: true;
   /** The macro whose resource this one works on. Default: its own. */
   readonly base?: string;
   /** The annotations that give the resource its schemas: the field that holds the host's data, or '' for all of it. */
@@ -41,7 +39,7 @@ const bindable = {
   Persistent: { indices: 'any', hasState: true, isLocal: true },
   PersistentLog: { indices: 'self', hasState: true, isLocal: true },
   FileSystem: { indices: 'one', isLocal: true },
-  Replicated: { indices: 'any', hasState: true, isDecider: true, reads: '' },
+  Replicated: { indices: 'any', hasState: true, reads: '' },
   Crdt: { indices: 'none', hasState: true, writes: 'elem' },
 } as const satisfies Record<string, ModelTraits>;
 
@@ -50,9 +48,8 @@ export type BindableModel = keyof typeof bindable;
 
 export const modelTraits: Readonly<Record<BindableModel, ModelTraits>> = bindable;
 
-export function isDecider(model: BindableModel | undefined): boolean {
-  return model !== undefined && modelTraits[model].isDecider === true;
-}
+/** Others decide the commits of these resources, and cannot take back their approval. */
+export const deciderModels: readonly BindableModel[] = ['Replicated'];
 
 /** The kernel refuses a step that uses two deciders, and the checker finds it in the spec. */
 export const twoDecidersRemedy =

@@ -16,16 +16,27 @@ export interface Access {
 
 export class CheckedProgram {
   readonly model: ExecutableModel;
-  /** The `ref` arguments of all instances that run, with the resources that a node binds to them. */
-  readonly parameters: readonly ProgramParameter[];
-  /** For each argument, its parameter and the parameters of the procedures that it is passed on to. */
-  private readonly symbols: ReadonlyMap<ProgramParameter, ReadonlySet<object>>;
+  private knownParameters: readonly ProgramParameter[] | undefined;
+  /** For each argument so far, its parameter and the parameters of the procedures that it is passed on to. */
+  private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
   constructor(model: ExecutableModel) {
-    const { spec, lowered } = model;
     this.model = model;
-    this.parameters = programParameters(spec.bound.spec, spec.layout, lowered.settings);
-    this.symbols = new Map(this.parameters.map((one) => [one, this.symbolsOf(one)]));
+  }
+
+  /** The `ref` arguments of all instances that run, with the resources that a node binds to them. */
+  get parameters(): readonly ProgramParameter[] {
+    const { spec, lowered } = this.model;
+    this.knownParameters ??= programParameters(spec.bound.spec, spec.layout, lowered.settings);
+    return this.knownParameters;
+  }
+
+  /** The arguments that get this resource. Binding those of a large spec takes time, so it looks for the macro first. */
+  parametersWith(resource: NonNullable<ProgramParameter['model']>): readonly ProgramParameter[] {
+    const { spec, lowered } = this.model;
+    const isMapped = spec.layout.declarations.some(({ instance }) => instance?.mappings.includes(resource));
+    const isClaimed = lowered.settings?.claims.some(({ model }) => model === resource) === true;
+    return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
   }
 
   /** The numbers of the processes that a declaration starts. */
@@ -55,7 +66,7 @@ export class CheckedProgram {
   /** The arguments of a declaration that an access may reach. A procedure may be called with several. */
   targetsOf({ symbol }: Pick<Access, 'symbol'>, declaration: number): readonly ProgramParameter[] {
     return this.parameters.filter(
-      (one) => one.declaration === declaration && this.symbols.get(one)?.has(symbol) === true,
+      (one) => one.declaration === declaration && this.symbolsOf(one).has(symbol),
     );
   }
 
@@ -77,7 +88,13 @@ export class CheckedProgram {
     return [...new Set(sharing.flatMap(({ declaration }) => this.processesOf(declaration)))];
   }
 
-  private symbolsOf({ parameter, declaration }: ProgramParameter): ReadonlySet<object> {
+  private symbolsOf(argument: ProgramParameter): ReadonlySet<object> {
+    const symbols = this.symbols.get(argument) ?? this.passedOn(argument);
+    this.symbols.set(argument, symbols);
+    return symbols;
+  }
+
+  private passedOn({ parameter, declaration }: ProgramParameter): ReadonlySet<object> {
     const bodies = this.bodiesOf(declaration);
     const calls = bodies.flatMap(allStepsOf).filter((step) => step.kind === 'call');
     const symbols = new Set<object>([parameter]);

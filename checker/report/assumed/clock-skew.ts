@@ -16,7 +16,7 @@ const acrossNodes: readonly unknown[] = ['TcpMailbox', 'RelaxedMailbox', 'Replic
 export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
   const nodes = program.model.placement?.nodes ?? [];
   const texts = new Map<object, string>();
-  for (const clock of program.parameters.filter(({ model }) => model === 'Clock')) {
+  for (const clock of program.parametersWith('Clock')) {
     const readers = program.usersOf(clock);
     if (nodes.filter((node) => node.some((process) => readers.includes(process))).length < 2) continue;
     const sending = firstSendingOfTime(program, clock);

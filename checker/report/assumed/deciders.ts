@@ -1,5 +1,5 @@
 /** The model changes two replicated variables in one step, but the runtime refuses such a step. */
-import { endsPath, isDecider, twoDecidersRemedy } from '../../../compiler/internals.ts';
+import { deciderModels, endsPath, twoDecidersRemedy } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -7,13 +7,13 @@ import { accessesOf, placeTextOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
 export function deciderNotes(program: CheckedProgram): readonly Note[] {
-  const deciders = program.parameters.filter(({ model }) => isDecider(model));
+  const deciders = deciderModels.flatMap((model) => program.parametersWith(model));
   const texts = new Set<string>();
   for (const declaration of new Set(deciders.map((one) => one.declaration))) {
     const namesOf = (access: Access): readonly string[] =>
       program
         .targetsOf(access, declaration)
-        .flatMap(({ model, variable }) => (isDecider(model) ? [variable.name] : []));
+        .flatMap((target) => (deciders.includes(target) ? [target.variable.name] : []));
     for (const { name, sections } of program.bodiesOf(declaration))
       for (const section of sections) {
         const conflict = firstConflict(section, namesOf);

@@ -42,10 +42,11 @@ export function lateStartNotes(program: CheckedProgram): readonly Note[] {
 /** Undefined if a real process reads the same as the model does, whenever it starts. */
 function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
   const { model, mapping, declaration } = target;
-  if (mapping.isOwnMacro !== true && slow.includes(mapping.macro))
+  // Only the host knows the resource behind a macro of the user's.
+  if (mapping.isOwnMacro === true || model === 'Dummy') return undefined;
+  if (slow.includes(mapping.macro))
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
-  if (model === 'Dummy') return undefined;
   const readers = program.processesOf(declaration);
   // The time moves on while other processes take their steps.
   const others = model === 'Clock' ? program.usersOf(target) : program.writersOf(target);

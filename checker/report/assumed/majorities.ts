@@ -13,7 +13,7 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
   const { nodes } = model.placement;
   const fairSteps = model.fairness.flatMap(({ steps }) => [...steps]);
   const fair = new Set(fairSteps.map((step) => (model.steps[step] as ModelStep).process));
-  const replicated = program.parameters.filter((one) => one.model === 'Replicated');
+  const replicated = program.parametersWith('Replicated');
   return [...new Set(replicated.map(({ variable }) => variable))].flatMap((variable) => {
     const users = replicated
       .filter((one) => one.variable === variable && one.mapping.variable !== undefined)

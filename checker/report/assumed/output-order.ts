@@ -15,10 +15,9 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   const { spec } = program.model;
   const definitions = [...spec.bound.spec.operators, ...spec.bound.added].map(({ definition }) => definition);
   const texts = new Set<string>();
-  for (const output of program.parameters) {
-    const { model, argument, parameter, variable } = output;
-    if (model !== 'OutputChannel' || argument.kind !== 'name' || program.writersOf(output).length < 2)
-      continue;
+  for (const output of program.parametersWith('OutputChannel')) {
+    const { argument, parameter, variable } = output;
+    if (argument.kind !== 'name' || program.writersOf(output).length < 2) continue;
     const use = firstUseOfOrder(observersOf(program), definitions, argument.symbol, parameter.arity);
     if (use === undefined) continue;
     texts.add(

@@ -22,7 +22,7 @@ const inputs: readonly unknown[] = ['Endpoint', 'InputChannel', 'Channel', 'TcpM
 export function raceNotes(program: CheckedProgram): readonly Note[] {
   if (program.model.parts.waiting.checksLiveness !== true) return [];
   const texts = new Set<string>();
-  for (const task of program.parameters.filter(({ model }) => model === 'Task'))
+  for (const task of program.parametersWith('Task'))
     for (const body of program.bodiesOf(task.declaration))
       for (const section of body.sections) {
         if (!new Race(program, task, body, section).repeats()) continue;

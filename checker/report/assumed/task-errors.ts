@@ -40,9 +40,9 @@ export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
 
 /** The errors among the results of each task. A task without results never ends, and is left out. */
 function listedErrors(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {
-  const { model, parameters } = program;
+  const { model } = program;
   const found = new Map<ProgramParameter, readonly Value[]>();
-  const tasks = parameters.filter((one) => one.model === 'Task' && one.mapping.claim === undefined);
+  const tasks = program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined);
   const values = tasks.length === 0 ? undefined : initialValues(model);
   if (values === undefined) return found;
   for (const task of tasks) {

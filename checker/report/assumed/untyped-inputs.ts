@@ -8,9 +8,10 @@ import type { CheckedProgram } from './checked-program.ts';
 
 const stored: readonly unknown[] = ['Persistent', 'PersistentLog', 'Replicated'];
 
-export function untypedInputNotes({ model, parameters }: CheckedProgram): readonly Note[] {
-  const { settings } = model.lowered;
+export function untypedInputNotes(program: CheckedProgram): readonly Note[] {
+  const { settings } = program.model.lowered;
   if (settings === undefined) return [];
+  const { parameters } = program;
   const storesData = settings.durable.length > 0 || parameters.some((one) => stored.includes(one.model));
   const untyped = parameters.filter(
     (one) => (one.model === 'Endpoint' || one.model === 'InputChannel') && one.reads === undefined,
