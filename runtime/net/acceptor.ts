@@ -6,7 +6,7 @@ import { Duplex } from './wire/duplex.ts';
 import type { HubContext } from './hub-context.ts';
 import { introductionText, readIntroduction } from './wire/introduction.ts';
 import type { Introduction } from './wire/introduction.ts';
-import { frameKinds, randomId, readHello } from './wire/protocol.ts';
+import { frameKinds, newLinkId, readHello } from './wire/protocol.ts';
 import { RelaxedSession } from './relaxed/session.ts';
 import { ReliableSession } from './reliable/session.ts';
 import type { Connection } from './transport.ts';
@@ -145,6 +145,8 @@ export class Acceptor {
     const key = JSON.stringify([name, target, duplex.wire.peer]);
     let known = this.sessions.get(key);
     if (known !== undefined && (known.session !== session || (link !== '' && known.link !== link))) {
+      // The late hello of a dead process or an abandoned connection must not end the session of its successor.
+      if (duplex.serial < known.serial) return 'superseded';
       known.close('superseded');
       known = undefined;
     }
@@ -161,7 +163,8 @@ export class Acceptor {
   }
 
   private newSession(key: string, session: string): ReliableSession {
-    const link = introductionText(randomId(this.context.environment), this.context.peers.own);
+    const { environment, lives, peers } = this.context;
+    const link = introductionText(newLinkId(environment, lives.ownLife), peers.own);
     return new ReliableSession(this.context, session, link, (disconnected) =>
       this.noteDisconnected(key, disconnected),
     );

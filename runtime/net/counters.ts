@@ -52,7 +52,7 @@ export interface NetworkCounters {
   /** Reliable links: messages resent after a reconnect, and duplicates discarded on arrival. */
   readonly messagesResent: number;
   readonly messagesDuplicate: number;
-  /** Reliable links: messages that were in flight to a process when it restarted. */
+  /** Reliable links: unacknowledged messages that a process may have got before it restarted. */
   readonly messagesLostToRestart: number;
   /** Incoming messages that their mailbox rejected as invalid. */
   readonly messagesRefused: number;

@@ -2,6 +2,7 @@ import type { Announcements } from './relaxed/announcements.ts';
 import type { Directory } from './directory.ts';
 import type { Duplex } from './wire/duplex.ts';
 import type { Introduction } from './wire/introduction.ts';
+import type { KnownLives } from './lives/known-lives.ts';
 import type { Peers } from './peers.ts';
 import type { Routes } from './relaxed/routes.ts';
 import type { Successions } from './relaxed/succession.ts';
@@ -14,6 +15,7 @@ export interface HubContext extends NetContext {
   readonly directory: Directory;
   readonly warnings: Warnings;
   readonly peers: Peers;
+  readonly lives: KnownLives;
   readonly announcements: Announcements;
   /** Routes to the mailboxes that peers have announced on relaxed connections. */
   readonly routes: Routes;

@@ -16,6 +16,7 @@ import { checkNetworkOptions, NetworkError, requireOption } from './errors.ts';
 import { gated } from './relaxed/gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './wire/introduction.ts';
+import { KnownLives } from './lives/known-lives.ts';
 import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
 import type { Admits, Inbox, Letter, OutgoingChannel } from './mail.ts';
 import { Peers } from './peers.ts';
@@ -152,6 +153,7 @@ export class Hub {
     requireOption('backoffMilliseconds', options.backoffMilliseconds ?? 0, 0, false);
     checkFeatures(features);
     const counters = newCounters();
+    const life = randomId(environment);
     this.directory = new Directory(counters, environment);
     this.context = {
       environment,
@@ -163,6 +165,7 @@ export class Hub {
       directory: this.directory,
       warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
+      lives: new KnownLives(life, environment),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
       successions: new Successions(),
@@ -180,7 +183,7 @@ export class Hub {
     );
     this.relaxedLinks = new RelaxedLinks(this.context);
     this.messageLimitBytes = frameLimitBytes - dataOverheadBytes;
-    this.name = options.name ?? randomId(environment);
+    this.name = options.name ?? life;
   }
 
   get counters(): NetworkCounters {
@@ -235,6 +238,7 @@ export class Hub {
     if (listenAddress === undefined) return;
     const accept = this.acceptor.accept.bind(this.acceptor);
     this.listener = await listenOn(this.context, listenAddress, accept, handshakeTimeoutMilliseconds);
+    this.context.lives.start();
     const { host, port } = advertised ?? this.listener.address;
     if (isWildcard({ host, port })) return;
     const ownAddress = formatAddress({ host, port: port || this.listener.address.port });

@@ -2,7 +2,7 @@
  * The network layer carries encoded messages between processes. It knows nothing about sections.
  *
  * From the bottom up: a Transport moves bytes, over TCP or tls/, and wire/ frames them. In reliable/ and relaxed/, a
- * link sends messages and a session receives them.
+ * link sends messages and a session receives them. With lives/, both tell a restarted process from its predecessor.
  * A Hub connects these to mailboxes, and monitor/ serves the failure detector. A new
  * transport implements transport.ts. A new frame goes in wire/protocol.ts and must be harmless to older versions.
  */

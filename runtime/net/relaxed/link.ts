@@ -15,6 +15,7 @@ import type { ProbedChannel } from './gated-channel.ts';
 import { sendSuccession } from './succession.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
+import { sendNotices } from '../lives/notices.ts';
 import { frameKinds, randomId } from '../wire/protocol.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
@@ -197,6 +198,8 @@ export class RelaxedLink {
       }
     }
     if (batch.length === 0) return;
+    const { duplex } = this.dialer;
+    if (duplex !== undefined) sendNotices(this.context, duplex);
     if (unopened.length > 0) {
       frame.begin(frameKinds.open);
       for (const channel of unopened) {

@@ -6,6 +6,7 @@ import type { Directory } from '../directory.ts';
 import type { Duplex, Half } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionId, readIntroductionId } from '../wire/introduction.ts';
+import { isNotice, takeNotice } from '../lives/notices.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import {
   frameKinds,
@@ -113,7 +114,7 @@ export class RelaxedSession implements Half {
         continue;
       }
       if (number >= introductionChannel) {
-        const fault = number === introductionChannel ? this.noteIntroduction(id) : this.noteMailboxes(id);
+        const fault = this.openReserved(number, id);
         if (fault !== undefined) return fault;
         continue;
       }
@@ -122,6 +123,11 @@ export class RelaxedSession implements Half {
       this.channels.set(number, new RelaxedIncoming(this.context.directory, id));
     }
     return undefined;
+  }
+
+  private openReserved(number: number, id: Value): DropCause | undefined {
+    if (isNotice(number)) return takeNotice(this.context, id);
+    return number === introductionChannel ? this.noteIntroduction(id) : this.noteMailboxes(id);
   }
 
   private noteIntroduction(id: Value): DropCause | undefined {

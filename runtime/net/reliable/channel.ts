@@ -54,6 +54,11 @@ export class ReliableChannel extends BufferedChannel {
     this.sentBytes += payload.length;
   }
 
+  /** Returns a message that was taken to the front of the queue. */
+  takeBack(payload: Uint8Array): void {
+    this.queue.unshift(payload);
+  }
+
   putAside(): void {
     this.aside += 1;
   }

@@ -13,9 +13,11 @@ import { NetworkError } from '../errors.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionText, readIntroduction } from '../wire/introduction.ts';
+import type { Life, Moment } from '../lives/known-lives.ts';
+import { sendNotices } from '../lives/notices.ts';
 import { SendBuffer } from '../mail.ts';
 import type { Admits, OutgoingChannel } from '../mail.ts';
-import { buildHello, frameKinds, randomId, readWelcome } from '../wire/protocol.ts';
+import { buildHello, frameKinds, lifeInLink, randomId, readWelcome } from '../wire/protocol.ts';
 import { ReliableChannel } from './channel.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
@@ -27,6 +29,8 @@ const forgetUnattendedMilliseconds = 600_000;
 interface InFlight {
   readonly channel: ReliableChannel;
   readonly payload: Uint8Array;
+  /** The moment at which it was first written to the present receiver. */
+  readonly written: Moment;
 }
 
 /**
@@ -38,7 +42,8 @@ interface InFlight {
  * channel's bounded buffer until it has one. So an unread mailbox neither grows nor holds up the others.
  *
  * If the receiver restarts, its old process may or may not have delivered the unacknowledged messages. To avoid
- * duplicates they are not resent (`messagesLostToRestart`). Messages not yet sent go to the new process.
+ * duplicates they are not resent (`messagesLostToRestart`), unless they were written after the new process had started
+ * (see KnownLives). Those go to the new process, as do the messages not yet sent.
  *
  * A peer that owes an acknowledgement or a grant must show that it is alive. It is probed after half the timeout.
  */
@@ -60,6 +65,11 @@ export class ReliableLink {
   /** Messages in the buffers of all channels, reservations not counted. */
   private waiting = 0;
   private link = '';
+  /** The id of the receiver's life. Undefined before the first welcome, and for an older version. */
+  private life: string | undefined = undefined;
+  /** The moments of the last hello, and of the last hello or message that the receiver has answered. */
+  private greeted: Moment | undefined = undefined;
+  private answered: Moment | undefined = undefined;
   /** 1 <= firstUnacknowledged <= nextOnWire <= nextNumber. Messages between the last two need resending. */
   private firstUnacknowledged = 1;
   private nextOnWire = 1;
@@ -198,6 +208,7 @@ export class ReliableLink {
 
   private greet(wire: Wire): void {
     if (!this.isTrusted(wire)) return;
+    this.greeted = this.context.lives.now();
     buildHello(wire.frame, { name: this.name, session: this.session, target: this.target, link: this.link });
     wire.sendFrame();
   }
@@ -221,6 +232,7 @@ export class ReliableLink {
     this.context.peers.note(this.target, readIntroduction(link));
     this.dialer.established();
     this.acknowledge(delivered);
+    this.answered = this.greeted;
     this.nextOnWire = this.firstUnacknowledged;
     this.flush(wire);
     return undefined;
@@ -228,9 +240,36 @@ export class ReliableLink {
 
   /** Starts over, because the receiver has no record of this link. */
   private startAnew(link: string): void {
-    this.context.counters.messagesLostToRestart += this.inFlight.length;
-    this.acknowledge(this.nextNumber - 1);
+    const life = lifeInLink(link);
+    const lost = this.countDoubtful(life);
+    this.context.counters.messagesLostToRestart += lost;
+    this.acknowledge(this.firstUnacknowledged + lost - 1);
+    this.queueAgain();
+    this.life = life?.id;
     this.beginLink(link);
+  }
+
+  /** The number of the oldest messages in flight that a process may have delivered before `life` took over. */
+  private countDoubtful(life: Life | undefined): number {
+    const { inFlight, answered } = this;
+    // The same life has only evicted its record of this link.
+    if (life === undefined || life.id === this.life) return inFlight.length;
+    const hadStarted = this.context.lives.startOf(life);
+    // Behind a proxy, the old process may have gone on beside the new one.
+    if (answered !== undefined && hadStarted(answered)) return inFlight.length;
+    let count = inFlight.length;
+    while (count > 0 && hadStarted((inFlight.at(count - 1) as InFlight).written)) count -= 1;
+    return count;
+  }
+
+  /** Treats the messages in flight as not yet sent. */
+  private queueAgain(): void {
+    for (let position = this.inFlight.length - 1; position >= 0; position -= 1) {
+      const { channel, payload } = this.inFlight.at(position) as InFlight;
+      channel.takeBack(payload);
+      this.order.unshift(channel);
+    }
+    this.inFlight.clear();
   }
 
   private beginLink(link: string): void {
@@ -262,6 +301,7 @@ export class ReliableLink {
     while (this.firstUnacknowledged <= delivered) {
       const message = this.inFlight.shift() as InFlight;
       this.firstUnacknowledged += 1;
+      this.answered = message.written;
       this.waiting -= 1;
       message.channel.buffer.remove(message.payload.length);
     }
@@ -306,7 +346,9 @@ export class ReliableLink {
 
   private sendData(wire: Wire): void {
     const { frame } = wire;
-    const { counters } = this.context;
+    const { counters, lives } = this.context;
+    if (this.life !== undefined) sendNotices(this.context, this.dialer.duplex as Duplex);
+    const written = lives.now();
     let isPressed = false;
     frame.begin(frameKinds.data);
     frame.integer(this.nextOnWire);
@@ -321,7 +363,7 @@ export class ReliableLink {
       } else {
         this.order.shift();
         channel.take();
-        this.inFlight.push({ channel, payload });
+        this.inFlight.push({ channel, payload, written });
         this.nextNumber += 1;
         counters.messagesOut += 1;
       }

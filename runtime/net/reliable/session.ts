@@ -5,6 +5,7 @@ import type { Directory } from '../directory.ts';
 import type { Duplex, Half } from '../wire/duplex.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
+import { isNotice, takeNotice } from '../lives/notices.ts';
 import type { MessageOrigin } from '../mail.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import { buildWelcome, frameKinds, idLimitBytes, readId } from '../wire/protocol.ts';
@@ -31,6 +32,8 @@ export class ReliableSession implements Half {
   readonly link: string;
   /** An estimate of the memory that the channels take. */
   heldBytes = 0;
+  /** The highest `serial` of its connections. */
+  serial = 0;
   private readonly context: HubContext;
   private readonly channels = new Map<number, IncomingChannel>();
   private readonly granting = new Set<IncomingChannel>();
@@ -74,6 +77,7 @@ export class ReliableSession implements Half {
     this.leave('superseded');
     const { wire } = duplex;
     this.duplex = duplex;
+    this.serial = Math.max(this.serial, duplex.serial);
     for (const channel of this.channels.values()) channel.setPresent(true);
     duplex.receiver = this;
     wire.acceptLargeFrames();
@@ -135,6 +139,12 @@ export class ReliableSession implements Half {
     while (!reader.atEnd) {
       const number = reader.integer();
       const encodedId = reader.block(idLimitBytes);
+      if (isNotice(number)) {
+        const notice = readId(encodedId);
+        const fault = notice === undefined ? 'malformed' : takeNotice(this.context, notice);
+        if (fault !== undefined) return fault;
+        continue;
+      }
       const known = this.channels.get(number);
       if (known !== undefined) {
         if (!known.isFor(encodedId)) return 'malformed';

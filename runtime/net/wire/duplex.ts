@@ -4,6 +4,8 @@ import type { Connection } from '../transport.ts';
 import { Wire } from './wire.ts';
 import type { NetContext, Protocol, WireHandler } from './wire.ts';
 
+let lastSerial = 0;
+
 /** One direction of a connection: our messages or the peer's. */
 export type Half = Omit<WireHandler, 'onReady'>;
 
@@ -24,6 +26,10 @@ export class Duplex implements WireHandler {
   features: readonly string[] | undefined;
   /** The peer has not introduced itself in time, so its version does not announce mailboxes either. */
   isAnonymous = false;
+  /** The number of known lives when we last told the peer about them. */
+  toldLives: number | undefined = undefined;
+  /** Grows with each connection whose preambles are exchanged. A process that has died completes no later one. */
+  serial = 0;
   /** Sends our messages. Undefined while no link uses this connection. */
   sender: Half | undefined = undefined;
   /** Receives the peer's messages. */
@@ -48,6 +54,7 @@ export class Duplex implements WireHandler {
 
   onReady(protocol: Protocol): void {
     this.protocol = protocol;
+    this.serial = lastSerial += 1;
     this.ready();
   }
 

@@ -2,6 +2,7 @@ import { TlaCodecError, decodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { ByteReader } from './bytes.ts';
 import type { FrameBuilder } from './frames.ts';
+import type { Life } from '../lives/known-lives.ts';
 import type { NetEnvironment } from '../transport.ts';
 
 /**
@@ -29,6 +30,8 @@ export const idLimitBytes = 2 * 1024;
 export const introductionChannel = 2 ** 32;
 /** A relaxed link opens this channel to number its connections; see relaxed/succession.ts. */
 export const successionChannel = 2 ** 33;
+/** The channels above this one carry the ids of lives; see lives/notices.ts. */
+export const newsChannel = 2 ** 35;
 /** A message is smaller than the frame limit by at least this. */
 export const dataOverheadBytes = 64;
 
@@ -78,6 +81,17 @@ export function readWelcome(reader: ByteReader): Welcome {
   const welcome = { link: reader.text(textLimitBytes), delivered: reader.integer() };
   reader.expectEnd();
   return welcome;
+}
+
+/** The receiver's id for a new link. Older senders treat it as opaque, so it can also carry the receiver's life. */
+export function newLinkId(environment: NetEnvironment, life: Life): string {
+  return `${randomId(environment)}/${life.id}/${life.ageMilliseconds}`;
+}
+
+/** The life in the `link` of a welcome. Undefined for an older version. */
+export function lifeInLink(link: string): Life | undefined {
+  const [, id, age] = /^\w+\/(\w+)\/(\d+) /.exec(link) ?? [];
+  return id === undefined ? undefined : { id, ageMilliseconds: Number(age) };
 }
 
 /** 64 random bits as text. */

@@ -55,6 +55,19 @@ export class TextInbox implements Inbox {
   }
 }
 
+/** A mailbox that passes each string to `take` at once. */
+export function inboxCalling(take: (text: string) => void): Inbox {
+  return {
+    capacityMessages: 16,
+    capacityBytes: 1024 * 1024,
+    accept(payload, origin) {
+      origin?.consumed(payload.length);
+      take(Buffer.from(payload).toString('utf8'));
+      return 'taken';
+    },
+  };
+}
+
 /** Hubs on a simulated network. */
 export class HubWorld {
   readonly time: ScriptedTime;

@@ -1,15 +1,19 @@
 import type { Hub } from '../../../runtime/net/hub.ts';
 import type { Registration } from '../../../runtime/net/hub.ts';
-import { HubWorld, TextInbox, sendText } from './hub-world.ts';
+import { HubWorld, TextInbox, inboxCalling, sendText } from './hub-world.ts';
 
 /**
  * A model of the guarantee of reliable mailboxes. A sender's messages arrive once and in order, whatever happens to
- * connections, mailboxes and other senders. Only a restart may lose messages, and only those in flight to or from that
- * process.
+ * connections, mailboxes and other senders. Only a restart may lose messages: the last ones of a sender, or those that were
+ * sent to a receiver before its new life began. The sender knows of that life through a relay, or from its age.
  */
 
 const A = 'a:1';
 const B = 'b:1';
+const relayAddress = 'relay:1';
+const newsBox = 9;
+/** An age is exact up to the time of a handshake, which the dial timeout limits, and the allowance for drift. */
+const ageErrorMilliseconds = 1_200;
 const senders = 3;
 const boxes = [1, 2];
 
@@ -20,6 +24,8 @@ class Sender {
   readonly die: (address: string) => void;
   /** The next number for each mailbox. */
   readonly next = new Map(boxes.map((id) => [id, 0]));
+  /** The latest life of the receiver that the relay has reported. */
+  heardOfLife = 0;
 
   constructor(name: string, hub: Hub, die: (address: string) => void) {
     this.name = name;
@@ -37,7 +43,12 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
   const { time, network } = world;
   const below = (limit: number): number => Math.floor(time.random() * limit);
   network.pipeBytes = 500 + below(5_000);
-  const receiver = await world.hub(B);
+  let receiverProcess = world.processTransport('b');
+  let receiver = await world.hub(B, { transport: receiverProcess.transport });
+  let receiverLife = 0;
+  let restartMilliseconds = -Infinity;
+  /** For each sender and mailbox, the number below which a restart of the receiver may have lost messages. */
+  const excused = new Map<string, number>();
   const arrived = new Map<string, number>();
   const failures: string[] = [];
   const open = new Map<number, { readonly inbox: TextInbox; readonly registration: Registration }>();
@@ -51,7 +62,9 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
       const [name = '', number = ''] = text.split(' ');
       const key = `${name} to ${id}`;
       const expected = arrived.get(key) ?? 0;
-      if (Number(number) !== expected) failures.push(`${key}: ${number} instead of ${expected}`);
+      const latest = Math.max(expected, excused.get(key) ?? 0);
+      if (Number(number) < expected || Number(number) > latest)
+        failures.push(`${key}: ${number} instead of ${expected}`);
       arrived.set(key, Number(number) + 1);
     }
   };
@@ -71,14 +84,44 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
     lives += 1;
     const address = `${A}${lives}`;
     const { transport, die } = world.processTransport('a');
-    return new Sender(address, await world.hub(address, { transport }), (of) => die(of));
+    const sender = new Sender(address, await world.hub(address, { transport }), (of) => die(of));
+    sender.hub.register(
+      newsBox,
+      inboxCalling((life) => (sender.heardOfLife = Math.max(sender.heardOfLife, Number(life)))),
+    );
+    return sender;
   };
   const living = await Promise.all(Array.from({ length: senders }, start));
+  const relay = await world.hub(relayAddress);
+  relay.register(
+    newsBox,
+    inboxCalling((life) => {
+      for (const { name } of living) sendText(world.reliable(relay, name, newsBox), life);
+    }),
+  );
+  const everSent = new Map<string, number>();
+  /** The senders' connections to the old life stay open, but carry nothing. */
+  const restartReceiver = async (): Promise<void> => {
+    for (const id of boxes) read(id, below(6));
+    open.clear();
+    network.vanish(B);
+    receiverProcess.die(B);
+    for (const [key, count] of everSent) excused.set(key, count);
+    receiverProcess = world.processTransport('b');
+    receiver = await world.hub(B, { transport: receiverProcess.transport });
+    receiverLife += 1;
+    restartMilliseconds = time.nowMilliseconds();
+    if (below(2) === 0) sendText(world.reliable(receiver, relayAddress, newsBox), String(receiverLife));
+  };
   const write = (sender: Sender, id: number): void => {
     const channel = world.reliable(sender.hub, B, id, { bufferMessages: 6 });
     if (!channel.hasRoom()) return;
     const number = sender.next.get(id) ?? 0;
     sender.next.set(id, number + 1);
+    const key = `${sender.name} to ${id}`;
+    everSent.set(key, number + 1);
+    const isLate = time.nowMilliseconds() - restartMilliseconds > ageErrorMilliseconds;
+    if (sender.heardOfLife < receiverLife && !isLate) excused.set(key, number + 1);
     sendText(channel, `${sender.name} ${number} ${'x'.repeat(below(10) === 0 ? below(4_000) : 5)}`);
   };
 
@@ -97,7 +140,7 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
     else if (event < 192) {
       sender.die(sender.name);
       living[slot] = await start();
-    }
+    } else if (event < 194) await restartReceiver();
     if (event % 7 === 0) network.unblock(B);
     if (event % 5 === 0) openBox(id);
     time.advance(time.random() ** 6 * 3_000);
@@ -109,7 +152,10 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
   for (const id of boxes) openBox(id);
   const isComplete = (): boolean =>
     living.every(({ name, next }) =>
-      boxes.every((id) => (arrived.get(`${name} to ${id}`) ?? 0) === next.get(id)),
+      boxes.every((id) => {
+        const key = `${name} to ${id}`;
+        return Math.max(arrived.get(key) ?? 0, excused.get(key) ?? 0) === next.get(id);
+      }),
     );
   for (let round = 0; round < 2_000 && !isComplete() && failures.length === 0; round += 1) {
     for (const id of boxes) read(id, 100);
