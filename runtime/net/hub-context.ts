@@ -3,6 +3,7 @@ import type { Directory } from './directory.ts';
 import type { Duplex } from './wire/duplex.ts';
 import type { Introduction } from './wire/introduction.ts';
 import type { KnownLives } from './lives/known-lives.ts';
+import type { LatestLives } from './lives/latest-lives.ts';
 import type { Peers } from './peers.ts';
 import type { Routes } from './relaxed/routes.ts';
 import type { Successions } from './relaxed/succession.ts';
@@ -16,6 +17,7 @@ export interface HubContext extends NetContext {
   readonly warnings: Warnings;
   readonly peers: Peers;
   readonly lives: KnownLives;
+  readonly latestLives: LatestLives;
   readonly announcements: Announcements;
   /** Routes to the mailboxes that peers have announced on relaxed connections. */
   readonly routes: Routes;

@@ -17,6 +17,7 @@ import { gated } from './relaxed/gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './wire/introduction.ts';
 import { KnownLives } from './lives/known-lives.ts';
+import { LatestLives } from './lives/latest-lives.ts';
 import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
 import type { Admits, Inbox, Letter, OutgoingChannel } from './mail.ts';
 import { Peers } from './peers.ts';
@@ -166,6 +167,7 @@ export class Hub {
       warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
       lives: new KnownLives(life, environment),
+      latestLives: new LatestLives(),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
       successions: new Successions(),
@@ -184,6 +186,7 @@ export class Hub {
     this.relaxedLinks = new RelaxedLinks(this.context);
     this.messageLimitBytes = frameLimitBytes - dataOverheadBytes;
     this.name = options.name ?? life;
+    this.context.lives.name = options.name;
   }
 
   get counters(): NetworkCounters {
@@ -244,6 +247,13 @@ export class Hub {
     const ownAddress = formatAddress({ host, port: port || this.listener.address.port });
     this.context.peers.own = { ...this.context.peers.own, address: ownAddress };
     if (this.options.name === undefined) this.name = ownAddress;
+    this.context.lives.name = this.name;
+  }
+
+  /** Node only: names the process by its id, so that peers recognise its next life even if it has no fixed address. */
+  nameAfter(id: string): void {
+    const { name, listenAddress = '', advertisedAddress = listenAddress } = this.options;
+    this.context.lives.name = name ?? `${advertisedAddress} ${id}`;
   }
 
   /**

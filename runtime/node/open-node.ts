@@ -101,6 +101,7 @@ export async function openNode<Self extends Plain = string>(
       advertisedAddress: advertise,
       transport,
     });
+    if (ids.self !== undefined) hub.nameAfter(toTlaString(ids.self));
     return new SystemNode((self ?? hub.advertisedAddress) as Self, {
       scheduler,
       hub,

@@ -32,6 +32,8 @@ export interface Life {
 export class KnownLives {
   /** The id of this life. */
   readonly own: string;
+  /** The name that all lives of this process share. Undefined if it has none. */
+  name: string | undefined = undefined;
   /** The number of ids heard of so far, including our own once we listen. */
   count = 0;
   private readonly clock: NetEnvironment['clock'];

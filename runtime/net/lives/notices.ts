@@ -8,11 +8,16 @@ import type { Value } from '../../tla/index.ts';
 import type { DropCause } from '../counters.ts';
 import type { HubContext } from '../hub-context.ts';
 import type { Duplex } from '../wire/duplex.ts';
-import { frameKinds, newsChannel } from '../wire/protocol.ts';
+import { frameKinds, newsChannel, senderChannel } from '../wire/protocol.ts';
+
+/** A longer name would not fit in an id. */
+const longestName = 400;
 
 /** Sends the notices that the peer has not got on this connection. Call it before each data frame. */
 export function sendNotices({ lives }: HubContext, duplex: Duplex): void {
   if (duplex.toldLives === lives.count || duplex.isAnonymous) return;
+  if (duplex.toldLives === undefined && lives.name !== undefined)
+    sendNotice(duplex, senderChannel, [lives.name.slice(0, longestName), lives.own]);
   const news = lives.newsSince(duplex.toldLives ?? 0);
   duplex.toldLives = lives.count;
   if (news.length > 0) sendNotice(duplex, newsChannel + lives.count, news);
@@ -26,14 +31,27 @@ function sendNotice({ wire }: Duplex, channel: number, texts: readonly string[])
 }
 
 export function isNotice(channel: number): boolean {
-  return channel >= newsChannel;
+  return channel >= senderChannel;
 }
 
-export function takeNotice({ lives }: HubContext, id: Value): DropCause | undefined {
+export function takeNotice(
+  context: HubContext,
+  duplex: Duplex,
+  channel: number,
+  id: Value,
+): DropCause | undefined {
   const [, list] = isTuple(id) ? id : [];
-  const texts = list !== undefined && isTuple(list) ? [...list] : undefined;
-  if (!texts?.every(isLifeId)) return 'malformed';
-  for (const life of texts) lives.learn(life);
+  if (list === undefined || !isTuple(list)) return 'malformed';
+  const texts = [...list];
+  if (channel === senderChannel) {
+    const [name, life] = texts;
+    if (typeof name !== 'string' || name.length > longestName || !isLifeId(life)) return 'malformed';
+    if (duplex.hasSuccessor !== undefined) return 'malformed';
+    duplex.hasSuccessor = context.latestLives.note(duplex, name, life);
+    return undefined;
+  }
+  if (!texts.every(isLifeId)) return 'malformed';
+  for (const life of texts) context.lives.learn(life);
   return undefined;
 }
 

@@ -126,7 +126,7 @@ export class RelaxedSession implements Half {
   }
 
   private openReserved(number: number, id: Value): DropCause | undefined {
-    if (isNotice(number)) return takeNotice(this.context, id);
+    if (isNotice(number)) return takeNotice(this.context, this.duplex, number, id);
     return number === introductionChannel ? this.noteIntroduction(id) : this.noteMailboxes(id);
   }
 

@@ -141,7 +141,10 @@ export class ReliableSession implements Half {
       const encodedId = reader.block(idLimitBytes);
       if (isNotice(number)) {
         const notice = readId(encodedId);
-        const fault = notice === undefined ? 'malformed' : takeNotice(this.context, notice);
+        const fault =
+          notice === undefined
+            ? 'malformed'
+            : takeNotice(this.context, this.duplex as Duplex, number, notice);
         if (fault !== undefined) return fault;
         continue;
       }

@@ -30,6 +30,8 @@ export class Duplex implements WireHandler {
   toldLives: number | undefined = undefined;
   /** Grows with each connection whose preambles are exchanged. A process that has died completes no later one. */
   serial = 0;
+  /** Tests whether a later life of the peer has sent to us. Undefined unless the peer has given its name. */
+  hasSuccessor: (() => boolean) | undefined = undefined;
   /** Sends our messages. Undefined while no link uses this connection. */
   sender: Half | undefined = undefined;
   /** Receives the peer's messages. */
@@ -60,6 +62,7 @@ export class Duplex implements WireHandler {
 
   onFrame(body: Uint8Array): DropCause | undefined {
     const [kind] = body;
+    if (kind === frameKinds.data && this.hasSuccessor?.() === true) return 'superseded';
     const isAnswer = kind === frameKinds.control || kind === frameKinds.welcome;
     const half = isAnswer ? this.sender : this.receiver;
     return half === undefined ? 'malformed' : half.onFrame(body);

@@ -30,7 +30,8 @@ export const idLimitBytes = 2 * 1024;
 export const introductionChannel = 2 ** 32;
 /** A relaxed link opens this channel to number its connections; see relaxed/succession.ts. */
 export const successionChannel = 2 ** 33;
-/** The channels above this one carry the ids of lives; see lives/notices.ts. */
+/** This channel names the sender, and those above the next one carry the ids of lives; see lives/notices.ts. */
+export const senderChannel = 2 ** 34;
 export const newsChannel = 2 ** 35;
 /** A message is smaller than the frame limit by at least this. */
 export const dataOverheadBytes = 64;

@@ -20,6 +20,7 @@ const boxes = [1, 2];
 /** A sending process, from one start to its crash. */
 class Sender {
   readonly name: string;
+  readonly address: string;
   readonly hub: Hub;
   readonly die: (address: string) => void;
   /** The next number for each mailbox. */
@@ -27,8 +28,9 @@ class Sender {
   /** The latest life of the receiver that the relay has reported. */
   heardOfLife = 0;
 
-  constructor(name: string, hub: Hub, die: (address: string) => void) {
-    this.name = name;
+  constructor(address: string, life: number, hub: Hub, die: (address: string) => void) {
+    this.name = `${address}#${life}`;
+    this.address = address;
     this.hub = hub;
     this.die = die;
   }
@@ -50,6 +52,7 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
   /** For each sender and mailbox, the number below which a restart of the receiver may have lost messages. */
   const excused = new Map<string, number>();
   const arrived = new Map<string, number>();
+  const latestLife = new Map<string, number>();
   const failures: string[] = [];
   const open = new Map<number, { readonly inbox: TextInbox; readonly registration: Registration }>();
 
@@ -66,6 +69,10 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
       if (Number(number) < expected || Number(number) > latest)
         failures.push(`${key}: ${number} instead of ${expected}`);
       arrived.set(key, Number(number) + 1);
+      const [address, life] = name.split('#');
+      const route = `${address} to ${id}`;
+      if (Number(life) < (latestLife.get(route) ?? 0)) failures.push(`${key}: behind a later life`);
+      latestLife.set(route, Number(life));
     }
   };
   const openBox = (id: number): void => {
@@ -80,23 +87,23 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
   };
 
   let lives = 0;
-  const start = async (): Promise<Sender> => {
+  const start = async (address = `${A}${lives}`): Promise<Sender> => {
     lives += 1;
-    const address = `${A}${lives}`;
+    const life = lives;
     const { transport, die } = world.processTransport('a');
-    const sender = new Sender(address, await world.hub(address, { transport }), (of) => die(of));
+    const sender = new Sender(address, life, await world.hub(address, { transport }), (of) => die(of));
     sender.hub.register(
       newsBox,
       inboxCalling((life) => (sender.heardOfLife = Math.max(sender.heardOfLife, Number(life)))),
     );
     return sender;
   };
-  const living = await Promise.all(Array.from({ length: senders }, start));
+  const living = await Promise.all(Array.from({ length: senders }, () => start()));
   const relay = await world.hub(relayAddress);
   relay.register(
     newsBox,
     inboxCalling((life) => {
-      for (const { name } of living) sendText(world.reliable(relay, name, newsBox), life);
+      for (const { address } of living) sendText(world.reliable(relay, address, newsBox), life);
     }),
   );
   const everSent = new Map<string, number>();
@@ -138,8 +145,8 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
     else if (event < 187) network.block(B);
     else if (event < 191) closeBox(id);
     else if (event < 192) {
-      sender.die(sender.name);
-      living[slot] = await start();
+      sender.die(sender.address);
+      living[slot] = await start(below(2) === 0 ? sender.address : undefined);
     } else if (event < 194) await restartReceiver();
     if (event % 7 === 0) network.unblock(B);
     if (event % 5 === 0) openBox(id);
