@@ -207,6 +207,11 @@ export class Hub {
     return this.context.peers.own.address || undefined;
   }
 
+  /** Node only: a random id, which a restart changes. */
+  get life(): string {
+    return this.context.lives.own;
+  }
+
   get transport(): Transport {
     return this.context.transport;
   }

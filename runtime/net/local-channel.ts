@@ -27,6 +27,10 @@ export class LocalChannel extends BufferedChannel implements Deliverer, MessageO
     this.deliver();
   }
 
+  chase(token: string): void {
+    this.slot.inbox?.chase?.(token);
+  }
+
   inboxChanged(): void {
     this.deliver();
   }

@@ -2,12 +2,18 @@ import { Deque } from '../../deque.ts';
 import { BufferedChannel } from '../mail.ts';
 import type { SendBuffer } from '../mail.ts';
 
+/** The link's part in what a channel does. */
+export interface ChannelOwner {
+  enqueued(channel: ReliableChannel): void;
+  chased(channel: ReliableChannel, token: string): void;
+  left(): void;
+}
+
 /** One mailbox at the other end of a reliable link. */
 export class ReliableChannel extends BufferedChannel {
   readonly number: number;
   readonly id: Uint8Array;
-  private readonly enqueued: (channel: ReliableChannel) => void;
-  private readonly left: () => void;
+  private readonly owner: ChannelOwner;
   private readonly queue = new Deque<Uint8Array>();
   /** The number of queued messages taken out of the link's send order because they lack a grant. */
   private aside = 0;
@@ -16,27 +22,24 @@ export class ReliableChannel extends BufferedChannel {
   private limitMessages = 0;
   private limitBytes = 0;
 
-  constructor(
-    number: number,
-    id: Uint8Array,
-    buffer: SendBuffer,
-    enqueued: (channel: ReliableChannel) => void,
-    left: () => void,
-  ) {
+  constructor(number: number, id: Uint8Array, buffer: SendBuffer, owner: ChannelOwner) {
     super(buffer);
     this.number = number;
     this.id = id;
-    this.enqueued = enqueued;
-    this.left = left;
+    this.owner = owner;
   }
 
   send(payload: Uint8Array): void {
     this.queue.push(payload);
-    this.enqueued(this);
+    this.owner.enqueued(this);
+  }
+
+  chase(token: string): void {
+    this.owner.chased(this, token);
   }
 
   leave(): void {
-    this.left();
+    this.owner.left();
   }
 
   /** The byte limit may be overrun by one message, so that a message of any size gets through. */

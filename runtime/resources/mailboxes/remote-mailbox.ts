@@ -1,5 +1,4 @@
-import { Resource } from '../../kernel/resource.ts';
-import type { CommitScope } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Hub, OutgoingChannel } from '../../net/index.ts';
 import { encodeValue, toTlaString } from '../../tla/index.ts';
@@ -7,6 +6,7 @@ import type { Value } from '../../tla/index.ts';
 import { sealed } from '../../tracing/index.ts';
 import type { Clock, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
+import { BlockingMailbox } from './blocking-mailbox.ts';
 
 /** Callbacks into the mailbox set, used when a section commits. */
 export interface SendingRules {
@@ -14,12 +14,13 @@ export interface SendingRules {
   readonly readsClocks: (id: Value) => boolean;
   /** Messages may leave before the durable changes of their section are synced. */
   readonly skipsDisk: (() => boolean) | undefined;
+  /** See `Bottleneck.mayGrow`. */
+  readonly mayGrow: () => boolean;
   readonly onSent: ((message: Value) => void) | undefined;
 }
 
 /** A write-only mailbox in another process. Messages are sent once the section's durable changes are synced. */
-export class RemoteMailbox extends Resource {
-  private readonly id: Value;
+export class RemoteMailbox extends BlockingMailbox {
   private readonly channel: OutgoingChannel;
   private readonly hub: Hub;
   private readonly rules: SendingRules;
@@ -30,9 +31,8 @@ export class RemoteMailbox extends Resource {
   private closed = false;
 
   constructor(id: Value, channel: OutgoingChannel, hub: Hub, rules: SendingRules) {
-    super();
+    super(id, hub, rules.mayGrow);
     this.rules = rules;
-    this.id = id;
     this.channel = channel;
     this.hub = hub;
     this.unsubscribe = channel.subscribe(() => this.wake());
@@ -64,6 +64,14 @@ export class RemoteMailbox extends Resource {
     this.channel.connect?.();
   }
 
+  grow(): number {
+    return this.channel.grow?.() ?? 1;
+  }
+
+  chase(token: string): void {
+    this.channel.chase?.(token);
+  }
+
   private withClock(written: readonly Uint8Array[], clock: Clock): Uint8Array[] {
     return written.map((payload) => {
       const whole = this.rules.readsClocks(this.id) ? sealed(payload, clock) : payload;
@@ -93,14 +101,17 @@ export class RemoteMailbox extends Resource {
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value): boolean {
+  protected override writeValue(value: Value, attempt: Attempt): boolean {
     if (this.closed) throw closedError('mailbox');
     const { hub } = this;
     if (hub.isClosed) {
       const message = `the hub was closed: nothing can be sent to mailbox ${toTlaString(this.id)}`;
       throw new NetworkError('CLOSED', message);
     }
-    if (this.written.length === 0 && !this.channel.hasRoom()) return false;
+    if (this.written.length === 0 && !this.channel.hasRoom()) {
+      this.refused = attempt;
+      return false;
+    }
     // Encode now rather than on commit, so that an unsendable value fails at the write.
     const payload = encodeValue(value);
     if (payload.length > hub.messageLimitBytes) {
