@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, watch } from 'node:fs';
 import { lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
-import { basename, dirname, join, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
 
@@ -24,12 +24,33 @@ export interface FileAccess {
   watch(path: string, changed: () => void, failed: (error: unknown) => void): () => void;
 }
 
-/** Accesses real files under `root`, which is created on the first write. Symbolic links must not point outside it. */
+/** A temporary file takes this many characters from its file's name, so that its own name fits in 255 bytes. */
+const temporaryNameCharacters = 48;
+
+/**
+ * Accesses real files under `root`. A write creates the directories that it needs, `root` included. Symbolic links must
+ * not point outside it.
+ */
 export function nodeFileAccess(root: string): FileAccess {
   async function requireInside(path: string): Promise<void> {
     const [realRoot, real] = await Promise.all([realpath(root), realpath(path)]);
     if (real === realRoot || real.startsWith(realRoot + sep)) return;
     throw new ResourceError('RESOURCE_FILE', `${path} leads out of ${root} through a symbolic link`);
+  }
+
+  /** Creates one level at a time, so that nothing is made behind a symbolic link. Returns all levels from the root on. */
+  async function makeDirectories(directory: string): Promise<readonly string[]> {
+    await mkdir(root, { recursive: true });
+    const levels = [root];
+    for (const name of relative(root, directory).split(sep).filter(Boolean)) {
+      const level = join(levels.at(-1) as string, name);
+      await mkdir(level).catch((error: unknown) => {
+        if (!isSystemError(error, 'EEXIST')) throw error;
+      });
+      await requireInside(level);
+      levels.push(level);
+    }
+    return levels;
   }
 
   return {
@@ -42,12 +63,12 @@ export function nodeFileAccess(root: string): FileAccess {
 
     async stage(path, content) {
       const directory = dirname(path);
-      await mkdir(root, { recursive: true });
-      await requireInside(directory);
+      const levels = await makeDirectories(directory);
       // Publishing would fail after the commit, and again at each start.
       if ((await lstat(path).catch(() => undefined))?.isDirectory() === true)
         throw new Error('it is a directory');
-      const temporary = join(directory, `.${basename(path)}.${randomUUID()}.tmp`);
+      const name = [...basename(path)].slice(0, temporaryNameCharacters).join('');
+      const temporary = join(directory, `.${name}.${randomUUID()}.tmp`);
       const discard = (): Promise<void> => rm(temporary, { force: true });
       try {
         const file = await open(temporary, 'wx');
@@ -65,14 +86,8 @@ export function nodeFileAccess(root: string): FileAccess {
         discard,
         publish() {
           renameSync(temporary, path);
-          // The new name is durable only once its directory is. Windows refuses to sync a directory.
-          if (process.platform === 'win32') return;
-          const handle = openSync(directory, 'r');
-          try {
-            fsyncSync(handle);
-          } finally {
-            closeSync(handle);
-          }
+          // The new name is durable only once its directory is, and that may be new too.
+          for (const level of levels) syncDirectory(level);
         },
       };
     },
@@ -83,12 +98,27 @@ export function nodeFileAccess(root: string): FileAccess {
         watcher.on('error', failed);
         return () => watcher.close();
       } catch (error) {
-        if (error instanceof Error && 'code' in error && error.code === 'ENOENT') changed();
+        if (isSystemError(error, 'ENOENT')) changed();
         else failed(error);
         return () => {};
       }
     },
   };
+}
+
+function isSystemError(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
+}
+
+function syncDirectory(directory: string): void {
+  // Windows refuses to sync a directory.
+  if (process.platform === 'win32') return;
+  const handle = openSync(directory, 'r');
+  try {
+    fsyncSync(handle);
+  } finally {
+    closeSync(handle);
+  }
 }
 
 /** Wraps a failed file operation in an error that names the file. */

@@ -181,12 +181,38 @@ describe('a file system', () => {
     expect(await read('a')).toBe('here');
   });
 
-  it('fails a section that writes to a missing directory', async () => {
+  it('creates the directories of a path, also for two files of one section', async () => {
     const attempt = harness.attempt();
-    files.writeAt(attempt, 'missing/a', 'text');
+    files.writeAt(attempt, 'reports/2026/today', 'one');
+    files.writeAt(attempt, 'reports/2026/total', 'two');
+    expect(await attempt.commit()).toBe(true);
+    expect([await read('reports/2026/today'), await read('reports/2026/total')]).toEqual(['one', 'two']);
+  });
+
+  it.each(['n'.repeat(255), '\u{1f600}'.repeat(63)])(
+    'writes a file whose name is as long as a disk allows',
+    async (name) => {
+      await write(name, 'text');
+      expect(await readdir(root)).toEqual([name]);
+    },
+  );
+
+  it.each([
+    ['a', 'a/b'],
+    ['a/b', 'a'],
+  ])('keeps the file %s, and fails the section that writes %s', async (first, second) => {
+    await write(first, 'text');
+    const attempt = harness.attempt();
+    files.writeAt(attempt, second, 'other');
     await expect(attempt.commit()).rejects.toMatchObject({ code: 'RESOURCE_FILE' });
     attempt.abort();
-    expect(await readdir(root)).toEqual([]);
+    expect(await read(first)).toBe('text');
+  });
+
+  it('creates no directory behind a symbolic link that points outside', async () => {
+    await symlink(directory, join(root, 'up'));
+    await expect(write('up/new/a', 'text')).rejects.toMatchObject({ code: 'RESOURCE_FILE' });
+    expect(await readdir(directory)).toEqual(['root']);
   });
 
   it('removes the temporary file when another resource vetoes', async () => {

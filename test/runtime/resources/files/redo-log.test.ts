@@ -153,6 +153,7 @@ describe('a committed write to a file', () => {
     const folder = newFolder();
     const storage = await crashedWhileWriting(folder);
     rmSync(join(folder, 'sub'), { recursive: true });
+    writeFileSync(join(folder, 'sub'), 'a file in the way');
     const refusal = {
       code: 'RESOURCE_FILE',
       message: expect.stringMatching(/sub.a cannot be given the content/) as unknown,
@@ -161,7 +162,7 @@ describe('a committed write to a file', () => {
     await expect(start(storage.crash(), 'ACopy', rt.newFileSystem(folder))).rejects.toMatchObject({
       cause: refusal,
     });
-    mkdirSync(join(folder, 'sub'));
+    rmSync(join(folder, 'sub'));
     await (await rt.openNode({ self: 1, storage: storage.crash() })).close();
     expect(contents(folder, 'sub/a')).toEqual(['committed']);
   });
