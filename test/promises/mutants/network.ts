@@ -445,4 +445,125 @@ export const networkMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'restart-cause-ignored',
+    promise: 'A TCP message that is sent after its receiver has restarted arrives.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['if (moment.lives >= position) return true;', 'if (position < 0) return true;'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats an answer that the new life has caused through a %s relay, beside %i other lives',
+      ],
+    ],
+  },
+  {
+    name: 'restart-age-ignored',
+    promise: 'A TCP message that is sent after its receiver has restarted arrives.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['elapsed < life.ageMilliseconds * (1 - driftShare)', 'elapsed < 0'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats the messages written after the restart, and none that the old life may have read',
+      ],
+    ],
+  },
+  {
+    name: 'own-life-crowded-out',
+    promise: 'A TCP message that is sent after its receiver has restarted arrives.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['if (count > 0 || this', 'if (count >= 0 || this'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats an answer that the new life has caused through a %s relay, beside %i other lives',
+      ],
+    ],
+  },
+  {
+    name: 'sleep-overlooked',
+    promise: 'No message goes to both lives of its receiver.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['now.unixMilliseconds - moment.unixMilliseconds', '0'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats nothing that it wrote before its own machine slept',
+      ],
+    ],
+  },
+  {
+    name: 'overlap-overlooked',
+    promise: 'No message goes to both lives of its receiver.',
+    file: 'runtime/net/reliable/link.ts',
+    edit: ['answered !== undefined && hadStarted(answered)', 'answered === undefined'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats nothing if the old process has answered beside its successor',
+      ],
+    ],
+  },
+  {
+    name: 'late-hello-wins',
+    promise: 'A TCP message from a restarted sender arrives.',
+    file: 'runtime/net/acceptor.ts',
+    edit: ['duplex.serial < known.serial', 'duplex.serial < 0'],
+    caughtBy: [
+      ['runtime/net/lives/sender-restart.test.ts', 'do not end the reliable session of the new life'],
+    ],
+  },
+  {
+    name: 'lives-by-arrival',
+    promise: 'No message arrives behind one from a later life of its sender.',
+    file: 'runtime/net/lives/latest-lives.ts',
+    edit: ['serial < sender.serial', 'serial < 0'],
+    caughtBy: [
+      [
+        'runtime/net/lives/sender-restart.test.ts',
+        'are dropped if they are the first that the old life has sent',
+      ],
+    ],
+  },
+  {
+    name: 'node-without-name',
+    promise: 'No message arrives behind one from a later life of its sender.',
+    file: 'runtime/node/open-node.ts',
+    edit: ['ids.self !== undefined) hub', 'ids.self === null) hub'],
+    caughtBy: [
+      ['runtime/net/lives/sender-restart.test.ts', 'a node without an address is recognised by its id'],
+    ],
+  },
+  {
+    name: 'token-lost-with-connection',
+    promise: 'Writers that wait for each other at full mailboxes go on.',
+    file: 'runtime/net/reliable/link.ts',
+    edit: ['channel.buffer.recallWriters();', 'void channel;'],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/cycles.test.ts',
+        'finish on three nodes, although connections break and lose their tokens',
+      ],
+    ],
+  },
+  {
+    name: 'bounded-token-kept',
+    promise: 'Writers that wait for each other at full mailboxes go on.',
+    file: 'runtime/resources/mailboxes/blocked-writers.ts',
+    edit: ['? own : token', '? token : token'],
+    caughtBy: [['runtime/resources/mailboxes/cycles.test.ts', 'finish if only the node %s has a bound']],
+  },
+  {
+    name: 'growth-without-cycle',
+    promise: 'A slow reader slows its writer down.',
+    file: 'runtime/resources/mailboxes/blocked-writers.ts',
+    edit: ['    bottleneck.chase(token);\n', '    this.grow(bottleneck);\n'],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/cycles.test.ts',
+        'a pipeline keeps its back-pressure while its last stage does not read',
+      ],
+    ],
+  },
 ];

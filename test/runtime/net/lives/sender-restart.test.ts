@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { openNode } from '../../../../runtime/index.ts';
 import type { Hub } from '../../../../runtime/net/hub.ts';
 import type { Transport } from '../../../../runtime/net/transport.ts';
 import { HubWorld, sendText, TextInbox } from '../hub-world.ts';
@@ -128,4 +129,19 @@ describe('two running processes with one id', () => {
     expect(texts).toEqual(['0.0', '1.0', '1.1', '0.2', '1.2', '0.3', '1.3']);
     expect(receiver.counters.droppedConnections.superseded).toBe(1);
   });
+});
+
+it('a node without an address is recognised by its id', async () => {
+  const { world, texts } = await withBoard();
+  const environment = { ...world.time.environment, print: () => undefined };
+  const hubs: Hub[] = [];
+  for (const text of ['old', 'new']) {
+    const { hub } = await openNode({ self: 'client', environment, transport: world.network });
+    hubs.push(hub);
+    sendText(world.relaxed(hub, board, 2), text);
+    world.time.advance(60);
+  }
+  sendText(world.relaxed(hubs[0] as Hub, board, 2), 'late');
+  world.time.advance(60);
+  expect(texts).toEqual(['old', 'new']);
 });
