@@ -542,8 +542,8 @@ export const networkMutants: readonly CodeMutant[] = [
     edit: ['channel.buffer.recallWriters();', 'void channel;'],
     caughtBy: [
       [
-        'runtime/resources/mailboxes/cycles.test.ts',
-        'finish on three nodes, although connections break and lose their tokens',
+        'runtime/resources/mailboxes/blocked-writers.test.ts',
+        'a blocked writer can repeat a token that a broken connection has lost',
       ],
     ],
   },
@@ -552,7 +552,12 @@ export const networkMutants: readonly CodeMutant[] = [
     promise: 'Writers that wait for each other at full mailboxes go on.',
     file: 'runtime/resources/mailboxes/blocked-writers.ts',
     edit: ['? own : token', '? token : token'],
-    caughtBy: [['runtime/resources/mailboxes/cycles.test.ts', 'finish if only the node %s has a bound']],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/blocked-writers.test.ts',
+        'another buffer grows if a bounded one closes the cycle',
+      ],
+    ],
   },
   {
     name: 'growth-without-cycle',

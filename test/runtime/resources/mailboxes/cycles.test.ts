@@ -88,7 +88,7 @@ describe('writers that wait for each other at full TCP mailboxes', () => {
     expect(await runRing({ nodes })).toMatchObject({ collected: [5_000], warnings: [] });
   });
 
-  it('finish on three nodes, although connections break and lose their tokens', async () => {
+  it('finish on three nodes, although their connections break', async () => {
     const { collected } = await runRing({
       nodes: 'abc',
       jobs: 8_000,
