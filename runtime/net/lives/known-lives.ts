@@ -40,6 +40,7 @@ export class KnownLives {
   /** For each id, the value that it gave `count`. */
   private readonly positions = new Map<string, number>();
   private readonly latest: string[] = [];
+  private recent: Moment | undefined = undefined;
   private startMilliseconds: number | undefined = undefined;
 
   constructor(own: string, { clock }: NetEnvironment) {
@@ -74,6 +75,13 @@ export class KnownLives {
     if (count > 0 || this.startMilliseconds === undefined) return news;
     // The peer passes on the last ones for the longest time.
     return [...news.filter((id) => id !== this.own), this.own];
+  }
+
+  /** A moment up to a millisecond ago, but after all news. Each frame needs one, so most share theirs. */
+  recently(): Moment {
+    const { recent } = this;
+    if (recent?.lives === this.count && this.clock.nowMilliseconds() - recent.milliseconds < 1) return recent;
+    return (this.recent = this.now());
   }
 
   now(): Moment {

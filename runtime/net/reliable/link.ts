@@ -374,7 +374,7 @@ export class ReliableLink {
     const { frame } = wire;
     const { counters, lives } = this.context;
     if (this.life !== undefined) sendNotices(this.context, this.dialer.duplex as Duplex);
-    const written = lives.now();
+    const written = lives.recently();
     let isPressed = false;
     frame.begin(frameKinds.data);
     frame.integer(this.nextOnWire);
