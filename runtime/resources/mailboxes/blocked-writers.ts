@@ -63,7 +63,7 @@ export class BlockedWriters {
   }
 
   /** A waiter leaves all its resources at once. */
-  noteUnparked(waiter: Waiter): void {
+  noteWoken(waiter: Waiter): void {
     if (this.waits.size > 0) this.waits.delete(waiter as Waiter & Attempt);
   }
 

@@ -33,6 +33,6 @@ export abstract class BlockingMailbox extends Resource implements Bottleneck {
 
   override unpark(waiter: Waiter): void {
     super.unpark(waiter);
-    this.writers.noteUnparked(waiter);
+    this.writers.noteWoken(waiter);
   }
 }
