@@ -13,6 +13,8 @@ export interface ChannelOwner {
 export class ReliableChannel extends BufferedChannel {
   readonly number: number;
   readonly id: Uint8Array;
+  /** It has been given a token since the last welcome, which the connection may lose. */
+  hasChased = false;
   private readonly owner: ChannelOwner;
   private readonly queue = new Deque<Uint8Array>();
   /** The number of queued messages taken out of the link's send order because they lack a grant. */
@@ -35,6 +37,7 @@ export class ReliableChannel extends BufferedChannel {
   }
 
   chase(token: string): void {
+    this.hasChased = true;
     this.owner.chased(this, token);
   }
 

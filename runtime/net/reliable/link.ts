@@ -247,7 +247,10 @@ export class ReliableLink {
     this.answered = this.greeted;
     this.nextOnWire = this.firstUnacknowledged;
     this.flush(wire);
-    for (const channel of this.channelsByNumber) channel.buffer.recallWriters();
+    for (const channel of this.channelsByNumber.filter(({ hasChased }) => hasChased)) {
+      channel.hasChased = false;
+      channel.buffer.recallWriters();
+    }
     return undefined;
   }
 
