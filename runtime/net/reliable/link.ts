@@ -13,9 +13,11 @@ import { NetworkError } from '../errors.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionText, readIntroduction } from '../wire/introduction.ts';
+import type { Life, Moment } from '../lives/known-lives.ts';
+import { sendNotices } from '../lives/notices.ts';
 import { SendBuffer } from '../mail.ts';
 import type { Admits, OutgoingChannel } from '../mail.ts';
-import { buildHello, frameKinds, randomId, readWelcome } from '../wire/protocol.ts';
+import { buildHello, frameKinds, lifeInLink, randomId, readWelcome } from '../wire/protocol.ts';
 import { ReliableChannel } from './channel.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
@@ -27,6 +29,8 @@ const forgetUnattendedMilliseconds = 600_000;
 interface InFlight {
   readonly channel: ReliableChannel;
   readonly payload: Uint8Array;
+  /** The moment at which it was first written to the present receiver. */
+  readonly written: Moment;
 }
 
 /**
@@ -38,7 +42,8 @@ interface InFlight {
  * channel's bounded buffer until it has one. So an unread mailbox neither grows nor holds up the others.
  *
  * If the receiver restarts, its old process may or may not have delivered the unacknowledged messages. To avoid
- * duplicates they are not resent (`messagesLostToRestart`). Messages not yet sent go to the new process.
+ * duplicates they are not resent (`messagesLostToRestart`), unless they were written after the new process had started
+ * (see KnownLives). Those go to the new process, as do the messages not yet sent.
  *
  * A peer that owes an acknowledgement or a grant must show that it is alive. It is probed after half the timeout.
  */
@@ -57,9 +62,16 @@ export class ReliableLink {
   /** The send order: one entry per queued message, except those known to lack a grant. */
   private readonly order = new Deque<ReliableChannel>();
   private readonly inFlight = new Deque<InFlight>();
+  /** The tokens to send on the current connection. */
+  private readonly tokens = new Deque<{ readonly channel: ReliableChannel; readonly token: string }>();
   /** Messages in the buffers of all channels, reservations not counted. */
   private waiting = 0;
   private link = '';
+  /** The id of the receiver's life. Undefined before the first welcome, and for an older version. */
+  private life: string | undefined = undefined;
+  /** The moments of the last hello, and of the last hello or message that the receiver has answered. */
+  private greeted: Moment | undefined = undefined;
+  private answered: Moment | undefined = undefined;
   /** 1 <= firstUnacknowledged <= nextOnWire <= nextNumber. Messages between the last two need resending. */
   private firstUnacknowledged = 1;
   private nextOnWire = 1;
@@ -97,8 +109,11 @@ export class ReliableLink {
       this.channelsByNumber.length + 1,
       encodeValue(id),
       new SendBuffer(bufferMessages, bufferBytes),
-      (sender) => this.enqueue(sender),
-      () => this.noteLeft(),
+      {
+        enqueued: (sender) => this.enqueue(sender),
+        chased: (sender, token) => this.chase(sender, token),
+        left: () => this.noteLeft(),
+      },
     );
     this.channels.set(id, channel);
     this.channelsByNumber.push(channel);
@@ -187,6 +202,13 @@ export class ReliableLink {
     else this.dialer.request();
   }
 
+  private chase(channel: ReliableChannel, token: string): void {
+    const { wire } = this.dialer;
+    if (wire === undefined || this.life === undefined) return;
+    this.tokens.push({ channel, token });
+    wire.requestFlush();
+  }
+
   /** The messages of all channels share one sequence, so the peer must be entitled to them all. */
   private isTrusted({ peer }: Wire): boolean {
     const violated = peer && [...this.guards.values()].find(({ admits }) => !admits(peer));
@@ -198,6 +220,7 @@ export class ReliableLink {
 
   private greet(wire: Wire): void {
     if (!this.isTrusted(wire)) return;
+    this.greeted = this.context.lives.now();
     buildHello(wire.frame, { name: this.name, session: this.session, target: this.target, link: this.link });
     wire.sendFrame();
   }
@@ -221,16 +244,48 @@ export class ReliableLink {
     this.context.peers.note(this.target, readIntroduction(link));
     this.dialer.established();
     this.acknowledge(delivered);
+    this.answered = this.greeted;
     this.nextOnWire = this.firstUnacknowledged;
     this.flush(wire);
+    for (const channel of this.channelsByNumber.filter(({ hasChased }) => hasChased)) {
+      channel.hasChased = false;
+      channel.buffer.recallWriters();
+    }
     return undefined;
   }
 
   /** Starts over, because the receiver has no record of this link. */
   private startAnew(link: string): void {
-    this.context.counters.messagesLostToRestart += this.inFlight.length;
-    this.acknowledge(this.nextNumber - 1);
+    const life = lifeInLink(link);
+    const lost = this.countDoubtful(life);
+    this.context.counters.messagesLostToRestart += lost;
+    this.acknowledge(this.firstUnacknowledged + lost - 1);
+    this.queueAgain();
+    this.life = life?.id;
     this.beginLink(link);
+  }
+
+  /** The number of the oldest messages in flight that a process may have delivered before `life` took over. */
+  private countDoubtful(life: Life | undefined): number {
+    const { inFlight, answered } = this;
+    // The same life has only evicted its record of this link.
+    if (life === undefined || life.id === this.life) return inFlight.length;
+    const hadStarted = this.context.lives.startOf(life);
+    // Behind a proxy, the old process may have gone on beside the new one.
+    if (answered !== undefined && hadStarted(answered)) return inFlight.length;
+    let count = inFlight.length;
+    while (count > 0 && hadStarted((inFlight.at(count - 1) as InFlight).written)) count -= 1;
+    return count;
+  }
+
+  /** Treats the messages in flight as not yet sent. */
+  private queueAgain(): void {
+    for (let position = this.inFlight.length - 1; position >= 0; position -= 1) {
+      const { channel, payload } = this.inFlight.at(position) as InFlight;
+      channel.takeBack(payload);
+      this.order.unshift(channel);
+    }
+    this.inFlight.clear();
   }
 
   private beginLink(link: string): void {
@@ -262,6 +317,7 @@ export class ReliableLink {
     while (this.firstUnacknowledged <= delivered) {
       const message = this.inFlight.shift() as InFlight;
       this.firstUnacknowledged += 1;
+      this.answered = message.written;
       this.waiting -= 1;
       message.channel.buffer.remove(message.payload.length);
     }
@@ -272,6 +328,7 @@ export class ReliableLink {
     if (this.unopened.length > 0 && !this.isTrusted(wire)) return;
     while (this.unopened.length > 0 && wire.hasRoom) this.sendOpen(wire);
     while (this.hasNext() && wire.hasRoom) this.sendData(wire);
+    while (this.tokens.length > 0 && wire.hasRoom) this.sendTokens(wire);
     if (this.waiting > 0 && this.watchdog === undefined) {
       wire.hasMoved();
       this.watch(this.silenceMilliseconds / 2);
@@ -292,6 +349,18 @@ export class ReliableLink {
     wire.sendFrame();
   }
 
+  private sendTokens(wire: Wire): void {
+    const { frame } = wire;
+    frame.begin(frameKinds.chase);
+    while (frame.bodyBytes < comfortableBodyBytes) {
+      const next = this.tokens.shift();
+      if (next === undefined) break;
+      frame.integer(next.channel.number);
+      frame.text(next.token);
+    }
+    wire.sendFrame();
+  }
+
   /** True if a message can be sent now. Sets aside messages that lack a grant. */
   private hasNext(): boolean {
     if (this.nextOnWire < this.nextNumber) return true;
@@ -306,7 +375,9 @@ export class ReliableLink {
 
   private sendData(wire: Wire): void {
     const { frame } = wire;
-    const { counters } = this.context;
+    const { counters, lives } = this.context;
+    if (this.life !== undefined) sendNotices(this.context, this.dialer.duplex as Duplex);
+    const written = lives.recently();
     let isPressed = false;
     frame.begin(frameKinds.data);
     frame.integer(this.nextOnWire);
@@ -321,7 +392,7 @@ export class ReliableLink {
       } else {
         this.order.shift();
         channel.take();
-        this.inFlight.push({ channel, payload });
+        this.inFlight.push({ channel, payload, written });
         this.nextNumber += 1;
         counters.messagesOut += 1;
       }
@@ -356,6 +427,7 @@ export class ReliableLink {
 
   private onClosed(): void {
     this.unopened = [...this.channelsByNumber];
+    this.tokens.clear();
     if (this.waiting === 0) return;
     const limit = this.users > 0 ? this.forgetAfterMilliseconds : forgetUnattendedMilliseconds;
     if (this.dialer.outageMilliseconds >= Math.min(limit, this.forgetAfterMilliseconds)) this.forgetPeer();

@@ -5,6 +5,7 @@ import type { Directory } from '../directory.ts';
 import type { Duplex, Half } from '../wire/duplex.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
+import { isNotice, takeNotice } from '../lives/notices.ts';
 import type { MessageOrigin } from '../mail.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import { buildWelcome, frameKinds, idLimitBytes, readId } from '../wire/protocol.ts';
@@ -19,6 +20,7 @@ const acknowledgeMilliseconds = 20;
 export const channelLimit = 4096;
 /** The memory of a channel and its mailbox slot, without the id. */
 const channelBytes = 1024;
+const tokenLimitBytes = 64;
 
 /**
  * The receiving side of a reliable link, which persists across one sender's connections. It delivers each message once,
@@ -31,6 +33,8 @@ export class ReliableSession implements Half {
   readonly link: string;
   /** An estimate of the memory that the channels take. */
   heldBytes = 0;
+  /** The highest `serial` of its connections. */
+  serial = 0;
   private readonly context: HubContext;
   private readonly channels = new Map<number, IncomingChannel>();
   private readonly granting = new Set<IncomingChannel>();
@@ -74,6 +78,7 @@ export class ReliableSession implements Half {
     this.leave('superseded');
     const { wire } = duplex;
     this.duplex = duplex;
+    this.serial = Math.max(this.serial, duplex.serial);
     for (const channel of this.channels.values()) channel.setPresent(true);
     duplex.receiver = this;
     wire.acceptLargeFrames();
@@ -86,6 +91,7 @@ export class ReliableSession implements Half {
     const reader = new ByteReader(body);
     const kind = reader.integer();
     if (kind === frameKinds.data) return this.data(reader);
+    if (kind === frameKinds.chase) return this.chase(reader);
     return kind === frameKinds.open ? this.open(reader) : 'malformed';
   }
 
@@ -135,6 +141,15 @@ export class ReliableSession implements Half {
     while (!reader.atEnd) {
       const number = reader.integer();
       const encodedId = reader.block(idLimitBytes);
+      if (isNotice(number)) {
+        const notice = readId(encodedId);
+        const fault =
+          notice === undefined
+            ? 'malformed'
+            : takeNotice(this.context, this.duplex as Duplex, number, notice);
+        if (fault !== undefined) return fault;
+        continue;
+      }
       const known = this.channels.get(number);
       if (known !== undefined) {
         if (!known.isFor(encodedId)) return 'malformed';
@@ -193,6 +208,15 @@ export class ReliableSession implements Half {
       this.read = [];
     }
     this.acknowledgeSoon(isAsked);
+    return undefined;
+  }
+
+  private chase(reader: ByteReader): DropCause | undefined {
+    while (!reader.atEnd) {
+      const channel = this.channels.get(reader.integer());
+      if (channel === undefined) return 'malformed';
+      channel.chase(reader.block(tokenLimitBytes).toString('ascii'));
+    }
     return undefined;
   }
 
@@ -287,6 +311,10 @@ class IncomingChannel implements Deliverer, MessageOrigin {
 
   inboxChanged(): void {
     if (this.slot.inbox !== undefined) this.session.noteGrant(this);
+  }
+
+  chase(token: string): void {
+    this.slot.inbox?.chase?.(token);
   }
 
   roomMade(): void {
