@@ -2,6 +2,7 @@ import { TlaCodecError, decodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { ByteReader } from './bytes.ts';
 import type { FrameBuilder } from './frames.ts';
+import type { Life } from '../lives/known-lives.ts';
 import type { NetEnvironment } from '../transport.ts';
 
 /**
@@ -15,8 +16,9 @@ import type { NetEnvironment } from '../transport.ts';
  *   Channel 0 has no payload and requests an immediate acknowledgement.
  * - control (reliable): number of the last message delivered, then any number of
  *   (channel, message limit, byte limit). The limits count from the start of the link.
+ * - chase (reliable, only to a peer whose welcome has a life): any number of (channel, token).
  */
-export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5 } as const;
+export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5, chase: 6 } as const;
 
 /** Longest text in a handshake, in bytes. */
 const textLimitBytes = 512;
@@ -29,6 +31,9 @@ export const idLimitBytes = 2 * 1024;
 export const introductionChannel = 2 ** 32;
 /** A relaxed link opens this channel to number its connections; see relaxed/succession.ts. */
 export const successionChannel = 2 ** 33;
+/** This channel names the sender, and those above the next one carry the ids of lives; see lives/notices.ts. */
+export const senderChannel = 2 ** 34;
+export const newsChannel = 2 ** 35;
 /** A message is smaller than the frame limit by at least this. */
 export const dataOverheadBytes = 64;
 
@@ -78,6 +83,17 @@ export function readWelcome(reader: ByteReader): Welcome {
   const welcome = { link: reader.text(textLimitBytes), delivered: reader.integer() };
   reader.expectEnd();
   return welcome;
+}
+
+/** The receiver's id for a new link. Older senders treat it as opaque, so it can also carry the receiver's life. */
+export function newLinkId(environment: NetEnvironment, life: Life): string {
+  return `${randomId(environment)}/${life.id}/${life.ageMilliseconds}`;
+}
+
+/** The life in the `link` of a welcome. Undefined for an older version. */
+export function lifeInLink(link: string): Life | undefined {
+  const [, id, age] = /^\w+\/(\w+)\/(\d+) /.exec(link) ?? [];
+  return id === undefined ? undefined : { id, ageMilliseconds: Number(age) };
 }
 
 /** 64 random bits as text. */
