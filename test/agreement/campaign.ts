@@ -43,7 +43,9 @@ export class Campaign {
 
   summary(): string {
     const { count, passed, runs, ends, pairs, verdicts, differences } = this;
-    const others = [...verdicts].filter(([verdict]) => verdict !== 'passed').sort((one, other) => other[1] - one[1]);
+    const others = [...verdicts]
+      .filter(([verdict]) => verdict !== 'passed')
+      .sort((one, other) => other[1] - one[1]);
     return [
       `${count} specs, ${differences.size} with a difference.`,
       `${passed} pass their check (${Math.round((100 * passed) / count)} %).`,
@@ -69,5 +71,9 @@ export function describe(system: System): string {
   const { restarts, rounds, processes } = system;
   const fragile = processes.filter(({ isSpared }) => isSpared !== true).map(({ id }) => `P${id}`);
   const crashes = restarts > 0 ? `up to ${restarts} restarts of ${fragile.join(', ')}` : 'no restarts';
-  return [specText(system), `Settings: ${settingsText(system)}`, `Model: Rounds = ${rounds}, ${crashes}.`].join('\n');
+  return [
+    specText(system),
+    `Settings: ${settingsText(system)}`,
+    `Model: Rounds = ${rounds}, ${crashes}.`,
+  ].join('\n');
 }

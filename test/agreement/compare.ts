@@ -23,7 +23,8 @@ const briefMilliseconds = 1500;
 const longMilliseconds = 30_000;
 
 /** Runs are cheap beside the compiling, and those of several nodes have more ways to go. */
-const runsOf = ({ processes, restarts }: System): number => (processes.length > 1 ? 4 : 3) * (restarts > 0 ? 3 : 1);
+const runsOf = ({ processes, restarts }: System): number =>
+  (processes.length > 1 ? 4 : 3) * (restarts > 0 ? 3 : 1);
 
 const unrun = (verdict: string): Compared => ({ verdict, runs: 0, ends: 0, difference: undefined });
 
@@ -43,7 +44,10 @@ async function compared(system: System, seed: number): Promise<Compared> {
   if (model === undefined) return unrun('refused by the checker');
   const judge = new Judge(system, model);
   const verdict = excuseOf(await model.check(model.ownQuestion)) ?? 'passed';
-  const rounds = [...new Array<number>(runsOf(system)).fill(system.rounds), system.roundsUnderLoad ?? []].flat();
+  const rounds = [
+    ...new Array<number>(runsOf(system)).fill(system.rounds),
+    system.roundsUnderLoad ?? [],
+  ].flat();
   let difference = await ofReduction(system, model);
   let runs = 0;
   for (; runs < rounds.length && difference === undefined; runs += 1)
@@ -56,8 +60,12 @@ async function ofReduction(system: System, model: SystemModel): Promise<Differen
   const report = await model.check(model.ownQuestion);
   // A reduction is most likely to hide a violation, and checking a right spec again would take long.
   if (report === undefined || (report.result === 'ok' && system.claim.kind !== 'invariant')) return undefined;
-  const other = (await model.reducedVerdicts()).find(({ result }) => (result === 'ok') !== (report.result === 'ok'));
-  return other && { kind: 'reduced', text: `The verdict is ${report.result}, but ${other.result} with --reduce.` };
+  const other = (await model.reducedVerdicts()).find(
+    ({ result }) => (result === 'ok') !== (report.result === 'ok'),
+  );
+  return (
+    other && { kind: 'reduced', text: `The verdict is ${report.result}, but ${other.result} with --reduce.` }
+  );
 }
 
 /** A brief quiet is cheap, but the program may only be slow. So a difference must also show after a long one. */
@@ -81,7 +89,9 @@ async function ofRun(
 }
 
 function storyOf({ options, nodes, ending, calls, outcome }: Trial): string {
-  const requests = calls.map(({ self, request, givesUp }) => `${request} to ${self}${givesUp ? ' (gives up)' : ''}`);
+  const requests = calls.map(
+    ({ self, request, givesUp }) => `${request} to ${self}${givesUp ? ' (gives up)' : ''}`,
+  );
   return [
     `Rounds: ${options.rounds}. Nodes: ${JSON.stringify(nodes)}. Requests: ${requests.join(', ') || 'none'}.`,
     `The end: ${ending.facts.text}`,

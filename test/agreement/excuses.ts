@@ -35,8 +35,11 @@ export function excuseOf(report: Verdict | undefined, symptom?: Symptom): string
   if (report.result !== 'ok') return report.result;
   const covers = (symptoms: readonly Symptom[]): boolean =>
     symptom === undefined ? symptoms.length > 0 : symptoms.includes(symptom);
-  const doubt = report.noteDetails.find(({ kind, doubtsVerdict }) => doubtsVerdict && covers(excusedBy[kind] ?? usually));
+  const doubt = report.noteDetails.find(
+    ({ kind, doubtsVerdict }) => doubtsVerdict && covers(excusedBy[kind] ?? usually),
+  );
   // No run has more restarts than its model.
-  const isCutOff = report.unreached?.some(({ bounds }) => bounds.some(({ kind }) => kind !== 'restarts')) === true;
+  const isCutOff =
+    report.unreached?.some(({ bounds }) => bounds.some(({ kind }) => kind !== 'restarts')) === true;
   return doubt?.kind ?? (isCutOff && covers(usually) ? 'cut off' : undefined);
 }

@@ -2,13 +2,12 @@
  * Judges the runs of one system. A run that goes wrong contradicts some claim, such as "no step fails" or "the processes
  * do not stay like this". If the check of that claim passes, the checker and the program differ.
  */
-import { LogReader } from '../../checker/index.ts';
-import type { Log } from '../../checker/index.ts';
 import { excuseOf } from './excuses.ts';
 import type { Symptom } from './excuses.ts';
-import { kinds, mailboxBound, mostRequests } from './grammar/kinds.ts';
+import { kinds, mailboxBound } from './grammar/kinds.ts';
 import { processOf } from './grammar/system.ts';
 import type { System, Variable } from './grammar/system.ts';
+import { RunLogs } from './logs.ts';
 import type { Question, SystemModel } from './model.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
@@ -68,25 +67,28 @@ export class Judge {
   async differenceOf(trial: Trial): Promise<Difference | undefined> {
     const { outcome, complaints, options } = trial;
     const { problem } = outcome;
-    if (problem !== undefined && problem.code !== 'NODE_FAILED') return { kind: 'throws', text: problem.message };
-    const reader = new LogReader();
-    const logs = Object.entries(outcome.logs).map(([file, text]) => reader.read(file, text));
-    // A crash may come before the node has reported its failure.
-    const failure = problem ?? logs.flatMap(({ stops }) => stops).find(({ reason, context }) => reason === 'failure' && !trial.wasInterrupted(context.self as number));
+    if (problem !== undefined && problem.code !== 'NODE_FAILED')
+      return { kind: 'throws', text: problem.message };
+    const logs = new RunLogs(trial);
+    const { failure } = logs;
     const isLoaded = options.rounds !== this.system.rounds;
-    const isModelled = !isLoaded && !hasExtraCalls(trial, logs, failure !== undefined);
+    const isModelled = !isLoaded && !logs.hasExtraCalls();
     if (failure !== undefined)
-      return this.confirmed(isModelled ? [{ kind: 'fails', text: failure.message, question: noFailure }] : []);
+      return this.confirmed(isModelled ? [{ kind: 'fails', text: failure, question: noFailure }] : []);
     if (complaints.length > 0) return complaints[0];
-    const objection = this.validator.objectionTo(trial, logs, this.invariant);
+    const objection = this.validator.objectionTo(trial, logs.files, this.invariant);
     if (objection?.kind === 'rejected')
       return excuseOf(this.model.assumed, 'no behaviour') === undefined ? objection : undefined;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
     if (this.model.extent !== 'whole') return undefined;
     this.ends += 1;
+    for (const [mailbox, count] of logs.unreadMessages(this.system))
+      trial.ending.facts.add(`UnreadCount(${mailbox})`, `${count}`);
     return this.confirmed([
       ...this.breachOfClaim(trial),
-      ...(objection === undefined ? [] : [{ kind: 'invariant' as const, text: objection.text, question: always(this.invariant) }]),
+      ...(objection === undefined
+        ? []
+        : [{ kind: 'invariant' as const, text: objection.text, question: always(this.invariant) }]),
       ...this.strangeEnd(trial),
     ]);
   }
@@ -100,7 +102,8 @@ export class Judge {
       (variable) => isMailbox(variable) && mailboxBound(variable.variant) > 0,
     );
     for (const { kind, text, question } of suspicions) {
-      const passes = async (asked: Question): Promise<boolean> => excuseOf(await model.check(asked), symptoms[kind]) === undefined;
+      const passes = async (asked: Question): Promise<boolean> =>
+        excuseOf(await model.check(asked), symptoms[kind]) === undefined;
       if (!(await passes(question))) continue;
       // A run may have had more unread messages than the model allows, so its own model has wider mailboxes.
       if (hasBound && !(await passes(widened(question, { Slack: 4 })))) continue;
@@ -131,7 +134,9 @@ export class Judge {
       case 'reachable':
         return [{ kind, text: 'No fair behaviour of the model ends so.', question: neverStays(facts.text) }];
       case 'unreachable':
-        return [{ kind: 'unreachable', text: 'The model has no such state.', question: always(`~(${facts.text})`) }];
+        return [
+          { kind: 'unreachable', text: 'The model has no such state.', question: always(`~(${facts.text})`) },
+        ];
     }
   }
 
@@ -146,7 +151,10 @@ export class Judge {
       const mailbox = variables.filter(isMailbox).find(isFull);
       if (mailbox === undefined || ending.busy.has(self)) return [];
       const hasLimit = hasTinyBuffers === true || mailboxBound(mailbox.variant) > 0;
-      const question = { ...neverStays(`pc[${self}] = "${label}"`), constants: hasLimit ? { Rounds: options.rounds } : {} };
+      const question = {
+        ...neverStays(`pc[${self}] = "${label}"`),
+        constants: hasLimit ? { Rounds: options.rounds } : {},
+      };
       return { kind: 'full', text: `Process ${self} waits for ever for room in ${mailbox.name}.`, question };
     });
   }
@@ -158,17 +166,4 @@ function isMailbox({ kind }: Variable): boolean {
 
 function widened(question: Question, constants: Question['constants']): Question {
   return { ...question, constants: { ...question.constants, ...constants } };
-}
-
-/** True if the run has read more calls than the model makes. A section that fails may have read any. */
-function hasExtraCalls({ calls }: Trial, logs: readonly Log[], hasFailed: boolean): boolean {
-  const events = logs.flatMap((log) => log.events).filter(({ isAborted }) => !isAborted);
-  return calls.some(({ variable, self }) => {
-    const shares = (other: unknown): boolean => variable.form === 'global' || other === self;
-    const offered = calls.filter((call) => call.variable === variable && shares(call.self));
-    const reads = events
-      .flatMap(({ context, accesses }) => (shares(context.self) ? accesses : []))
-      .filter((access) => access.kind === 'read' && access.variable.endsWith(`.${variable.name}`));
-    return (hasFailed ? offered : reads).length > mostRequests;
-  });
 }

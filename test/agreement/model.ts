@@ -143,7 +143,8 @@ export class SystemModel {
     );
     const isElement = index !== undefined && model.slots[slot]?.process === undefined;
     if (slot >= 0)
-      return (values) => (isElement ? applyFunction(values[slot] as Value, Number(index)) : (values[slot] as Value));
+      return (values) =>
+        isElement ? applyFunction(values[slot] as Value, Number(index)) : (values[slot] as Value);
     return (values) => {
       const state = model.stateOf(values);
       const evaluate = this.expressions.get(expression) ?? model.traceExpression(expression);
@@ -162,7 +163,15 @@ export class SystemModel {
   private prepare({ claims, definitions, constants }: Question): PreparedModel {
     const { system, settings } = this;
     const { processes, restarts, rounds } = system;
-    const defaults = { Twins: twinsText(system), Rounds: rounds, Origin: 0, Unit: 1, Pause: 0, Slack: 0, Overtime: 0 };
+    const defaults = {
+      Twins: twinsText(system),
+      Rounds: rounds,
+      Origin: 0,
+      Unit: 1,
+      Pause: 0,
+      Slack: 0,
+      Overtime: 0,
+    };
     const values = Object.entries({ ...defaults, ...constants }).map((pair) => pair.join(' = '));
     const fragile = processes.filter(({ isSpared }) => isSpared !== true);
     const { value, diagnostics } = prepareModel({
@@ -170,7 +179,8 @@ export class SystemModel {
       findModule: () => undefined,
       config: new Source('Spec.cfg', `SPECIFICATION Spec CONSTANTS ${values.join(' ')} ${claims}`),
       settings,
-      ...(restarts > 0 && fragile.length > 0 && { restarts, assumptions: { restarts: { mayCrash: idsText(fragile) } } }),
+      ...(restarts > 0 &&
+        fragile.length > 0 && { restarts, assumptions: { restarts: { mayCrash: idsText(fragile) } } }),
     });
     if (value === undefined) throw new SpecProblem(diagnostics);
     return value;

@@ -62,7 +62,9 @@ export class Draft {
   addVariable(kind: KindName, ids: readonly number[], variant = this.draw(12)): Variable {
     const { hasIndex, second } = kinds[kind];
     const mayBeOwn = ids.length === 1 && !hasIndex && second === undefined && kind !== 'Nested';
-    const form = this.pick<Variable['form']>(mayBeOwn ? ['global', 'global', 'expression', 'element'] : ['global']);
+    const form = this.pick<Variable['form']>(
+      mayBeOwn ? ['global', 'global', 'expression', 'element'] : ['global'],
+    );
     const variable = { name: `r${this.users.size}`, kind, variant, form };
     this.users.set(variable, ids);
     return variable;

@@ -42,12 +42,20 @@ export class Idioms {
     const isAnswered = draft.chance(75);
     const ids = [client, ...route].map(({ id }) => id);
     const mayFlood = client.isCyclic || draft.has('timeouts');
-    const mailbox = draft.addReserved(draft.pick(mailboxKinds), ids, mayFlood ? 2 + draft.draw(2) : undefined);
+    const mailbox = draft.addReserved(
+      draft.pick(mailboxKinds),
+      ids,
+      mayFlood ? 2 + draft.draw(2) : undefined,
+    );
     const peer = (route[0] as DraftProcess).id;
     const exchange: Exchange = {
       peer,
       ask: (scope) =>
-        statements.writing(mailbox, draft.siteOf(mailbox, client.id, peer, scope.repeats === 'counted'), scope),
+        statements.writing(
+          mailbox,
+          draft.siteOf(mailbox, client.id, peer, scope.repeats === 'counted'),
+          scope,
+        ),
       receive: (scope) => statements.reading(mailbox, draft.siteOf(mailbox, client.id, peer), scope),
     };
     if (isAnswered) this.exchange(client, exchange);
@@ -63,7 +71,8 @@ export class Idioms {
       const serve = (scope: Scope): Block => [
         statements.reading(mailbox, draft.siteOf(mailbox, server.id, client.id), scope, handle),
       ];
-      if (draft.chance(75)) server.services.push(serve({ ...scopeOf(server), repeats: scopeOf(client).repeats }));
+      if (draft.chance(75))
+        server.services.push(serve({ ...scopeOf(server), repeats: scopeOf(client).repeats }));
       else this.repeat(server, serve);
     }
   }
@@ -171,7 +180,8 @@ export class Idioms {
     const variable = draft.addReserved(draft.pick(timeoutKinds), [id]);
     const { at } = draft.siteOf(variable, id, peer);
     if (variable.kind === 'FailureDetector') return { arm: [], wait: statement(`await ${at}[${peer}];`) };
-    if (variable.kind !== 'Clock') return { arm: [statement(`${at} := FALSE;`)], wait: statement(`await ${at};`) };
+    if (variable.kind !== 'Clock')
+      return { arm: [statement(`${at} := FALSE;`)], wait: statement(`await ${at};`) };
     return {
       arm: [statement(`stamp${id} := Ticks(${at});`)],
       wait: statement(`await Ticks(${at}) >= stamp${id} + ${draft.pick([1, 1, 2])};`),
@@ -181,7 +191,9 @@ export class Idioms {
   private retry(process: DraftProcess, task: Variable): void {
     const { id } = process;
     const clock = this.draft.addReserved('Clock', []);
-    this.add(process, [statement(`call Retry(ref ${task.name}, ref ${clock.name}, 0, 2, Pause, ref result${id});`)]);
+    this.add(process, [
+      statement(`call Retry(ref ${task.name}, ref ${clock.name}, 0, 2, Pause, ref result${id});`),
+    ]);
   }
 
   /** Adds a section that runs `Rounds` times. */

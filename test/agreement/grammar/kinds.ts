@@ -137,7 +137,8 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     weight: 2,
     sharing: 10,
     isQueue: true,
-    initial: (variant) => (listsFailure(variant) ? 'NewTask({Ok(1), Failed("refused")})' : 'NewTask({Ok(1)})'),
+    initial: (variant) =>
+      listsFailure(variant) ? 'NewTask({Ok(1), Failed("refused")})' : 'NewTask({Ok(1)})',
     read: ({ at, variant, pick }, name) => [
       at,
       listsFailure(variant) ? bitOf(`${name}.ok`) : pick([bitOf(`${name}.ok`), `${name}.value`]),

@@ -43,7 +43,8 @@ export function randomSystem(seed: number): System {
 
 /** A heavy load takes seconds, so it is kept for the mailboxes whose model promises room for all of it. */
 function loadOf(variables: readonly Variable[], hasTinyBuffers: boolean): number {
-  const isUnbounded = ({ kind, variant }: Variable): boolean => kind === 'TcpMailbox' && mailboxBound(variant) === 0;
+  const isUnbounded = ({ kind, variant }: Variable): boolean =>
+    kind === 'TcpMailbox' && mailboxBound(variant) === 0;
   return !hasTinyBuffers && variables.some(isUnbounded) ? heavyRounds : 40;
 }
 
@@ -107,5 +108,7 @@ function randomClaim(draft: Draft, processes: readonly Process[]): Claim {
     const forbidden = [...'ab'].map((local) => ({ id: draft.pick(processes).id, local, value: 1 }));
     return { kind: 'invariant', forbidden };
   }
-  return ending.length === processes.length && draft.chance(50) ? { kind: 'no deadlock' } : { kind: 'termination', ids };
+  return ending.length === processes.length && draft.chance(50)
+    ? { kind: 'no deadlock' }
+    : { kind: 'termination', ids };
 }

@@ -75,7 +75,9 @@ function archetypeLines(system: System, process: Process): readonly string[] {
   const { id, sections, hasParameter, initial = '0' } = process;
   const references = (user: Code): string[] =>
     parametersOf(system, user).map(({ name, variable }) => `ref ${name}${indexOf(variable)}`);
-  const others = ['round', 'stamp', 'open', 'result'].map((name) => `${name}${id}`).filter((name) => mentions(process, name));
+  const others = ['round', 'stamp', 'open', 'result']
+    .map((name) => `${name}${id}`)
+    .filter((name) => mentions(process, name));
   const procedures: string[] = [];
   const steps = sections.map((section) => {
     const { label, body, isCalled } = section;

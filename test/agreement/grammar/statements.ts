@@ -48,7 +48,10 @@ export class Statements {
   ): Statement {
     const name = `v${this.draft.newNumber()}`;
     const [source, bit, last] = kinds[kind].read?.(site, name) ?? [];
-    const block = [...body(within(outer, bit as string), name), ...(last === undefined ? [] : [statement(last)])];
+    const block = [
+      ...body(within(outer, bit as string), name),
+      ...(last === undefined ? [] : [statement(last)]),
+    ];
     return statement(`with (${name} = ${source}) { § };`, block);
   }
 

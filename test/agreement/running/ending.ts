@@ -64,7 +64,9 @@ export class Ending {
 
   addCalls(place: string, calls: readonly Call[]): void {
     for (const request of [0, 1]) {
-      const lost = calls.filter((call) => call.request === request && call.reply === undefined && call.isSettled);
+      const lost = calls.filter(
+        (call) => call.request === request && call.reply === undefined && call.isSettled,
+      );
       const isLost = tla`${place}.calls[c.id].status = "lost" /\ c.request = ${request}`;
       this.limits.push(tla`Cardinality({c \in CallsSoFar(${place}) : ${isLost}}) <= ${lost.length}`);
     }

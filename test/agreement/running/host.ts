@@ -87,7 +87,9 @@ export class Host {
       listen: addresses.address,
       peers: (id) => wiring.addressesOf(id)?.address,
     });
-    const monitor = deployment.hasMonitors ? await rt.newMonitor(addresses.monitor as string, this.node) : undefined;
+    const monitor = deployment.hasMonitors
+      ? await rt.newMonitor(addresses.monitor as string, this.node)
+      : undefined;
     for (const id of this.ids) monitor?.register(id);
     // A process with only a MailboxLength would create the mailboxes without their addresses.
     const rank = ({ references }: BoundProcess): number =>
@@ -149,7 +151,8 @@ export class Host {
   private async startInstance(process: BoundProcess): Promise<void> {
     const self = process.self as number;
     const params: Record<string, unknown> = {};
-    for (const reference of process.references) params[reference.name] = await this.parameterOf(self, reference);
+    for (const reference of process.references)
+      params[reference.name] = await this.parameterOf(self, reference);
     const instances = (await this.node.instances(`p${self}`, this.factoryOf(process), {
       constants: this.cluster.deployment.constants,
       params: () => params,

@@ -53,7 +53,16 @@ export class Incidents {
   /** A brief fault seldom meets one of the few messages or writes. So half of the runs have one from their start on. */
   private chooseWeather(): void {
     const { world, targets } = this;
-    const kind = this.pick([undefined, undefined, undefined, undefined, 'loss', 'loss', 'delay', 'slowDisk'] as const);
+    const kind = this.pick([
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      'loss',
+      'loss',
+      'delay',
+      'slowDisk',
+    ] as const);
     if (kind === undefined) return;
     const size = kind === 'loss' ? 0.05 + 0.15 * world.random() : 60 * world.random();
     for (const { machine } of targets) machine.fault(kind, { milliseconds: 2 * faultMilliseconds, size });
@@ -93,7 +102,10 @@ export class Incidents {
   /** Attempts put a fault near a step, while the system is busy. The time puts it into a wait. */
   private async moment(mostAttempts = 24, mostMilliseconds = activeMilliseconds): Promise<void> {
     const { world, waiting } = this;
-    const incident = { attempts: Math.floor(mostAttempts * world.random() ** 2), begin: (): void => undefined };
+    const incident = {
+      attempts: Math.floor(mostAttempts * world.random() ** 2),
+      begin: (): void => undefined,
+    };
     await new Promise<void>((begin) => {
       incident.begin = begin;
       if (world.random() < 0.75) waiting.add(incident);

@@ -45,7 +45,8 @@ export class Pace {
   private letTimePass(clock: { unixMilliseconds: () => number }): void {
     const { unixMilliseconds } = clock;
     clock.unixMilliseconds = () => {
-      if (this.leadMilliseconds < this.mostLeadMilliseconds) this.leadMilliseconds += Math.floor(60 * this.random());
+      if (this.leadMilliseconds < this.mostLeadMilliseconds)
+        this.leadMilliseconds += Math.floor(60 * this.random());
       return unixMilliseconds() + this.leadMilliseconds;
     };
   }

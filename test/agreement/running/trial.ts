@@ -165,7 +165,8 @@ export class Trial {
   /** Collects every place that a process still visits. */
   private async watch(): Promise<void> {
     const { system, ending, observers } = this;
-    const observe = (context: MPCalContext): void => ending.addStanding(context.self as number, standingOf(context));
+    const observe = (context: MPCalContext): void =>
+      ending.addStanding(context.self as number, standingOf(context));
     await this.observeProcesses();
     observers.add(observe);
     for (const self of await this.moversWithin(this.options.quietMilliseconds)) ending.busy.add(self);
@@ -188,7 +189,8 @@ export class Trial {
     if (form === 'expression' || users.some((self) => this.hostOf(self).isDead)) return;
     for (const self of users) {
       const place = placeOf(variable, self);
-      const isHere = (call: Call): boolean => call.variable === variable && placeOf(variable, call.self) === place;
+      const isHere = (call: Call): boolean =>
+        call.variable === variable && placeOf(variable, call.self) === place;
       if (kind === 'OutputChannel') ending.addOutputs(place, this.outside.outputs.get(place) ?? []);
       else if (kind === 'Endpoint') ending.addCalls(place, this.calls.filter(isHere));
       else ending.addValue(variable, place, this.hostOf(self).resources.get(`${self} ${name}`) as Resource);
@@ -201,7 +203,9 @@ export class Trial {
     const { quietMilliseconds } = this.options;
     const tied = system.variables.flatMap((variable) => {
       const users = usersOf(system, variable).flatMap(idsOf);
-      return kinds[variable.kind].needsNetwork || (variable.kind !== 'Clock' && users.length > 1) ? users : [];
+      return kinds[variable.kind].needsNetwork || (variable.kind !== 'Clock' && users.length > 1)
+        ? users
+        : [];
     });
     const hasLoner = (ids: ReadonlySet<number>): boolean => [...ids].some((self) => !tied.includes(self));
     const machines = [...this.machines.values()];
@@ -219,15 +223,21 @@ export class Trial {
 
   private async wakeAll(): Promise<void> {
     const movers = this.moversWithin(500);
-    for (const host of this.living) await this.on(host, ({ contexts }) => contexts.forEach((one) => one.wake()));
+    for (const host of this.living)
+      await this.on(host, ({ contexts }) => contexts.forEach((one) => one.wake()));
     if ((await movers).size > 0)
-      this.complaints.push({ kind: 'not woken', text: 'A waiting section could commit, but nothing woke it.' });
+      this.complaints.push({
+        kind: 'not woken',
+        text: 'A waiting section could commit, but nothing woke it.',
+      });
   }
 
   private async close(): Promise<void> {
     const closings = await Promise.allSettled(this.living.map((host) => this.on(host, () => host.close())));
     await this.world.sleep(1);
-    if (closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT')))
+    if (
+      closings.some((closing) => closing.status === 'rejected' && hasCode(closing.reason, 'CLOSE_TIMED_OUT'))
+    )
       this.complaints.push({ kind: 'unsettled', text: 'Closing a node has timed out.' });
     if (this.calls.some(({ isSettled }) => !isSettled))
       this.complaints.push({ kind: 'unsettled', text: 'A call has outlived its node.' });

@@ -1,0 +1,58 @@
+/** The recordings of a run, and the facts that only they show. */
+import { LogReader } from '../../checker/index.ts';
+import type { Log } from '../../checker/index.ts';
+import { mostRequests } from './grammar/kinds.ts';
+import type { System } from './grammar/system.ts';
+import type { Trial } from './running/trial.ts';
+
+export class RunLogs {
+  readonly files: readonly Log[];
+  /** The error that has ended a process. */
+  readonly failure: string | undefined;
+  private readonly trial: Trial;
+  private readonly steps: Log['events'];
+
+  constructor(trial: Trial) {
+    const reader = new LogReader();
+    const { logs, problem } = trial.outcome;
+    this.trial = trial;
+    this.files = Object.entries(logs).map(([file, text]) => reader.read(file, text));
+    this.steps = this.files.flatMap(({ events }) => events).filter(({ isAborted }) => !isAborted);
+    // A crash may come before the node has reported its failure.
+    const logged = this.files
+      .flatMap(({ stops }) => stops)
+      .find(({ reason, context }) => reason === 'failure' && !trial.wasInterrupted(context.self as number));
+    this.failure = (problem ?? logged)?.message;
+  }
+
+  /** True if the run has read more calls than the model makes. A section that fails may have read any. */
+  hasExtraCalls(): boolean {
+    const { calls } = this.trial;
+    return calls.some(({ variable, self }) => {
+      const shares = (other: unknown): boolean => variable.form === 'global' || other === self;
+      const offered = calls.filter((call) => call.variable === variable && shares(call.self));
+      const reads = this.steps
+        .flatMap(({ context, accesses }) => (shares(context.self) ? accesses : []))
+        .filter((access) => access.kind === 'read' && access.variable.endsWith(`.${variable.name}`));
+      return (this.failure === undefined ? reads : offered).length > mostRequests;
+    });
+  }
+
+  /**
+   * The TCP messages that were sent and never read, by mailbox. They must still be there in the model, so the loss of a last
+   * message shows even if no local depends on it. Empty if the run goes on, or if a crash may have lost some.
+   */
+  unreadMessages({ variables }: System): ReadonlyMap<string, number> {
+    const { ending, outcome } = this.trial;
+    const counts = new Map<string, number>();
+    if (ending.kind === 'busy' || outcome.sightings.faults.includes('crash')) return counts;
+    const names = variables.filter(({ kind }) => kind === 'TcpMailbox').map(({ name }) => name);
+    for (const { kind, variable, indices } of this.steps.flatMap(({ accesses }) => accesses)) {
+      const name = names.find((one) => variable.endsWith(`.${one}`));
+      if (name === undefined) continue;
+      const mailbox = `${name}[${indices[0] as number}]`;
+      counts.set(mailbox, (counts.get(mailbox) ?? 0) + (kind === 'write' ? 1 : -1));
+    }
+    return new Map([...counts].filter(([, count]) => count !== 0));
+  }
+}
