@@ -22,9 +22,10 @@ export interface Compared {
 const briefMilliseconds = 1500;
 const longMilliseconds = 30_000;
 
-/** Runs are cheap beside the compiling, and those of several nodes have more ways to go. */
-const runsOf = ({ processes, restarts }: System): number =>
-  (processes.length > 1 ? 4 : 3) * (restarts > 0 ? 3 : 1);
+/** Runs are cheap beside the compiling. Those with several nodes or with crashes have more ways to go. */
+function runsOf({ restarts }: System, nodes: number): number {
+  return (nodes > 1 ? 6 : 3) * (restarts > 0 ? 2 : 1);
+}
 
 const unrun = (verdict: string): Compared => ({ verdict, runs: 0, ends: 0, difference: undefined });
 
@@ -45,13 +46,13 @@ async function compared(system: System, seed: number): Promise<Compared> {
   const judge = new Judge(system, model);
   const verdict = excuseOf(await model.check(model.ownQuestion)) ?? 'passed';
   const rounds = [
-    ...new Array<number>(runsOf(system)).fill(system.rounds),
+    ...new Array<number>(runsOf(system, model.nodes)).fill(system.rounds),
     system.roundsUnderLoad ?? [],
   ].flat();
   let difference = await ofReduction(system, model);
   let runs = 0;
   for (; runs < rounds.length && difference === undefined; runs += 1)
-    difference = await ofRun(system, program, judge, 10 * seed + runs, rounds[runs] as number);
+    difference = await ofRun(system, program, judge, 16 * seed + runs, rounds[runs] as number);
   return { verdict, runs, ends: Math.min(judge.ends, runs), difference };
 }
 

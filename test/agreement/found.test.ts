@@ -42,12 +42,12 @@ it('validation counts an output as lost if its node dies in the commit of a nest
     variables: [...variables, { name: 'r1', kind: 'OutputChannel', variant: 0, form: 'global' }],
     restarts: 2,
   };
-  for (let seed = 1; seed <= sized(1, 4); seed += 1)
+  for (let seed = 1; seed <= sized(1, 6); seed += 1)
     expect((await compare(system, seed)).difference).toBeUndefined();
 });
 
 it('validation counts an output as lost if its instance has finished before the crash', async () => {
   const system = { ...systemWith('OutputChannel', 'instance', 'r0 := 0; r0 := 1; r0 := 1;'), restarts: 2 };
-  for (let seed = 1; seed <= sized(1, 4); seed += 1)
+  for (let seed = 1; seed <= sized(1, 6); seed += 1)
     expect((await compare(system, seed)).difference).toBeUndefined();
 });

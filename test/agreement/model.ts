@@ -76,6 +76,10 @@ export class SystemModel {
     this.values = { states: copies(states), resting: copies(resting) };
   }
 
+  get nodes(): number {
+    return this.own.model.placement?.nodes.length ?? 1;
+  }
+
   /** The doubts that the text of the spec raises. They count for validation too, which needs no search. */
   get assumed(): Verdict {
     return { result: 'ok', noteDetails: assumedNotes(this.own.model) };

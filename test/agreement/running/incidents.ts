@@ -17,6 +17,9 @@ const troubles: readonly Trouble[] = ['loss', 'loss', 'loss', 'delay', 'partitio
 /** These keep the effects of a node's last steps, or the news of its crash, from arriving in time. */
 const troublesOfCrash: readonly Trouble[] = ['partition', 'partition', 'delay', 'delay', 'slowDisk'];
 
+/** Consecutive seeds take these in turn. */
+const weathers = [undefined, 'loss', 'delay', undefined, 'loss', 'slowDisk'] as const;
+
 /** No incident begins later. */
 const activeMilliseconds = 800;
 /** No fault of an incident lasts longer. */
@@ -50,21 +53,12 @@ export class Incidents {
     for (const incident of this.waiting) if ((incident.attempts -= 1) < 0) incident.begin();
   }
 
-  /** A brief fault seldom meets one of the few messages or writes. So half of the runs have one from their start on. */
+  /** A brief fault seldom meets one of the few messages or writes. So most runs have one from their start on. */
   private chooseWeather(): void {
     const { world, targets } = this;
-    const kind = this.pick([
-      undefined,
-      undefined,
-      undefined,
-      undefined,
-      'loss',
-      'loss',
-      'delay',
-      'slowDisk',
-    ] as const);
+    const kind = weathers[world.seed % weathers.length];
     if (kind === undefined) return;
-    const size = kind === 'loss' ? 0.05 + 0.15 * world.random() : 60 * world.random();
+    const size = kind === 'loss' ? 0.1 + 0.15 * world.random() : 60 * world.random();
     for (const { machine } of targets) machine.fault(kind, { milliseconds: 2 * faultMilliseconds, size });
   }
 
