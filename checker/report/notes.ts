@@ -12,6 +12,7 @@ const doubts = {
   'two-deciders': 'a node would refuse a step',
   'never-ran': 'some code never ran',
   'short-clock': 'a clock ends too early',
+  'small-mailbox': 'a mailbox is smaller than a real one',
   'cut-short': 'a search past the bounds was cut short',
   skipped: 'the search past the bounds was skipped',
   'no-instance': 'an archetype has no instance',
@@ -29,6 +30,9 @@ const doubts = {
   'late-start': 'a process may start later than in the model',
   race: 'a task may always miss its deadline',
   'clock-skew': 'the clocks of the nodes may differ',
+  'call-id': 'real calls have other ids',
+  'file-path': 'a path does not work on a disk',
+  backlog: 'a sender may block at a full mailbox',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

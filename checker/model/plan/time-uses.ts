@@ -1,6 +1,7 @@
 /** What the formulas and steps of a spec say about time and calls, which come without a step's doing. */
 import type {
   Core,
+  CoreApply,
   CoreArgument,
   ModelExpression,
   ModelLayout,
@@ -80,18 +81,22 @@ export function hasExcuse(spec: Spec, roles: readonly NamedRole[]): boolean {
   return nodesBehind(spec, cores).some((node) => definitionUsedBy(node)?.name === 'TimeIsUp');
 }
 
-/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
-export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+/** The uses of an operator such as NewClock in the initial values of the global variables and of the instances' arguments. */
+export function callsInInitialValues(spec: Spec, operator: string): readonly CoreApply[] {
   const { globals, declarations } = spec.layout;
+  const args = declarations.flatMap(({ instance }) => instance?.args ?? []);
   const initialValues = [
     ...globals.flatMap(({ initial }) => initial?.value ?? []),
-    ...declarations
-      .flatMap(({ instance }) => instance?.args ?? [])
-      .flatMap((one) => (one.kind === 'value' ? one.value : [])),
+    ...args.flatMap((one) => (one.kind === 'value' ? one.value : [])),
   ];
-  const ends = nodesBehind(spec, initialValues).flatMap((node) =>
-    node.kind === 'apply' && node.operator.name === 'NewClock' ? node.args.filter(isExpression) : [],
+  return nodesBehind(spec, initialValues).flatMap((node) =>
+    node.kind === 'apply' && node.operator.name === operator ? [node] : [],
   );
+}
+
+/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
+export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+  const ends = callsInInitialValues(spec, 'NewClock').flatMap(({ args }) => args.filter(isExpression));
   const namesIn = (cores: readonly Core[]): readonly object[] =>
     nodesBehind(spec, cores).flatMap((node): object[] => {
       if (node.kind === 'name' && node.symbol.kind === 'constant') return [node.symbol];

@@ -1,7 +1,10 @@
 /** The facts about a spec's archetypes that several rules need. */
 import { coreNodes, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, Span, Step } from '../../../compiler/internals.ts';
+import type { JumpTarget, LoweredArchetype, Span, Step } from '../../../compiler/internals.ts';
+import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
+import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
 import { programParameters } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -17,6 +20,7 @@ export interface Access {
 export class CheckedProgram {
   readonly model: ExecutableModel;
   private knownParameters: readonly ProgramParameter[] | undefined;
+  private initialValues: readonly Value[] | undefined;
   /** For each argument so far, its parameter and the parameters of the procedures that it is passed on to. */
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
@@ -37,6 +41,15 @@ export class CheckedProgram {
     const isMapped = spec.layout.declarations.some(({ instance }) => instance?.mappings.includes(resource));
     const isClaimed = lowered.settings?.claims.some(({ model }) => model === resource) === true;
     return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
+  }
+
+  /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */
+  initialValueOf({ variable }: ProgramParameter): Value | undefined {
+    const { parts, engine, context, slots } = this.model;
+    // The search has already shown what the initial values print.
+    const compute = context.bind(() => firstInitialState(parts, engine.machine, engine.stepping));
+    this.initialValues ??= withoutWarnings(() => context.with({ output: () => undefined }, compute));
+    return this.initialValues?.[slots.findIndex((slot) => slot.variable === variable.name)];
   }
 
   /** The numbers of the processes that a declaration starts. */
@@ -68,6 +81,21 @@ export class CheckedProgram {
     return this.parameters.filter(
       (one) => one.declaration === declaration && this.symbolsOf(one).has(symbol),
     );
+  }
+
+  /** The arguments of a declaration that some statements read, also inside their branches. */
+  readBy(steps: readonly Step[], declaration: number): readonly ProgramParameter[] {
+    const reads = stepsWithin(steps)
+      .flatMap(accessesOf)
+      .filter(({ isWrite }) => !isWrite);
+    return reads.flatMap((access) => this.targetsOf(access, declaration));
+  }
+
+  writtenBy(steps: readonly Step[], declaration: number): readonly ProgramParameter[] {
+    const writes = stepsWithin(steps)
+      .flatMap(accessesOf)
+      .filter(({ isWrite }) => isWrite);
+    return writes.flatMap((access) => this.targetsOf(access, declaration));
   }
 
   /** The processes that use the global variable of an argument. None if each has its own variable or element. */
@@ -121,6 +149,21 @@ export function accessesOf(step: Step): readonly Access[] {
   if (step.kind === 'read' || step.kind === 'write')
     accesses.push({ symbol: step.parameter, isWrite: step.kind === 'write', span: step.span });
   return accesses;
+}
+
+/** The labels at which the statements may go on. A call goes on where it returns. */
+export function labelsAfter(steps: readonly Step[]): readonly string[] {
+  return stepsWithin(steps).flatMap((step) => {
+    let target: JumpTarget | undefined;
+    if (step.kind === 'jump') target = step.target;
+    if (step.kind === 'call') target = step.returnTo;
+    return target?.kind === 'section' ? [target.label] : [];
+  });
+}
+
+/** True for a resource whose read takes a new input, and waits if there is none. */
+export function isInput({ model }: ProgramParameter): boolean {
+  return ['Endpoint', 'InputChannel', 'Channel', 'TcpMailbox', 'RelaxedMailbox'].includes(model ?? '');
 }
 
 /** Such as `pay.tla:12:5`. */

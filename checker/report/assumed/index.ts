@@ -8,9 +8,12 @@
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { Note } from '../notes.ts';
+import { backlogNotes } from './backlogs.ts';
+import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
 import { clockSkewNotes } from './clock-skew.ts';
 import { deciderNotes } from './deciders.ts';
+import { filePathNotes } from './file-paths.ts';
 import { lateStartNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
@@ -31,6 +34,9 @@ const rules: readonly Rule[] = [
   majorityNotes,
   raceNotes,
   clockSkewNotes,
+  callIdNotes,
+  filePathNotes,
+  backlogNotes,
 ];
 
 /** The notes for a check that has found no violation. */

@@ -10,14 +10,12 @@
  * way does not count if it takes a new input, counts its rounds, or tests the time, because it then ends by itself.
  */
 import { anyCore, endsPath, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
-import type { Core, JumpTarget, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
+import type { Core, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { accessesOf, placeTextOf } from './checked-program.ts';
+import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-
-const inputs: readonly unknown[] = ['Endpoint', 'InputChannel', 'Channel', 'TcpMailbox', 'RelaxedMailbox'];
 
 export function raceNotes(program: CheckedProgram): readonly Note[] {
   if (program.model.parts.waiting.checksLiveness !== true) return [];
@@ -71,8 +69,9 @@ class Race {
   /** @param seen The labels so far, each with whether the task had been started again on the way there. */
   private leadsBack(steps: readonly Step[], wasRestarted: boolean, seen: Set<string>): boolean {
     if (this.endsByItself(steps)) return false;
-    const isRestarted = wasRestarted || this.written(steps).includes(this.task);
-    return targetsIn(steps).some((label) => {
+    const isRestarted =
+      wasRestarted || this.program.writtenBy(steps, this.task.declaration).includes(this.task);
+    return labelsAfter(steps).some((label) => {
       if (label === this.section.label) return isRestarted;
       const key = `${label} ${isRestarted}`;
       const next = this.body.sections.find((one) => one.label === label);
@@ -86,9 +85,7 @@ class Race {
     const all = stepsWithin(steps);
     const read = this.read(steps);
     const testsTime = all.some((step) => this.isTestOfTime(step, all));
-    return (
-      read.some(({ model }) => inputs.includes(model)) || testsTime || all.some((step) => this.isCount(step))
-    );
+    return read.some(isInput) || testsTime || all.some((step) => this.isCount(step));
   }
 
   /** `if (clock >= end)` */
@@ -112,27 +109,6 @@ class Race {
   }
 
   private read(steps: readonly Step[]): readonly ProgramParameter[] {
-    return this.accessed(steps, false);
+    return this.program.readBy(steps, this.task.declaration);
   }
-
-  private written(steps: readonly Step[]): readonly ProgramParameter[] {
-    return this.accessed(steps, true);
-  }
-
-  private accessed(steps: readonly Step[], isWrite: boolean): readonly ProgramParameter[] {
-    return stepsWithin(steps)
-      .flatMap(accessesOf)
-      .filter((access) => access.isWrite === isWrite)
-      .flatMap((access) => this.program.targetsOf(access, this.task.declaration));
-  }
-}
-
-/** The labels at which the steps may go on. A call goes on where it returns. */
-function targetsIn(steps: readonly Step[]): readonly string[] {
-  return stepsWithin(steps).flatMap((step) => {
-    let target: JumpTarget | undefined;
-    if (step.kind === 'jump') target = step.target;
-    if (step.kind === 'call') target = step.returnTo;
-    return target?.kind === 'section' ? [target.label] : [];
-  });
 }

@@ -4,10 +4,8 @@
  */
 import { anyTaskError, definitionUsedBy, stepExpressions } from '../../../compiler/internals.ts';
 import type { CoreArgument } from '../../../compiler/internals.ts';
-import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
 import { elements, fieldOf, isFunctionLike, isSet, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { firstInitialState } from '../../model/first-initial-state.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
@@ -40,27 +38,18 @@ export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
 
 /** The errors among the results of each task. A task without results never ends, and is left out. */
 function listedErrors(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {
-  const { model } = program;
   const found = new Map<ProgramParameter, readonly Value[]>();
-  const tasks = program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined);
-  const values = tasks.length === 0 ? undefined : initialValues(model);
-  if (values === undefined) return found;
-  for (const task of tasks) {
-    const slot = model.slots.findIndex(({ variable }) => variable === task.variable.name);
-    const results = elementsOf(values[slot] ?? false, task.parameter.arity).flatMap(([, one]) => {
-      const listed = isFunctionLike(one) ? one.get('results') : undefined;
-      return listed !== undefined && isSet(listed) ? elements(listed) : [];
-    });
+  for (const task of program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined)) {
+    const results = elementsOf(program.initialValueOf(task) ?? false, task.parameter.arity).flatMap(
+      ([, one]) => {
+        const listed = isFunctionLike(one) ? one.get('results') : undefined;
+        return listed !== undefined && isSet(listed) ? elements(listed) : [];
+      },
+    );
     const failures = results.filter((result) => isFunctionLike(result) && result.get('ok') === false);
     if (results.length > 0) found.set(task, [...new Set(failures.map((one) => fieldOf(one, 'error')))]);
   }
   return found;
-}
-
-/** Computes the first initial state again, without repeating what it prints. */
-function initialValues({ parts, engine, context }: CheckedProgram['model']): readonly Value[] | undefined {
-  const compute = context.bind(() => firstInitialState(parts, engine.machine, engine.stepping));
-  return withoutWarnings(() => context.with({ output: () => undefined }, compute));
 }
 
 /** The constants that the code of a declaration compares with something, if it looks at errors at all. */

@@ -39,6 +39,8 @@ export function boundsText(bounds: readonly ModelBound[]): string {
 export interface Bound extends ModelBound {
   /** Those of its variable. */
   readonly slots?: ReadonlySet<number>;
+  /** It is a capacity that only the model has. A real channel does have the capacity of its model. */
+  readonly isOfMailboxes?: boolean;
   /** A state that a model with a wider bound has. `initial` is the start of the behaviour. May return `values`. */
   readonly widened?: (values: SlotValues, initial: SlotValues, random: Random) => SlotValues;
   /** True if the model ends a behaviour with this step. `before` is undefined for an initial state. */
@@ -117,6 +119,7 @@ interface BoundedVariable {
   readonly arity: number;
   readonly slots: Set<number>;
   readonly overrun: MappingBodies[7];
+  readonly isOfMailboxes: boolean;
 }
 
 function ofResources({ parts, engine: { machine } }: ExecutableModel, leap: Leap): readonly Bound[] {
@@ -132,13 +135,15 @@ function ofResources({ parts, engine: { machine } }: ExecutableModel, leap: Leap
       const variable = layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter);
       if (kind === undefined || variable === undefined) return;
       const slots = (found.get(variable)?.slots ?? new Set<number>()).add(slotOf(variable, base));
-      found.set(variable, { kind, arity: parameter.arity, slots, overrun });
+      const isOfMailboxes = kind === 'capacity' && macro !== 'Channel';
+      found.set(variable, { kind, arity: parameter.arity, slots, overrun, isOfMailboxes });
     });
   }
-  return [...found].map(([{ name }, { kind, arity, slots, overrun }]) => ({
+  return [...found].map(([{ name }, { kind, arity, slots, overrun, isOfMailboxes }]) => ({
     kind,
     name,
     slots,
+    isOfMailboxes,
     widened: (values, _, random) => {
       const widen = (state: Value): Value => {
         if (kind === 'clock') return later(state, [...values, ...spec.constants], random, leap);

@@ -3,12 +3,13 @@ import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
 import { newModel } from '../../model/assemble.ts';
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
+import { callsInInitialValues } from '../../model/plan/time-uses.ts';
 import type { SearchStatistics } from '../../search/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import type { ModelBound } from './bounds.ts';
+import type { Bound, ModelBound } from './bounds.ts';
 import { boundsOf, boundsText, withRestart } from './bounds.ts';
 import { Causes } from './causes.ts';
 import { ClosingWaits } from './closing-waits.ts';
@@ -67,12 +68,17 @@ export function reachedBy(
   const isClock = ({ kind }: ModelBound): boolean => kind === 'clock';
   const hasClock = boundsOf(model).some(isClock);
   if (hasClock && !unreached.some(({ bounds }) => bounds.some(isClock)))
-    notes.push(...scouts.notesOf(LateFailures, 1 / 3));
-  if (hasClock && model.parts.waiting.checksProgress) notes.push(...scouts.notesOf(ClosingWaits));
+    notes.push(...scouts.notesOf((copy) => new LateFailures(copy, isClock), 1 / 3));
+  if (hasClock && model.parts.waiting.checksProgress)
+    notes.push(...scouts.notesOf((copy) => new ClosingWaits(copy)));
+  const isSmall = ({ isOfMailboxes }: Bound): boolean => isOfMailboxes === true;
+  const hasSmallMailboxes =
+    boundsOf(model).some(isSmall) && callsInInitialValues(model.spec, 'NewBoundedMailboxes').length > 0;
+  if (hasSmallMailboxes) notes.push(...scouts.notesOf((copy) => new LateFailures(copy, isSmall), 1 / 3));
   const mayAssume = !new Favours(model).isSatisfied;
-  if (mayAssume) notes.push(...scouts.notesOf(Favours));
+  if (mayAssume) notes.push(...scouts.notesOf((copy) => new Favours(copy)));
 
-  const effect = hasClock || mayAssume ? effectOf(model) : undefined;
+  const effect = hasClock || hasSmallMailboxes || mayAssume ? effectOf(model) : undefined;
   if (effect !== undefined) {
     const text = `Skipped: the search for what the models of resources hide, because it would run ${effect} again`;
     notes.push(note('skipped', text));
@@ -98,8 +104,11 @@ class Scouts {
   }
 
   /** @param share The part of the usual effort that it gets. */
-  notesOf(Kind: typeof LateFailures | typeof ClosingWaits | typeof Favours, share = 1): readonly Note[] {
-    const search = (): readonly Note[] => this.scouted(this.model, (copy) => new Kind(copy), share).notes;
+  notesOf(
+    lookoutOn: (copy: ExecutableModel) => LateFailures | ClosingWaits | Favours,
+    share = 1,
+  ): readonly Note[] {
+    const search = (): readonly Note[] => this.scouted(this.model, lookoutOn, share).notes;
     return beyond(this.model, search) ?? [];
   }
 

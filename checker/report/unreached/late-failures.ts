@@ -1,6 +1,7 @@
 /**
- * The end of a clock can also hide a case inside an expression, such as the expiry in `await isFree \/ clock >= until`.
- * All code has then run. So this lookout looks past that end for a failure.
+ * Two bounds of a model do not exist in the program: the end of a clock, and the capacity of a mailbox. Either can hide a
+ * failure although all code has run. The expiry in `await isFree \/ clock >= until` may never come, and a producer may never
+ * get more than two messages ahead. So this lookout looks past these bounds for a failure.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../../runtime/tla/index.ts';
@@ -29,13 +30,13 @@ export class LateFailures implements Lookout {
   private end = Infinity;
   private largest = 1;
 
-  constructor(model: ExecutableModel) {
+  /** @param isLifted Selects either the clocks or the capacities of mailboxes. */
+  constructor(model: ExecutableModel, isLifted: (bound: Bound) => boolean) {
     this.model = model;
     this.checks = safetyChecksOf(model).always;
     this.claimsAboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
-    this.bounds = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3)).filter(
-      ({ kind }) => kind === 'clock' || kind === 'constraint',
-    );
+    const all = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3));
+    this.bounds = all.filter((bound) => bound.kind === 'constraint' || isLifted(bound));
   }
 
   get isSatisfied(): boolean {
@@ -43,8 +44,8 @@ export class LateFailures implements Lookout {
   }
 
   trips(round: number): readonly (readonly Bound[])[] {
-    const clocks = this.bounds.filter(({ kind }) => kind === 'clock');
-    return [[clocks[round % clocks.length] as Bound], clocks];
+    const lifted = this.bounds.filter(({ kind }) => kind !== 'constraint');
+    return [[lifted[round % lifted.length] as Bound], lifted];
   }
 
   begin(start: State): void {
@@ -63,14 +64,26 @@ export class LateFailures implements Lookout {
 
   see({ state, passed }: Position, _: readonly Move[], failure: StepFailure | undefined): void {
     if (passed.length === 0) return;
-    const claim = (failure && this.failedIn(failure)) ?? this.brokenIn(state);
+    const isLate = passed.some(({ kind }) => kind === 'clock');
+    const claim =
+      (failure && this.failedIn(failure)) ??
+      (isLate ? this.brokenLate(state) : this.brokenInFull(state, passed));
     if (claim === undefined) return;
-    const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. Raise that end to see the trace`;
-    this.notes.push(note('short-clock', text));
+    const remedy = isLate ? 'Raise that end' : 'A real mailbox holds far more. Raise that capacity';
+    const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. ${remedy} to see the trace`;
+    this.notes.push(note(isLate ? 'short-clock' : 'small-mailbox', text));
+  }
+
+  /** A claim such as `UnreadCount(network[1]) <= 2` only describes the bound, so one that reads the mailboxes is left out. */
+  private brokenInFull(state: State, passed: Position['passed']): string | undefined {
+    const check = this.checks.find(
+      (each) => passed.every(({ name }) => each.reads?.has(name ?? '') === false) && !each.holds(state),
+    );
+    return check && `the ${check.kind} ${check.name}`;
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
-  private brokenIn(state: State): string | undefined {
+  private brokenLate(state: State): string | undefined {
     const { model, end, largest } = this;
     // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
     const checks = this.checks.filter(({ name }) => largest > end || !this.claimsAboutEnd.has(name));

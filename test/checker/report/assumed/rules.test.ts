@@ -187,3 +187,99 @@ describe('a clock of several nodes', () => {
     expect(await notesOf('clock-skew', sending('a: net[3 - self] := clock;', 'NewClock(1)'))).toEqual([]);
   });
 });
+
+describe('the ids of calls', () => {
+  const serving = (code: string): Case => ({
+    algorithm: tla`archetype A(ref api) variables c, id = 0, n = 0, waiting = <<>>; { a: c := api; b: ${code}; }
+      process (P = 1) == instance A(NewEndpoint({[id |-> 5]}, 1)) mapping @1 via Endpoint;`,
+  });
+
+  it.each([
+    'waiting := (c.id :> c.request) @@ waiting; d: n := Len(waiting)',
+    'waiting := Append(waiting, c); d: n := waiting[Head(waiting).id].request.id',
+    'id := c.id; d: n := id - 1',
+    'if (c.id = 1) { n := 1 }',
+    'assert c.id <= 2',
+  ])('are doubted as numbers in %s', async (code) => {
+    expect(await notesOf('call-id', serving(code))).toEqual([
+      expect.stringContaining('A.api have the ids 1, 2'),
+    ]);
+  });
+
+  it.each([
+    'waiting := (c.id :> c.request) @@ waiting; d: n := Cardinality(DOMAIN waiting) + waiting[c.id].id',
+    'waiting := Append(waiting, c); d: api := [id |-> Head(waiting).id, reply |-> Len(waiting)]',
+    'id := c.id; d: if (id # 0 /\\ id = c.id) { n := c.request.id + 1 }',
+  ])('may be stored and compared: %s', async (code) => {
+    expect(await notesOf('call-id', serving(code))).toEqual([]);
+  });
+});
+
+describe('the paths of files', () => {
+  const having = (paths: string): Case => ({
+    algorithm: tla`archetype A(ref files[_]) { a: with (path \in ${paths}) { files[path] := "" } } variables disk = NewFiles(${paths});
+      process (P = 1) == instance A(ref disk[_]) mapping disk[_] via FileSystem;`,
+  });
+
+  it.each([
+    ['{"a", "a/b"}', '"a" is also the folder of "a/b"'],
+    ['{"./a", "a"}', 'are one file'],
+    ['{"A", "a"}', 'are one file'],
+    ['{"a/../../b"}', 'names no file'],
+    ['{"/etc/motd"}', 'names no file'],
+    ['{7}', 'names no file'],
+    ['{""}', 'names no file'],
+  ])('%s are doubted', async (paths, problem) => {
+    expect(await notesOf('file-path', having(paths))).toEqual([expect.stringContaining(problem)]);
+  });
+
+  it('may lie in folders', async () => {
+    expect(await notesOf('file-path', having('{"reports/today", "reports/old/1", "./b"}'))).toEqual([]);
+  });
+});
+
+describe('a loop that sends', () => {
+  const sending = (send: string, worker: string): Case => ({
+    algorithm: tla`archetype Boss(ref jobs[_], ref orders[_]) variables sent = 0; {
+        send: while (sent < 2) { sent := sent + 1; ${send} }; go: orders[2] := "go"; }
+      archetype Worker(ref jobs[_], ref orders[_]) variables m; { ${worker} }
+      variables first = NewMailboxes(1..2), second = NewMailboxes(1..2);
+      fair process (B = 0) == instance Boss(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;
+      fair process (W = 2) == instance Worker(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;`,
+    options: { properties: ['Termination'] },
+  });
+  const waitsFirst = 'wait: m := orders[self]; work: m := jobs[self];';
+
+  it('is doubted if its reader first waits for the end of that loop', async () => {
+    expect(await notesOf('backlog', sending('jobs[2] := sent', waitsFirst))).toEqual([
+      expect.stringMatching(/first holds all that the loop at Boss.send .* waits at Worker.wait/),
+    ]);
+  });
+
+  it('needs no note for a broadcast, or if the reader takes either', async () => {
+    const takesEither = 'wait: either { m := orders[self] } or { m := jobs[self]; goto wait };';
+    expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);
+    expect(await notesOf('backlog', sending('jobs[2] := sent', takesEither))).toEqual([]);
+  });
+});
+
+describe('the capacity of a mailbox', () => {
+  const claiming = (invariant: string): Case => ({
+    algorithm: tla`archetype Producer(ref net[_]) variables sent = 0; { p: while (sent < 4) { sent := sent + 1; net[2] := sent } }
+      archetype Consumer(ref net[_]) variables got = 0; { c: while (got < 4) { got := net[self] } }
+      variables network = NewBoundedMailboxes({2}, 2);
+      process (P = 1) == instance Producer(ref network[_]) mapping @1[_] via TcpMailbox;
+      process (C = 2) == instance Consumer(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { invariants: [invariant] },
+  });
+
+  it('is doubted if an invariant needs it', async () => {
+    expect(await notesOf('small-mailbox', claiming('sent - got <= 2'))).toEqual([
+      expect.stringMatching(/^Never reached, cut off by the capacity of `network`/),
+    ]);
+  });
+
+  it.each(['got <= sent', 'UnreadCount(network[2]) <= 2'])('needs no note for %s', async (invariant) => {
+    expect(await notesOf('small-mailbox', claiming(invariant))).toEqual([]);
+  });
+});

@@ -1,0 +1,51 @@
+/** The model of a file system treats its paths as independent keys. On a disk, some are invalid, and some exclude each other. */
+import { domain, elements, isFunctionLike, isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+const longestNameBytes = 255;
+
+export function filePathNotes(program: CheckedProgram): readonly Note[] {
+  const texts = new Set<string>();
+  for (const files of program.parametersWith('FileSystem')) {
+    const state = program.initialValueOf(files);
+    const keys = state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
+    // A model value stands for a string that only the program knows.
+    const problem = problemAmong(keys.filter((key) => !isModelValue(key)));
+    if (problem !== undefined)
+      texts.add(
+        `Assumed: each path of ${files.variable.name} is a file of its own, but ${problem}. Change the path`,
+      );
+  }
+  return [...texts].map((text) => note('file-path', text));
+}
+
+function problemAmong(paths: readonly Value[]): string | undefined {
+  const files = new Map<string, string>();
+  const folders = new Map<string, string>();
+  for (const path of paths) {
+    const text = toTlaString(path);
+    const names = typeof path === 'string' ? namesIn(path) : undefined;
+    if (names === undefined) return `${text} names no file inside the directory`;
+    const same = files.get(names.join('/'));
+    if (same !== undefined) return `${same} and ${text} are one file on some disks`;
+    files.set(names.join('/'), text);
+    for (let depth = 1; depth < names.length; depth += 1) folders.set(names.slice(0, depth).join('/'), text);
+  }
+  const [clash] = [...files].filter(([name]) => folders.has(name));
+  return clash && `${clash[1]} is also the folder of ${folders.get(clash[0]) as string}`;
+}
+
+/** The names along a path, in the form in which macOS and Windows compare them. Undefined if the path is invalid. */
+function namesIn(path: string): readonly string[] | undefined {
+  if (path.startsWith('/') || path.includes('\0')) return undefined;
+  const names: string[] = [];
+  for (const name of path.split('/')) {
+    if (new TextEncoder().encode(name).length > longestNameBytes) return undefined;
+    if (name === '..' && names.pop() === undefined) return undefined;
+    if (!['', '.', '..'].includes(name)) names.push(name.normalize().toLowerCase());
+  }
+  return names.length === 0 ? undefined : names;
+}
