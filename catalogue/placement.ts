@@ -53,7 +53,7 @@ export function staysOnOneNode(mapping: Mapping, hasElements: boolean): boolean 
   return mapping.isShared === true;
 }
 
-/** What `nodes` in the settings says about the processes of a spec. */
+/** The nodes on which the settings place the processes of a spec. */
 export interface Listing<Process> {
   /** The node of each process that it names. */
   readonly homes: Map<Process, string>;

@@ -95,7 +95,7 @@ function logAt(
 
 /** True if any line of a text file is an event, also after damaged ones. */
 function hasEvents(path: string, options: ReadLogsOptions): boolean {
-  const reader = new LogReader(options);
+  const reader = readerFor(options);
   let parser = reader.open(path);
   const add = (line: string): void => {
     const { torn } = parser.log;
@@ -135,7 +135,7 @@ export function readSources(
   keptMegabytes = Infinity,
 ): readonly Log[] {
   const { maxMegabytes } = options;
-  const reader = new LogReader(options);
+  const reader = readerFor(options);
   const files = sources.map((source) => {
     const read = linesOf(source);
     return { parser: reader.open(source.name), read, lines: read() };
@@ -171,4 +171,9 @@ export function readSources(
     next.action();
   }
   return files.map(({ parser }) => parser.log);
+}
+
+/** A reader warns of the options that are not its own. */
+function readerFor({ toSteps, ignoredKeys, stepKey }: ReadLogsOptions): LogReader {
+  return new LogReader({ toSteps, ignoredKeys, stepKey });
 }

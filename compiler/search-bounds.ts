@@ -4,9 +4,10 @@
  * in `with (n \in Nat)`. And replacing a definition of the spec is no mere bound if a step decides by it, as with
  * `Allowed == STRING`, `Allowed <- Staff` and `if (user \in Allowed)`.
  */
-import { archetypeExpressions, stepsWithin } from './emit/index.ts';
+import { stepsWithin } from './emit/index.ts';
 import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredSpec } from './lower/index.ts';
+import { programExpressions } from './program-expressions.ts';
 
 const infiniteSets = ['Nat', 'Int', 'Real', 'STRING', 'Seq'];
 const memberships = ['\\in', '\\notin', '\\subseteq'];
@@ -22,7 +23,7 @@ export class SearchBounds {
 
   constructor(spec: LoweredSpec) {
     this.spec = spec;
-    const expressions = this.programExpressions();
+    const expressions = programExpressions(spec).evaluated;
     this.computed = this.usesIn(expressions, false).computed;
     const assertions = assertionsIn(spec);
     const { tested, computed } = this.usesIn(
@@ -44,25 +45,6 @@ export class SearchBounds {
   /** True if the program would not do what was checked without the name's replacement. */
   isNeeded(name: string): boolean {
     return this.computed.has(name) || (!infiniteSets.includes(name) && this.deciding.has(name));
-  }
-
-  /** A built-in model such as `NewEndpoint(Nat, 2)` is left out, since a program has the real resource instead. */
-  private programExpressions(): readonly Core[] {
-    const { algorithm, outline } = this.spec;
-    const instances = algorithm?.instances ?? [];
-    const initialValues = [
-      ...(algorithm?.globals ?? []).flatMap(({ initial }) => initial?.value ?? []),
-      ...instances.flatMap(({ args }) => args.flatMap((one) => (one.kind === 'value' ? one.value : []))),
-    ];
-    const isOfModel = (core: Core): boolean => {
-      const used = definitionUsedBy(core);
-      return used !== undefined && outline.libraries.has(used);
-    };
-    return [
-      ...archetypeExpressions(this.spec),
-      ...instances.map(({ id }) => id),
-      ...initialValues.filter((core) => !isOfModel(core)),
-    ];
   }
 
   /** Follows the definitions. `areTested` says how the roots themselves are used. */

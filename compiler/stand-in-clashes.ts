@@ -1,17 +1,19 @@
 /**
  * With `Nodes = {n1, n2}` in the configuration, the test `self = "n1"` is never true in the model. But a program has the
- * string `"n1"` for that model value, so it takes a branch that the check has not seen. This rule warns of such a string.
+ * string `"n1"` for that model value, so it takes a branch that the check has not seen. This rule warns of such a string,
+ * and of a field that a program could not tell from that id.
  */
 import type { GivenValue } from './constants.ts';
 import { relatedAt, warningAt } from './diagnostics/index.ts';
 import type { Diagnostic } from './diagnostics/index.ts';
-import { archetypeExpressions } from './emit/index.ts';
-import { coreChildren, definitionChildren, definitionUsedBy } from './lower/index.ts';
+import { reachableOperators } from './emit/index.ts';
+import { coreNodes, definitionChildren } from './lower/index.ts';
 import type { CoreArgument, LoweredSpec } from './lower/index.ts';
+import { programExpressions } from './program-expressions.ts';
 import { spanText } from './source/index.ts';
 import type { Span } from './source/index.ts';
 
-/** What the rule needs to know of a constant's value. */
+/** The strings and model values inside the value of a constant. */
 export interface Leaves {
   readonly strings: readonly string[];
   readonly modelValues: readonly string[];
@@ -20,32 +22,69 @@ export interface Leaves {
 }
 
 export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue<Leaves>[]): Diagnostic[] {
-  const { instances = [], globals = [] } = spec.algorithm ?? {};
+  const instances = spec.algorithm?.instances ?? [];
   if (instances.length === 0 || constants.every(({ value }) => value.modelValues.length === 0)) return [];
   const ids = instances.map(({ id }) => id);
   const namesInIds = reachedFrom(ids, spec).flatMap((node) => (node.kind === 'name' ? node.symbol.name : []));
-  const program = [
-    ...archetypeExpressions(spec),
-    ...ids,
-    ...globals.flatMap(({ initial }) => initial?.value ?? []),
-    ...instances.flatMap(({ args }) => args.flatMap((one) => (one.kind === 'value' ? one.value : []))),
-  ];
+  const nodes = programNodes(spec);
   const strings = new Map<string, Span>();
   for (const { value, span } of constants) for (const text of value.strings) strings.set(text, span);
-  for (const node of reachedFrom(program, spec))
+  for (const node of nodes)
     // The field in `r.a := 1` is lowered to a string too.
     if (node.kind === 'string' && spanText(node.span).startsWith('"')) strings.set(node.value, node.span);
 
-  const clashes = new Map<string, Diagnostic>();
+  const standIns = new Map<string, Span>();
   for (const { name, value, span } of constants) {
     if (value.isModelValue && !namesInIds.includes(name.text)) continue;
     for (const text of value.modelValues) {
-      const place = strings.get(text);
       const isMarker = !value.isModelValue && spec.constants.some((constant) => constant.name === text);
-      if (place !== undefined && !isMarker) clashes.set(text, clashAt(place, text, span));
+      if (!isMarker) standIns.set(text, span);
     }
   }
-  return [...clashes.values()];
+  const names = new Set(standIns.keys());
+  return [...standIns].flatMap(([text, constant]) => {
+    const string = strings.get(text);
+    if (string !== undefined) return clashAt(string, text, constant);
+    const field = ambiguousField(nodes, text, names);
+    return field === undefined ? [] : fieldClashAt(field, text, constant);
+  });
+}
+
+/**
+ * The records of a program in which some fields have the names of stand-ins, each as its list of fields. Their other
+ * fields tell them from functions on ids.
+ */
+export function recordsWithStandIns(spec: LoweredSpec, standIns: ReadonlySet<string>): string[] {
+  if (standIns.size === 0) return [];
+  const records = programNodes(spec)
+    .map(fieldsOf)
+    .filter(
+      (fields) => fields.some((name) => standIns.has(name)) && !fields.every((name) => standIns.has(name)),
+    );
+  return [...new Set(records.map((fields) => fields.toSorted().join()))];
+}
+
+function fieldsOf(node: CoreArgument): string[] {
+  return node.kind === 'record' || node.kind === 'recordSet' ? node.fields.map(({ name }) => name) : [];
+}
+
+/** The place of a record that has only the names of stand-ins, or of an access to a field that no record of the spec has. */
+function ambiguousField(
+  nodes: readonly CoreArgument[],
+  name: string,
+  standIns: ReadonlySet<string>,
+): Span | undefined {
+  const records = nodes.filter((node) => fieldsOf(node).includes(name));
+  if (records.length === 0) return nodes.find((node) => node.kind === 'field' && node.name === name)?.span;
+  return records.find((node) => fieldsOf(node).every((field) => standIns.has(field)))?.span;
+}
+
+function fieldClashAt(field: Span, text: string, constant: Span): Diagnostic {
+  const message = `A program cannot tell a record with the field ${text} from a function on the model value ${text}, so ToString and CHOOSE may differ from the check.`;
+  return warningAt('MP110', field, message, {
+    hint: 'Rename the model value.',
+    related: relatedAt(constant, 'the model value'),
+  });
 }
 
 function clashAt(string: Span, text: string, constant: Span): Diagnostic {
@@ -56,18 +95,17 @@ function clashAt(string: Span, text: string, constant: Span): Diagnostic {
   });
 }
 
+/** The inputs of a model count too, since the program gets such values. */
+function programNodes(spec: LoweredSpec): readonly CoreArgument[] {
+  const { evaluated, ofModels } = programExpressions(spec);
+  return reachedFrom([...evaluated, ...ofModels], spec);
+}
+
 /** The expressions with all their parts, and those of the spec's own definitions that they use. */
-function reachedFrom(roots: readonly CoreArgument[], { operators, outline }: LoweredSpec): CoreArgument[] {
-  const definitions = new Map<unknown, LoweredSpec['operators'][number]['definition']>(
-    operators.flatMap(({ symbol, definition }) =>
-      outline.libraries.has(symbol) ? [] : [[symbol, definition]],
-    ),
-  );
-  const reached = new Set(roots);
-  for (const node of reached) {
-    const definition = definitions.get(definitionUsedBy(node));
-    for (const part of coreChildren(node)) reached.add(part);
-    for (const part of definition === undefined ? [] : definitionChildren(definition)) reached.add(part);
-  }
-  return [...reached];
+function reachedFrom(
+  roots: readonly CoreArgument[],
+  { operators, outline }: LoweredSpec,
+): readonly CoreArgument[] {
+  const own = reachableOperators(roots, operators).filter(({ symbol }) => !outline.libraries.has(symbol));
+  return coreNodes([...roots, ...own.flatMap(({ definition }) => definitionChildren(definition))]);
 }

@@ -5,6 +5,7 @@
 import { isModelValue, parseTlaValue, TlaParseError } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../runtime/tla/leaves.ts';
+import { newStandIns } from '../../runtime/tla/new-stand-ins.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { Config } from '../config/index.ts';
 import type { Log } from './logs/log.ts';
@@ -26,7 +27,8 @@ export function withLoggedStrings<Result>(
   const hasReplaced = config.values.some(({ value }) =>
     modelValueNamesIn(value).some((name) => replaced.has(name)),
   );
-  const earlier = setStandIns(isNamed || hasReplaced ? { names } : undefined);
+  const records = starts.find(({ standInRecords }) => standInRecords !== undefined)?.standInRecords;
+  const earlier = setStandIns(isNamed || hasReplaced ? newStandIns(names, records) : undefined);
   try {
     const values = config.values.map((one) => ({
       ...one,

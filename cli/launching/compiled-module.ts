@@ -10,13 +10,14 @@ import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { loadSettings } from '../../runtime/launch/planning/sources.ts';
 import type { Sources } from '../../runtime/launch/planning/sources.ts';
 import { adoptStandIns } from '../../runtime/launch/planning/stand-ins.ts';
+import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
 
-/** What the supervisor sends to each node. */
+/** The supervisor sends this to each node. */
 export interface Inputs extends Sources {
   readonly spec: string;
   readonly commonJs: string;
@@ -25,7 +26,7 @@ export interface Inputs extends Sources {
   readonly folder: DataFolder;
   readonly keepsModelValues: boolean;
   /** The model values of the configuration that have become strings. */
-  readonly standIns: readonly string[];
+  readonly standIns: StandInNames;
 }
 
 export function entryPath(name: 'node' | 'hooks'): string {
@@ -57,5 +58,8 @@ export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {
     .entries('constants')
     .flatMap(([name, { value }]) => (typeof value === 'function' ? [[name, value]] : []));
   const all = { ...(Object.fromEntries(operators) as Constants), ...values };
-  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, inputs);
+  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, {
+    ...inputs,
+    standIns: standIns.names,
+  });
 }

@@ -7,11 +7,12 @@ import { bindConstants } from '../../compiler/constants.ts';
 import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/constants.ts';
 import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
-import { mappedParameters } from '../../compiler/emit/index.ts';
+import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
 import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
+import { recordsWithStandIns } from '../../compiler/stand-in-clashes.ts';
 import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { readSpec } from '../checking/spec-files.ts';
@@ -52,6 +53,8 @@ export interface ConfiguredSpec {
   readonly removed: readonly string[];
   /** The values of the configuration and of `--const`. */
   readonly values: Encoded;
+  /** See `recordsWithStandIns`. */
+  recordsWith(standIns: ReadonlySet<string>): readonly string[];
   /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`. `skipsFailures` leaves out, in silence, those that lack a constant or fail. */
   constantsWith(own: Encoded, options?: { readonly skipsFailures: boolean }): Encoded;
 }
@@ -89,6 +92,7 @@ export function configureSpec(
   let [derived, overridden, removed]: [readonly Statement[], string[], string[]] = [[], [], []];
   const values: Record<string, Uint8Array> = {};
   let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimed'> | undefined;
+  let program: LoweredSpec | undefined;
   const configure = (written: LoweredSpec): LoweredSpec => {
     const spec = withClaims(written, claims);
     const sets = new SearchBounds(spec);
@@ -124,6 +128,7 @@ export function configureSpec(
         );
       values[symbol.name] = encodeValue(value);
     }
+    program = bound.spec;
     const { algorithm } = bound.spec;
     removed = algorithm?.processes.map(({ name }) => name).filter((name) => leaveOut.includes(name)) ?? [];
     return {
@@ -173,18 +178,26 @@ export function configureSpec(
     overridden,
     removed,
     values,
+    recordsWith: (standIns) => recordsWithStandIns(program as LoweredSpec, standIns),
     constantsWith,
   };
 }
 
 function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
   if (algorithm === undefined) return [];
-  // A macro of the user's leaves the merging of a CRDT to an ordinary process, which has no log.
-  const inputs = ['InputChannel', 'Endpoint', ...(algorithm.processes.length > 0 ? ['Crdt'] : [])];
-  return mappedParameters(algorithm).flatMap(({ instance, parameter, mapping: { claim, macro = '' } }) =>
-    claim === undefined
-      ? []
-      : { name: `${instance.archetype}.${parameter.name}`, isInput: inputs.includes(macro) },
+  const layout = modelLayout(algorithm);
+  const changedByOrdinary = layout.declarations
+    .filter(({ instance }) => instance === undefined)
+    .flatMap((declaration) => variableUses(declaration, layout, () => false))
+    .flatMap(({ isWrite, variable }) => (isWrite ? variable.name : []));
+  return mappedParameters(algorithm).flatMap(
+    ({ instance, parameter, mapping: { claim, macro, variable } }) => {
+      if (claim === undefined) return [];
+      // A macro of the user's may leave the merging of a CRDT to an ordinary process, which has no log.
+      const isMerged = macro === 'Crdt' && variable !== undefined && changedByOrdinary.includes(variable);
+      const isInput = isMerged || macro === 'InputChannel' || macro === 'Endpoint';
+      return { name: `${instance.archetype}.${parameter.name}`, isInput };
+    },
   );
 }
 

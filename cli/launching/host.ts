@@ -11,7 +11,6 @@ import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
-import { standInsAmong } from '../../runtime/launch/planning/stand-ins.ts';
 import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
@@ -22,7 +21,7 @@ import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './com
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
-import { encoded, runConstants, withStringsFor } from './run-constants.ts';
+import { constantsIn, encoded, runConstants } from './run-constants.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
 
@@ -57,7 +56,7 @@ export async function runSpec(
       if (overridden.includes(name) && !(name in values))
         throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
     const folder = await findDataFolder(settings, archetype.module.name, homeOf(spec, flags.settings));
-    const constants = runConstants(configured, archetype, settings, folder);
+    const constants = runConstants(configured, archetype, settings, folder, flags.node === undefined);
     const { keepsModelValues, standIns } = constants;
     const compiled = { spec, commonJs, removed, constants: encoded(constants.values) };
     const inputs = { ...sources, ...compiled, folder, keepsModelValues, standIns };
@@ -117,7 +116,7 @@ function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpe
   ];
 }
 
-/** Where a program of `compile --program` finds its parts. */
+/** The places of the parts of a program of `compile --program`. */
 export interface ProgramPlaces {
   /** That of the compiled module. */
   readonly specifier: string;
@@ -146,12 +145,12 @@ export function programFor(
   try {
     const exported = exportsOf(commonJsOf(typescript));
     const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
-    const standIns = standInsAmong(decoded(configured.values), archetype);
-    const { values } = withStringsFor(standIns, configured, archetype, new Settings([]));
+    const { values, standIns } = constantsIn('strings', configured, archetype, new Settings([]));
     const own = {
       dataInProject: dataInProjectOf(program),
       needsSettings: program.needsSettings,
-      standIns: [...standIns],
+      standIns: standIns.names,
+      standInRecords: standIns.records,
     };
     return at(spec, () => programOutline(spec, exported, specifier, values, own));
   } catch (error) {

@@ -8,6 +8,7 @@ import type { LaunchSettings } from '../../runtime/launch/types.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import { fromValue, ModelValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { modelValueNamesIn } from '../../runtime/tla/leaves.ts';
 
 /** The names from `mpcal-ts/runtime` that the constants use. */
 interface Imports {
@@ -15,7 +16,9 @@ interface Imports {
   readonly types: Set<string>;
 }
 
-type OwnSettings = Required<Pick<LaunchSettings, 'dataInProject' | 'needsSettings' | 'standIns'>>;
+type OwnSettings = Required<
+  Pick<LaunchSettings, 'dataInProject' | 'needsSettings' | 'standIns' | 'standInRecords'>
+>;
 
 /** @param specifier That of the compiled module, whose exports are `exported`. */
 export function programOutline(
@@ -23,7 +26,7 @@ export function programOutline(
   exported: object,
   specifier: string,
   values: Readonly<Record<string, Value>>,
-  { dataInProject, needsSettings, standIns }: OwnSettings,
+  { dataInProject, needsSettings, standIns, standInRecords }: OwnSettings,
 ): ProgramOutline {
   const [{ module, schemas }] = archetypesIn(exported, spec);
   // This throws if a constant does not fit its annotation.
@@ -57,6 +60,7 @@ export function programOutline(
       entries: parameters.flatMap(({ name, mappings }) => entryFor(name, mappings) ?? []),
     };
   });
+  const hasMarkers = Object.values(values).flatMap(modelValueNamesIn).length > 0;
   const ordinary = environment.map(({ name }) => name);
   return {
     spec: module.name,
@@ -69,6 +73,10 @@ export function programOutline(
       { name: 'dataInProject', code: literal(dataInProject, imports) },
       ...(needsSettings ? [{ name: 'needsSettings', code: 'true' }] : []),
       ...(standIns.length === 0 ? [] : [{ name: 'standIns', code: literal(standIns, imports) }]),
+      ...(standInRecords.length === 0
+        ? []
+        : [{ name: 'standInRecords', code: literal(standInRecords, imports) }]),
+      ...(hasMarkers ? [{ name: 'refuseAmbiguousTexts', code: 'true' }] : []),
       ...(ordinary.length === 0
         ? []
         : [{ name: 'leaveOut', code: literal(ordinary, imports), isMissing: true }]),

@@ -1,14 +1,22 @@
 /** Works out the constants of a run from the configuration, the settings and `--const`. */
+import { relative } from 'node:path';
 import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
+import {
+  mayPredateStrings,
+  preferredFormOfIds,
+  requireStoredForm,
+  wantedFormOfIds,
+} from '../../runtime/launch/planning/form-of-ids.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { adoptStandIns, standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
-import { storedFormOfIds } from '../../runtime/launch/planning/stored-state.ts';
-import { at, listed, Refusal } from '../../runtime/launch/refusal.ts';
+import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
+import { at, listed } from '../../runtime/launch/refusal.ts';
+import type { FormOfIds } from '../../runtime/node/inventory.ts';
 import { defaultInitValue, encodeValue, isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { leavesOf, modelValueNamesIn } from '../../runtime/tla/leaves.ts';
+import { modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
 import { decoded } from './compiled-module.ts';
 import type { Encoded } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
@@ -21,7 +29,7 @@ export interface RunConstants {
   readonly ofSettings: readonly string[];
   readonly keepsModelValues: boolean;
   /** The model values of the configuration that have become strings. */
-  readonly standIns: readonly string[];
+  readonly standIns: StandInNames;
   readonly notes: readonly string[];
 }
 
@@ -34,78 +42,71 @@ export function encoded(values: Values): Encoded {
 /**
  * Throws a Refusal.
  * @param folder The folder of the stored data, whose ids must keep their form.
+ * @param isAlone False if other nodes run elsewhere.
  */
 export function runConstants(
   configured: ConfiguredSpec,
   archetype: MPCalArchetype,
   settings: Settings,
   folder: DataFolder,
+  isAlone: boolean,
 ): RunConstants {
   const standIns = standInsAmong(decoded(configured.values), archetype);
-  const wanted = settings.get<boolean>('keepModelValues');
-  const stored = storedFormOfIds(folder);
-  if (wanted?.value !== true && stored !== 'model values')
-    return withStringsFor(standIns, configured, archetype, settings);
-
-  const kept = withModelValues(configured, archetype, settings);
-  const used = Object.values(kept.values)
-    .flatMap(modelValueNamesIn)
+  const form = preferredFormOfIds(settings, folder);
+  const constants = constantsIn(form, configured, archetype, settings);
+  const namesIn = form === 'strings' ? stringsIn : modelValueNamesIn;
+  const names = Object.values(constants.values)
+    .flatMap(namesIn)
     .filter((name) => standIns.has(name));
-  // The settings have replaced all stand-ins, so both forms store the same.
-  if (used.length === 0)
-    return wanted?.value === true ? kept : withStringsFor(standIns, configured, archetype, settings);
-  if (wanted === undefined) {
-    const note = `The stored data have ${listed(used)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`;
-    return { ...kept, notes: [note] };
+  requireStoredForm({ form, names, isFixed: false }, settings, folder);
+  const notes: string[] = [];
+  if (form === 'strings') {
+    if (names.length > 0) notes.push(noteOnStrings(names, settings, isAlone));
+    notes.push(...loneMarkerNotes(constants.values, archetype));
+  } else if (wantedFormOfIds(settings) === undefined) {
+    // The settings have replaced all stand-ins, so both forms store the same.
+    if (names.length === 0) return constantsIn('strings', configured, archetype, settings);
+    notes.push(
+      `The stored data have ${listed(names)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`,
+    );
   }
-  if (wanted.value && stored !== 'strings') return kept;
-  throw new Refusal(
-    `${wanted.place}: the data in ${folder.path} have ${listed(used)} as ${stored}. Remove keepModelValues, or pass --data with a new folder.`,
-  );
+  return { ...constants, notes: [...constants.notes, ...notes] };
 }
 
-/** The constants of release 0.3.0, for the data that it has stored. */
-function withModelValues(
-  configured: ConfiguredSpec,
+/** Throws a Refusal. */
+export function constantsIn(
+  form: FormOfIds,
+  { values: given, constantsWith, recordsWith }: ConfiguredSpec,
   archetype: MPCalArchetype,
   settings: Settings,
 ): RunConstants {
-  const own = valuesAmong(constantsOf(archetype, settings, decoded(configured.values), true));
-  const values = decoded(configured.constantsWith(encoded(own)));
-  return { values, ofSettings: Object.keys(own), keepsModelValues: true, standIns: [], notes: [] };
-}
-
-export function withStringsFor(
-  standIns: ReadonlySet<string>,
-  { values: given, constantsWith }: ConfiguredSpec,
-  archetype: MPCalArchetype,
-  settings: Settings,
-): RunConstants {
-  const model = withoutStandIns(decoded(given), standIns);
+  const keepsModelValues = form === 'model values';
+  const replaced = keepsModelValues ? new Set<string>() : standInsAmong(decoded(given), archetype);
+  const standIns = { names: [...replaced], records: recordsWith(replaced) };
+  const model = withoutStandIns(decoded(given), replaced);
   // The types of the settings' constants, and the computed constants, may already compare ids.
   adoptStandIns(standIns, model);
-  // The model's values of constants such as `Order <- MCOrder` show whether a list in the settings is a set.
-  const own = valuesAmong(
-    constantsOf(archetype, settings, {
-      ...decoded(constantsWith(encoded(model), { skipsFailures: true })),
-      ...model,
-    }),
-  );
-  const computed = decoded(constantsWith(encoded({ ...model, ...own })));
-  const values = withoutStandIns(computed, standIns);
-  const used = Object.entries(values)
-    .flatMap(([name, value]) => (name in own ? [] : leavesOf(value)))
-    .filter((leaf): leaf is string => typeof leaf === 'string' && standIns.has(leaf));
-  return {
-    values,
-    ofSettings: Object.keys(own),
-    keepsModelValues: false,
-    standIns: [...standIns],
-    notes: [
-      ...(used.length === 0 ? [] : [`The program has strings for the model values ${listed(used)}.`]),
-      ...loneMarkerNotes(values, archetype),
-    ],
-  };
+  const hasOwn = settings.entries('constants').length > 0;
+  const computed = hasOwn ? decoded(constantsWith(encoded(model), { skipsFailures: true })) : {};
+  const notes: string[] = [];
+  const reading = { keepsModelValues, computed, warn: (text: string) => notes.push(text) };
+  const own = valuesAmong(constantsOf(archetype, settings, model, reading));
+  const values = withoutStandIns(decoded(constantsWith(encoded({ ...model, ...own }))), replaced);
+  return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes };
+}
+
+/** The program computes the same with strings. But a module or a peer that was made for release 0.3.0 may not. */
+function noteOnStrings(names: readonly string[], settings: Settings, isAlone: boolean): string {
+  const fact = `program has strings for the model values ${listed(names)}.`;
+  const module = settings.get<string>('module');
+  const risks = [
+    ...(module === undefined
+      ? []
+      : [`${relative('', module.value)} gets those strings, and objects instead of Maps on them.`]),
+    ...(isAlone ? [] : ['A node that runs release 0.3.0 or has its data takes them for other ids.']),
+  ];
+  if (risks.length === 0 || !mayPredateStrings(settings)) return `The ${fact}`;
+  return `warning: the ${fact} ${risks.join(' ')} Set keepModelValues in the file of --settings: true for model values, false for strings.`;
 }
 
 /** The checker lets `none` of `Nobody = none` pass as an element of STRING, and a program's types do not. */

@@ -88,3 +88,22 @@ export function referencesIn(frame: Frame): Record<string, Resource> {
 export function copyOf(frame: Frame): Frame {
   return Object.assign(Object.create(Object.getPrototypeOf(frame) as object) as Frame, frame);
 }
+
+/** Puts a procedure's frame on top of the stack, and returns it. */
+export function calledBy(caller: Frame, callee: Frame, returnLabel: number): Frame {
+  callee.caller = caller;
+  callee.returnLabel = returnLabel;
+  return callee;
+}
+
+/** Replaces the top of the stack, as a tail call does. Returns the new top. */
+export function inPlaceOf(top: Frame, callee: Frame): Frame {
+  callee.caller = top.caller;
+  callee.returnLabel = top.returnLabel;
+  return callee;
+}
+
+/** The archetype's own frame stays when it ends. */
+export function afterReturnFrom(top: Frame): Frame {
+  return top.caller ?? top;
+}

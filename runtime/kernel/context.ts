@@ -1,3 +1,4 @@
+import { afterReturnFrom, calledBy, inPlaceOf } from './activations.ts';
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
 import { TlaCodecError, TlaValueError } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
@@ -30,9 +31,7 @@ import { mayReadStale } from './resource.ts';
 import type { Resource, Supervisor, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
-
-/** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
-const blockedSignal = Symbol('blocked');
+import { blockedRead } from './undone-attempt.ts';
 
 let processScheduler: Scheduler | undefined;
 
@@ -206,6 +205,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     });
   }
 
+  /** Launcher only: call it before `run`. See `StateKeeper.abandonPosition`. */
+  abandonPosition(label: string | undefined): boolean {
+    return this.keeper?.abandonPosition(label) ?? false;
+  }
+
   private start(): void {
     try {
       if (this.keeper !== undefined) this.joinStore([['the state of the archetype', this.keeper.variable]]);
@@ -237,7 +241,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, error));
       return;
     }
-    if (this.keeper?.instance !== undefined) this.keeper.save(this.frame, this.label, this);
+    if (this.keeper?.instance !== undefined || this.keeper?.isMigrated === true)
+      this.keeper.save(this.frame, this.label, this);
     this.makeReady();
   }
 
@@ -340,7 +345,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.keeper?.requireStorable(this.nextFrame ?? this.frame, this.touched);
       return this.screen === undefined ? next : this.screened(this.screen, next);
     } catch (error) {
-      if (error === blockedSignal) return BLOCKED;
+      if (error === blockedRead) return BLOCKED;
       if (error instanceof TlaValueError) return this.refuse(section, error);
       const failure = new ArchetypeError(section.name, this.self, error);
       if (!this.blameInput(failure)) this.failAttempt(failure);
@@ -513,7 +518,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
           : resource.readPath(this, indices);
     if (value === undefined) {
       this.blockRead();
-      throw blockedSignal;
+      throw blockedRead;
     }
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
   }
@@ -530,30 +535,25 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   call(callee: Frame, entry: number, returnLabel: number): number {
-    callee.caller = this.frame;
-    callee.returnLabel = returnLabel;
+    this.nextFrame = calledBy(this.frame, callee, returnLabel);
     if (returnLabel === DONE) callee.calledFrom = this.label;
     if (this.keeper !== undefined) callee.$sites = this.keeper.sitesOf(this.label, entry, returnLabel);
-    this.nextFrame = callee;
     return entry;
   }
 
   tailCall(callee: Frame, entry: number): number {
-    callee.caller = this.frame.caller;
-    callee.returnLabel = this.frame.returnLabel;
+    this.nextFrame = inPlaceOf(this.frame, callee);
     if (this.frame.calledFrom !== undefined) callee.calledFrom = this.frame.calledFrom;
     const { $sites: sites } = this.frame;
     // The origin of a call stays unknown if it was.
     if (sites !== undefined)
       callee.$sites = sites.length === 0 ? sites : this.keeper?.sitesOf(this.label, entry, undefined, sites);
-    this.nextFrame = callee;
     return entry;
   }
 
   return(): number {
-    const { caller, returnLabel } = this.frame;
-    if (caller !== undefined) this.nextFrame = caller;
-    return returnLabel;
+    this.nextFrame = afterReturnFrom(this.frame);
+    return this.frame.returnLabel;
   }
 
   print(value: Value): void {

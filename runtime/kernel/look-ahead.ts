@@ -15,7 +15,7 @@
 import { withoutOutput, withoutWarnings } from '../tla/hooks.ts';
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { copyOf, valuesIn } from './activations.ts';
+import { afterReturnFrom, calledBy, copyOf, inPlaceOf, valuesIn } from './activations.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { ArchetypeError } from './errors.ts';
@@ -24,7 +24,7 @@ import type { Resource } from './resource.ts';
 import { blockedRead, UndoneAttempt } from './undone-attempt.ts';
 import { FrameVariable, frameVariable } from './variable-resource.ts';
 
-/** What the look-ahead may know of a resource. It writes to none. */
+/** A resource as the look-ahead sees it. The look-ahead writes to none. */
 export interface ResourceView {
   /** The variable behind it. Two parameters with the same name here see each other's writes. */
   readonly name: string;
@@ -160,21 +160,17 @@ class LookAhead extends UndoneAttempt {
   }
 
   call(callee: Frame, entry: number, returnLabel: number): number {
-    callee.caller = this.frame;
-    callee.returnLabel = returnLabel;
-    this.nextFrame = callee;
+    this.nextFrame = calledBy(this.frame, callee, returnLabel);
     return entry;
   }
 
   tailCall(callee: Frame, entry: number): number {
-    callee.caller = this.frame.caller;
-    callee.returnLabel = this.frame.returnLabel;
-    this.nextFrame = callee;
+    this.nextFrame = inPlaceOf(this.frame, callee);
     return entry;
   }
 
   return(): number {
-    this.nextFrame = this.frame.caller ?? this.frame;
+    this.nextFrame = afterReturnFrom(this.frame);
     return this.frame.returnLabel;
   }
 

@@ -7,7 +7,7 @@ import type { ArchetypeInterface, Frame } from './archetype.ts';
 import { FairChooser } from './chooser.ts';
 import type { Attempt, Resource } from './resource.ts';
 
-/** Thrown when a read inside a closure blocks. */
+/** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
 export const blockedRead = Symbol('blocked');
 
 export abstract class UndoneAttempt implements ArchetypeInterface, Attempt {

@@ -10,11 +10,12 @@ import { findDataFolder, projectOf } from './planning/data-folder.ts';
 import type { DataFolder } from './planning/data-folder.ts';
 import { archetypesIn, planDeployment } from './planning/deployment.ts';
 import type { Deployment } from './planning/deployment.ts';
+import { requireStoredForm } from './planning/form-of-ids.ts';
+import type { ProgramIds } from './planning/form-of-ids.ts';
 import { Settings } from './planning/settings.ts';
 import { loadSettings, readSources } from './planning/sources.ts';
 import type { Sources } from './planning/sources.ts';
-import { adoptStandIns } from './planning/stand-ins.ts';
-import { requireStoredForm } from './planning/stored-state.ts';
+import { adoptStandIns, standInsAmong } from './planning/stand-ins.ts';
 import { Refusal, reportRefusal } from './refusal.ts';
 import { isForkedNode, serveSupervisor } from './running/child.ts';
 import { supervise } from './running/supervisor.ts';
@@ -51,14 +52,23 @@ export function launch<Factories extends Record<string, Factory>>(
     // The nodes take the folder as the supervisor has found it, since they change it while they start.
     const folder = sources.folder ?? (await findDataFolder(all, archetypes[0].module.name, home));
     const keepsModelValues = all.get('keepModelValues')?.value === true;
-    const constants = constantsOf(archetypes[0], all, own, keepsModelValues);
+    const warnings: string[] = [];
+    const constants = constantsOf(archetypes[0], all, own, {
+      keepsModelValues,
+      warn: (text) => warnings.push(text),
+    });
+    const values = valuesAmong(constants);
+    const namesAt = (key: string): readonly string[] => all.get<readonly string[]>(key)?.value ?? [];
     const standIns = adoptStandIns(
-      all.get<readonly string[]>('standIns')?.value ?? [],
-      valuesAmong(constants),
+      { names: namesAt('standIns'), records: namesAt('standInRecords') },
+      values,
     );
     const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues, standIns });
-    requireStoredForm(deployment, all.get('dataInProject') !== undefined);
-    return deployment;
+    const ids: ProgramIds = deployment.keepsModelValues
+      ? { form: 'model values', names: [...standInsAmong(values, archetypes[0])], isFixed: true }
+      : { form: 'strings', names: standIns, isFixed: true };
+    requireStoredForm(ids, all, folder);
+    return { ...deployment, notes: [...warnings, ...deployment.notes] };
   };
   if (isForkedNode()) return serveSupervisor(plan);
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);

@@ -3,8 +3,18 @@ import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
 import { stepTo, TlaValueError } from '../tla/host/refusal.ts';
 import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
-import { isRecord, modelValue, parseTlaValue, toTlaString, toValue } from '../tla/index.ts';
+import {
+  compare,
+  isRecord,
+  modelValue,
+  parseTlaValue,
+  sameValue,
+  toTlaString,
+  toValue,
+} from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
+import { isFieldAmong } from '../tla/new-stand-ins.ts';
+import { asChecked, currentStandIns, hasStandIns } from '../tla/stand-ins.ts';
 
 /** An id, as flags, settings and lines name it. */
 export function nameOf(id: Value): string {
@@ -13,13 +23,40 @@ export function nameOf(id: Value): string {
 
 /** Plain data gets the form that values have: arrays for sets, pairs for functions, and names for model values. */
 export function jsonLine(fields: object): string {
-  return JSON.stringify(fields, (_, part: unknown) =>
-    part instanceof Set || part instanceof Map ? [...part] : part,
-  );
+  return JSON.stringify(fields, (_, part: unknown) => {
+    if (part instanceof Set) return inCheckedOrder([...part], (element) => element);
+    return part instanceof Map ? inCheckedOrder([...part], ([key]) => key) : part;
+  });
 }
 
-/** The model values that stand for strings. See planning/stand-ins.ts. */
-export interface StandIns {
+function inCheckedOrder<Item>(items: Item[], keyOf: (item: Item) => unknown): Item[] {
+  if (!hasStandIns()) return items;
+  return items
+    .map((item) => ({ item, key: asChecked(toValue(keyOf(item) as Plain)) }))
+    .sort((a, b) => compare(a.key, b.key))
+    .map(({ item }) => item);
+}
+
+/** A stand-in that is the key of a function somewhere in plain data. The check had that function on model values. */
+export function standInKeyIn(data: unknown): string | undefined {
+  const standIns = currentStandIns();
+  if (standIns === undefined || typeof data !== 'object') return undefined;
+  if (isPlainObject(data)) {
+    const isField = (key: string): boolean =>
+      isFieldAmong(standIns.records, key, (name) => Object.hasOwn(data, name));
+    const id = Object.keys(data).find((key) => standIns.names.has(key) && !isField(key));
+    return id ?? standInKeyIn(Object.values(data));
+  }
+  if (!Array.isArray(data) && !(data instanceof Set) && !(data instanceof Map)) return undefined;
+  for (const part of data as Iterable<unknown>) {
+    const id = standInKeyIn(part);
+    if (id !== undefined) return id;
+  }
+  return undefined;
+}
+
+/** The names of the configuration's model values that serve as ids. See planning/stand-ins.ts. */
+export interface IdNames {
   /** The program has these as model values, because its constants were written or its data stored with them. */
   readonly kept?: Iterable<string>;
   /** It has strings for these. */
@@ -35,7 +72,7 @@ export class JsonReader {
   private readonly markers: ReadonlySet<string>;
   private readonly standIns: ReadonlySet<string>;
 
-  constructor(constants: readonly Value[], { kept = [], replaced = [] }: StandIns = {}) {
+  constructor(constants: readonly Value[], { kept = [], replaced = [] }: IdNames = {}) {
     this.ids = new Set(kept);
     this.markers = new Set(constants.flatMap(modelValueNamesIn).filter((name) => !this.ids.has(name)));
     this.standIns = new Set(replaced);
@@ -43,7 +80,7 @@ export class JsonReader {
 
   /** The author of the settings knows the spec, so there the name of a marker means that marker. */
   setting(json: unknown, what: string, schema?: Schema<unknown>): Value {
-    return this.value(json, what, schema, { examples: Array.from(this.markers, modelValue) });
+    return this.value(json, what, schema, { prefersMarkers: true });
   }
 
   /**
@@ -54,54 +91,89 @@ export class JsonReader {
     const read = (valueOf: TextReading): Value =>
       typed(plainOf(json, [], valueOf, this.standIns), what, schema);
     if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
-    const pathsOfMarkers = new Set<string>();
+    const markersByPath = new Map<string, string>();
     const withNames = (...sets: readonly ReadonlySet<string>[]): Value =>
       read((text, fields) => {
-        if (this.markers.has(text)) pathsOfMarkers.add(fields.map(stepTo).join(''));
+        if (this.markers.has(text)) markersByPath.set(fields.map(stepTo).join(''), text);
         return sets.some((names) => names.has(text)) ? modelValue(text) : text;
       });
+    const asMarkers = (): Value | undefined => {
+      try {
+        return withNames(this.ids, this.markers);
+      } catch {
+        return undefined;
+      }
+    };
+    const preferred = evidence.prefersMarkers === true ? asMarkers() : undefined;
+    if (preferred !== undefined) return preferred;
     const errors: unknown[] = [];
     for (const sets of [[this.ids], [], [this.ids, this.markers]])
       try {
-        return withNames(...sets);
+        const value = withNames(...sets);
+        const [text] = markersByPath.values();
+        if (text !== undefined && evidence.warn !== undefined && !sameValue(asMarkers() ?? value, value))
+          evidence.warn(
+            `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}.`,
+          );
+        return value;
       } catch (error) {
         errors.push(error);
       }
     // A text that should have been read as a marker is not the user's mistake, so the error of that reading counts.
     const [first] = errors;
     const isAtMarker =
-      first instanceof TlaValueError && pathsOfMarkers.has(first.path.replace(/\[\d+\]/g, ''));
+      first instanceof TlaValueError && markersByPath.has(first.path.replace(/\[\d+\]/g, ''));
     throw isAtMarker ? errors.at(-1) : first;
   }
 
   private untyped(
     text: string,
     fields: readonly string[],
-    { examples = [], onDoubt }: Evidence,
+    { examples = [], prefersMarkers = false, warn }: Evidence,
     what: string,
   ): Value {
     if (this.ids.has(text)) return modelValue(text);
     if (!this.markers.has(text)) return text;
+    if (prefersMarkers) return modelValue(text);
     const parts = examples.flatMap((example) => partAt(example, fields) ?? []);
     const leaves = parts.flatMap(leavesOf);
     const hasMarker = leaves.includes(modelValue(text));
     // A model often has an integer where the program has a name.
     const hasData = [...parts, ...leaves].some((part) => typeof part !== 'object');
-    if (hasMarker !== hasData) return hasMarker ? modelValue(text) : text;
-    const doubt = `${what} has the text "${text}", and the spec has a model value of that name.`;
-    const remedy = `Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text, or give the parameter a type with @reads.`;
-    if (onDoubt === undefined) throw new TypeError(`${doubt} ${remedy}`);
-    onDoubt(`${doubt} It is read as the model value. ${remedy}`);
+    if (hasMarker && !hasData) return modelValue(text);
+    const doubt = namesake(what, text);
+    const remedy = `${explicitForms(text)}, or give the parameter a type with @reads.`;
+    if (hasData && !hasMarker) {
+      warn?.(
+        `${doubt} It is read as a string, since no input of the model has that model value there. ${remedy}`,
+      );
+      return text;
+    }
+    if (warn === undefined) throw new TypeError(`${doubt} ${remedy}`);
+    warn(`${doubt} It is read as the model value. ${remedy}`);
     return modelValue(text);
   }
 }
 
-/** What tells a marker from a text of the same name, in data without a type. */
+function namesake(what: string, text: string): string {
+  return `${what} has the text "${text}", and the spec has a model value of that name.`;
+}
+
+function explicitForms(text: string): string {
+  return `Write {"#tla": "${text}"} for the model value, or {"#tla": "\\"${text}\\""} for the text`;
+}
+
+/** The facts that tell a marker from a text of the same name. */
 interface Evidence {
-  /** The values that the model has in their place. */
+  /** The values that the model has in the place of data without a type. */
   readonly examples?: readonly Value[];
-  /** If it is given, a text that could be either is read as the marker, and not refused. */
-  readonly onDoubt?: ((warning: string) => void) | undefined;
+  /** The text is the marker wherever that fits. */
+  readonly prefersMarkers?: boolean;
+  /**
+   * Given for a program that release 0.3.0 could run, which read the marker wherever that fitted. It hears of each text
+   * that is now a string instead. And a text that could be either is read as the marker, and not refused.
+   */
+  readonly warn?: ((warning: string) => void) | undefined;
 }
 
 /** Gives the value of a text that lies under these fields. */

@@ -36,7 +36,7 @@ export interface NodeSettings {
 
 type Given<Params> = { readonly [Name in keyof Params]?: Params[Name] | ResourceMaker };
 
-/** What the spec cannot know. A file of `--settings` has the same keys, and overrides these. */
+/** The facts that the spec cannot know. A file of `--settings` has the same keys, and overrides these. */
 export interface LaunchSettings<Factories extends Record<string, Factory> = Record<string, Factory>> {
   readonly constants?: Readonly<Record<string, Plain | PlainOperator>>;
   readonly archetypes?: {
@@ -65,4 +65,8 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly keepModelValues?: boolean;
   /** The strings among the constants that the check had as model values. `ToString` writes them without quotes. */
   readonly standIns?: readonly string[];
+  /** The spec's records in which a field has the name of one of those, each as its list of fields, such as `from,s1`. */
+  readonly standInRecords?: readonly string[];
+  /** A line is refused if a text in it may as well be the marker of that name. By default it is the marker, with a warning. */
+  readonly refuseAmbiguousTexts?: boolean;
 }

@@ -34,6 +34,8 @@ export interface Contents {
   readonly formOfIds: FormOfIds;
   /** The lines that the file CONTENTS had at the time. Release 0.3.0 keeps its entries there, beside the store. */
   readonly fileLines: readonly string[];
+  /** The names of the constants that a file of settings gave, if any. */
+  readonly constantsOfFile?: readonly string[];
 }
 
 export interface Inventory {
@@ -78,7 +80,7 @@ function withChangesOfFile(stored: Contents | undefined, fileLines: readonly str
   const now = new Set(fileLines);
   const kept = stored.entries.filter((entry) => now.has(entry) || !before.has(entry));
   const added = fileLines.filter((line) => !before.has(line));
-  return { entries: [...new Set([...kept, ...added])], formOfIds: stored.formOfIds, fileLines };
+  return { ...stored, entries: [...new Set([...kept, ...added])], fileLines };
 }
 
 /** Puts the contents into the store's next batch. Rejects with STORAGE_CORRUPT if the earlier ones are damaged. */

@@ -1,10 +1,10 @@
 /** The strings and model values inside a value. */
 import { isFunctionLike, isSet } from './coerce.ts';
 import { makeFunctionFromEntries } from './functions/function-literals.ts';
-import { ModelValue, modelValue } from './model-value.ts';
+import { ModelValue } from './model-value.ts';
 import { makeSet } from './sets/enumerated-set.ts';
 import { isListable } from './value.ts';
-import type { Value } from './value.ts';
+import type { TlaObject, Value } from './value.ts';
 
 /** Leaves out those of sets and functions that are too large to list. */
 export function leavesOf(value: Value): (string | ModelValue)[] {
@@ -23,22 +23,26 @@ export function stringsIn(value: Value): string[] {
 
 /** The value with a string in place of each model value that has one of these names. */
 export function withStrings(value: Value, names: ReadonlySet<string>): Value {
-  return withLeaves(value, (leaf) => (leaf instanceof ModelValue && names.has(leaf.name) ? leaf.name : leaf));
+  if (typeof value !== 'object') return value;
+  if (value instanceof ModelValue) return names.has(value.name) ? value.name : value;
+  return withParts(value, (part) => withStrings(part, names));
 }
 
-/** The reverse of `withStrings`. */
-export function withModelValues(value: Value, names: ReadonlySet<string>): Value {
-  if (names.size === 0) return value;
-  return withLeaves(value, (leaf) => (typeof leaf === 'string' && names.has(leaf) ? modelValue(leaf) : leaf));
-}
+type Replacement = (part: Value) => Value;
 
-function withLeaves(value: Value, replace: (leaf: string | ModelValue) => Value): Value {
-  if (typeof value === 'string' || value instanceof ModelValue) return replace(value);
-  if (leavesOf(value).every((leaf) => replace(leaf) === leaf)) return value;
-  if (isSet(value)) return makeSet([...value].map((element) => withLeaves(element, replace)));
-  return makeFunctionFromEntries(
-    entriesOf(value).map(([key, part]) => [withLeaves(key, replace), withLeaves(part, replace)] as const),
+/** Replaces the elements of a set, or the results and keys of a function. Returns the same object if none changes. */
+export function withParts(value: TlaObject, replace: Replacement, replaceKey: Replacement = replace): Value {
+  if (isSet(value)) {
+    const elements = isListable(value) ? value.toArray() : [];
+    const replaced = elements.map(replace);
+    return replaced.every((one, position) => one === elements[position]) ? value : makeSet(replaced);
+  }
+  const entries = entriesOf(value);
+  const replaced = entries.map(([key, part]) => [replaceKey(key), replace(part)] as const);
+  const isSame = replaced.every(
+    ([key, part], position) => key === entries[position]?.[0] && part === entries[position][1],
   );
+  return isSame ? value : makeFunctionFromEntries(replaced);
 }
 
 function entriesOf(value: Value): [key: Value, value: Value][] {

@@ -1,9 +1,8 @@
 import { DeferredSet } from './sets/deferred-set.ts';
 import { TlaEvaluationError } from './errors.ts';
 import { TlaFunctionLike } from './functions/function-like.ts';
-import { withModelValues } from './leaves.ts';
 import { TlaSet } from './sets/set.ts';
-import { currentStandIns } from './stand-ins.ts';
+import { asChecked } from './stand-ins.ts';
 import type { Value } from './value.ts';
 import { toTlaString } from './value.ts';
 
@@ -15,8 +14,7 @@ export function printed(value: Value): string {
 
 /** The notation of a value, with the model values that the check had in place of a program's strings. */
 export function textAsChecked(value: Value): string {
-  const standIns = currentStandIns();
-  return toTlaString(standIns === undefined ? value : withModelValues(value, standIns.names));
+  return toTlaString(asChecked(value));
 }
 
 function listDeferredSets(value: Value): void {

@@ -195,6 +195,7 @@ export class Recorder {
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),
       ...(standIns !== undefined && { standIns: [...standIns.names] }),
+      ...(standIns !== undefined && standIns.records.length > 0 && { standInRecords: standIns.records }),
       ...(params.size > 0 && { params: textsOf(params) }),
       ...audit,
     });

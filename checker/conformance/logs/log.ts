@@ -112,6 +112,8 @@ export interface LoggedStart {
   readonly constants: ReadonlyMap<string, string>;
   /** The strings of the program that its configuration has as model values. Only a launched program names them. Empty if its settings have replaced them all. */
   readonly standIns?: readonly string[] | undefined;
+  /** The spec's records in which a field has one of those names, such as `from,s1`. */
+  readonly standInRecords?: readonly string[] | undefined;
   /** The value parameters, by names such as `ADesk.seats`. Older programs do not log them. */
   readonly params?: ReadonlyMap<string, string>;
   /** The spec that the code was compiled from. Older programs do not name it. */

@@ -1,4 +1,5 @@
 import { guarded } from '../../../runtime/option-faults.ts';
+import type { Policy } from '../../../runtime/option-faults.ts';
 import { traceFormat } from '../../../runtime/tracing/index.ts';
 import { checkOptions } from '../../errors.ts';
 import { decimalOf } from './decimals.ts';
@@ -27,13 +28,19 @@ export interface LogReaderOptions {
   readonly stepKey?: string | undefined;
 }
 
+const readerPolicy: Policy = {
+  ...guarded,
+  others: 'warn',
+  strays: { maxMegabytes: 'Pass it to readLogs or validateTrace. A LogReader reads all that it is given.' },
+};
+
 /** Reads the logs of one run: ours, PGo's, or step logs. Use one reader for all files of the run. Pure. */
 export class LogReader {
   private readonly interner = new Interner();
   private readonly options: LogReaderOptions;
 
   constructor(options: LogReaderOptions = {}) {
-    checkOptions('LogReader', options, { toSteps: true, ignoredKeys: true, stepKey: true }, guarded);
+    checkOptions('LogReader', options, { toSteps: true, ignoredKeys: true, stepKey: true }, readerPolicy);
     this.options = options;
   }
 

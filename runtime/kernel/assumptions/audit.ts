@@ -11,13 +11,13 @@ import type {
 } from '../archetype.ts';
 import { boundValue } from '../binding.ts';
 import type { ContextSettings } from '../config.ts';
-import { AssumptionError, ContextConfigError } from '../errors.ts';
+import { ContextConfigError } from '../errors.ts';
 import type { Resource } from '../resource.ts';
 import type { Scheduler } from '../scheduler.ts';
 import {
   assumptionFinding,
   bindingFinding,
-  findingText,
+  FindingError,
   judgeAssumption,
   judgeBinding,
   waives,
@@ -188,8 +188,7 @@ export class Audit {
     scheduler.environment.simulation?.doubt(finding);
     if (!isLoud) return;
     const isBroken = finding.status === 'broken';
-    const problem = (): Error =>
-      new AssumptionError(isBroken ? 'ASSUMPTION_BROKEN' : 'ASSUMPTION_UNCHECKED', findingText(finding));
+    const problem = (): Error => new FindingError(finding);
     if (isBroken && (this.settings.isStrict ?? strictSchedulers.has(scheduler))) throw problem();
     this.warnOnce(`${finding.status} ${finding.place} ${finding.subject}`, problem);
   }

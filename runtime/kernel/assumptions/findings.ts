@@ -11,7 +11,7 @@ import {
   TlaEvaluationError,
 } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { reasonOf } from '../errors.ts';
+import { AssumptionError, reasonOf } from '../errors.ts';
 import { unlessFailing } from './declarations.ts';
 
 /** An assumption of the check that is not known to hold. */
@@ -37,10 +37,24 @@ export interface ResourceDescription {
 
 const mappingOf = 'the mapping of ';
 
-export function findingText({ status, place, subject, reason, key }: Finding): string {
+/** It keeps its finding, for a host whose users waive in another way. */
+export class FindingError extends AssumptionError {
+  readonly finding: Finding;
+
+  constructor(finding: Finding) {
+    super(finding.status === 'broken' ? 'ASSUMPTION_BROKEN' : 'ASSUMPTION_UNCHECKED', findingText(finding));
+    this.finding = finding;
+  }
+}
+
+/** @param waiver Completes "To accept the risk, ...". */
+export function findingText(
+  { status, place, subject, reason, key }: Finding,
+  waiver = `pass waive: [${JSON.stringify(key)}]`,
+): string {
   if (status === 'waived') return `Waived: ${subject} (${place}).`;
   if (status === 'unchecked') return `Unchecked: ${subject} (${place}), because ${reason}.`;
-  const remedy = `Correct the program, or change the spec and check it again. To accept the risk, pass waive: [${JSON.stringify(key)}].`;
+  const remedy = `Correct the program, or change the spec and check it again. To accept the risk, ${waiver}.`;
   return `${place}: the program breaks ${subject}: ${reason}. ${remedy}`;
 }
 

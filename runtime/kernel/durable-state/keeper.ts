@@ -114,12 +114,12 @@ export class StateKeeper {
   /** Empty for a module without a digest. */
   private readonly spec: string;
   readonly tasks: Tasks;
-  /** True if `migrate` has made the state from which the archetype resumes. */
-  readonly isMigrated: boolean;
+  /** True if `migrate` or `abandonPosition` has made the state from which the archetype resumes. */
+  isMigrated: boolean;
   /** True if another spec has stored that state under the same version. */
   readonly isOfOtherSpec: boolean;
   /** True if that state must be replaced at once, since the archetype may wait until a later deployment. */
-  readonly savesAtOnce: boolean;
+  savesAtOnce: boolean;
   /** See `FittingState`. */
   readonly doubts: readonly string[];
   private readonly returnPoints: ReturnPoints;
@@ -172,6 +172,20 @@ export class StateKeeper {
     for (const name of Object.keys(this.stored?.variables ?? {})) this.unchanged.delete(name);
     if (isInstance && this.stored !== undefined) this.restored(routines.main, bindings.frame, this.stored);
     this.listVariables();
+  }
+
+  /**
+   * Drops the stored label, calls and tasks, so that an operator can get past a step that fails at each start.
+   * Returns false if no state is stored.
+   * @param label The archetype continues there with its stored variables. Without one, it begins with its initial values.
+   */
+  abandonPosition(label: string | undefined): boolean {
+    const { stored } = this;
+    if (stored === undefined) return false;
+    this.stored = label === undefined ? undefined : { ...stored, label, calls: [], tasks: [] };
+    this.isMigrated = true;
+    this.savesAtOnce = true;
+    return true;
   }
 
   /** Fills the archetype's frame and rebuilds the calls above it. Returns the top, or undefined if nothing is stored. */

@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import type { PlainOperator } from '../../kernel/config.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
+import { abbreviate } from '../../tla/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { emptySet, isFunctionLike, isSet, isTuple, toValue } from '../../tla/index.ts';
 import type { Plain, TlaFunctionLike, Value } from '../../tla/index.ts';
@@ -18,15 +20,24 @@ export function valuesAmong(constants: Constants): Record<string, Value> {
   ) as never;
 }
 
-/** The constants that the settings give. `model` has the values that they replace, which tell how to read JSON. */
+interface Reading {
+  /** See the setting `keepModelValues`. */
+  readonly keepsModelValues?: boolean;
+  /** The model's values of constants such as `Order <- MCOrder`. */
+  readonly computed?: Constants;
+  readonly warn?: (warning: string) => void;
+}
+
+/** The constants that the settings give. `given` has the values that they replace, which tell how to read JSON. */
 export function constantsOf(
   archetype: MPCalArchetype,
   settings: Settings,
-  model: Constants,
-  keepsModelValues = false,
+  given: Constants,
+  { keepsModelValues = false, computed = {}, warn }: Reading = {},
 ): Constants {
   const { module, schemas } = archetype;
   const { constantNames, constantOperatorNames } = module;
+  const model = { ...computed, ...given };
   const values = valuesAmong(model);
   const reader = new JsonReader(Object.values(values), {
     kept: keptAmong(values, archetype, keepsModelValues),
@@ -46,7 +57,16 @@ export function constantsOf(
       const schema = schemas?.(withConstants(module, { ...model, ...own }))[name];
       if (folder === undefined) return schema?.toValue(value, name) ?? toValue(value as Plain, name);
       if (schema !== undefined) return reader.setting(value, name, schema);
-      return reader.setting(withSetsAsIn(values[name] ?? emptySet, value), name);
+      const json = withSetsAsIn(values[name] ?? emptySet, value);
+      const read = reader.setting(json, name);
+      // Release 0.3.0 knew only the given values, and made no set of an inner list.
+      const earlier =
+        Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;
+      if (!isDeepStrictEqual(json, earlier))
+        warn?.(
+          `${place}: warning: ${name} is ${abbreviate(read)}, with sets and sequences as in the model. Release 0.3.0 read these lists in another way. Write the value with !tla to state its form.`,
+        );
+      return read;
     });
   }
   return own;

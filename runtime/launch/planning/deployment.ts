@@ -15,6 +15,7 @@ import type { Constants } from './constants.ts';
 import { claimsIn, requireKeysOfDurable } from './description.ts';
 import { storedDirectoryOf, folderNameOf, noStoredData } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
+import { mayPredateStrings } from './form-of-ids.ts';
 import { notesOn } from './notes.ts';
 import { bindProcess, isMaker } from './parameters.ts';
 import type { BoundProcess, Planning } from './parameters.ts';
@@ -46,10 +47,12 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly folder: DataFolder;
   /** True if it has model values as ids, as at release 0.3.0, and no strings in their place. */
   readonly keepsModelValues: boolean;
+  /** True if its user may expect the model values of release 0.3.0, where it has strings. */
+  readonly mayPredateStrings: boolean;
   readonly hasMonitors: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
-  /** What the launcher has chosen or left out. */
+  /** The launcher's choices and omissions, for the user. */
   readonly notes: readonly string[];
 }
 
@@ -133,6 +136,7 @@ export function planDeployment(
     uses,
     folder,
     keepsModelValues: kept.size > 0 && standIns.length === 0,
+    mayPredateStrings: mayPredateStrings(settings),
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
@@ -142,7 +146,7 @@ export function planDeployment(
 }
 
 /**
- * Binds each process on its node. What a process shares depends on its value parameters, which a node's settings may give.
+ * Binds each process on its node. The variables that a process shares depend on its value parameters, which a node's settings may give.
  * So it is first bound on the node that it would have by itself, and again if it must join another.
  */
 function bindAll(

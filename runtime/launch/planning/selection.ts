@@ -3,6 +3,8 @@ import { accessSync, existsSync, readdirSync } from 'node:fs';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Flags } from '../flags.ts';
 import { at, listed, Refusal, requireAmong } from '../refusal.ts';
+import { abandonedPositions } from './abandoned-positions.ts';
+import type { AbandonedPosition } from './abandoned-positions.ts';
 import { firstIdOf } from './deployment.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { durationOf } from './parameters.ts';
@@ -17,6 +19,7 @@ export interface Selection {
   readonly until: (typeof endings)[number];
   readonly limitMilliseconds: number | undefined;
   readonly record: string | undefined;
+  readonly abandoned: readonly AbandonedPosition[];
 }
 
 /** Throws a Refusal. */
@@ -83,6 +86,10 @@ export function select({ nodes: all, hasMonitors, settings }: Deployment, flags:
     isWhole,
     until,
     record,
+    abandoned: abandonedPositions(
+      nodes.flatMap(({ processes }) => processes),
+      flags,
+    ),
     limitMilliseconds: limit === undefined ? undefined : durationOf(limit, '--time-limit', 2),
   };
 }

@@ -50,16 +50,21 @@ const whole: Form = {
   leaveBehind: { '*': entries },
   keepModelValues: flag,
   standIns: names,
+  standInRecords: names,
+  refuseAmbiguousTexts: flag,
   dataInProject: [(given) => typeof given === 'boolean' || path[0](given), 'true, false or a path'],
   needsSettings: flag,
 };
 
 export class Settings {
+  /** True if one of the layers is a YAML file. */
+  readonly hasFile: boolean;
   private readonly settings = new Map<string, Setting>();
   private readonly keys = new Map<string, Set<string>>();
 
   /** Later layers win. Throws a Refusal. */
   constructor(layers: readonly Layer[]) {
+    this.hasFile = layers.some(({ folder }) => folder !== undefined);
     for (const layer of layers) this.add(layer, layer.data, whole, []);
   }
 

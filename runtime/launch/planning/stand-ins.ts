@@ -9,6 +9,8 @@ import { warn } from '../../tla/hooks.ts';
 import { defaultInitValue, isModelValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../tla/leaves.ts';
+import { newStandIns } from '../../tla/new-stand-ins.ts';
+import type { Site } from '../../tla/site.ts';
 import { setStandIns } from '../../tla/stand-ins.ts';
 import type { StandIns } from '../../tla/stand-ins.ts';
 
@@ -45,22 +47,39 @@ export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: b
     : standInsAmong(values, archetype);
 }
 
+/** The strings that a check had as model values, as plain data. See `StandIns`. */
+export interface StandInNames {
+  readonly names: readonly string[];
+  readonly records: readonly string[];
+}
+
+export const noStandIns: StandInNames = { names: [], records: [] };
+
 /**
- * Tells the values of this process which strings among a program's constants the check had as model values. Returns those of
- * `names` that the constants have.
+ * Tells the values of this process which strings among a program's constants the check had as model values. Returns the
+ * names that the constants have.
  */
-export function adoptStandIns(names: Iterable<string>, values: Values): readonly string[] {
-  const all = [...names];
+export function adoptStandIns({ names, records }: StandInNames, values: Values): readonly string[] {
   const strings = new Set(Object.values(values).flatMap(stringsIn));
-  const used = all.filter((name) => strings.has(name));
+  const used = names.filter((name) => strings.has(name));
   // A string of the constants stands for a model value. Any other may be a caller's mistake, such as "0" for 0.
   const onMixedKinds: StandIns['onMixedKinds'] = (a, b, at) => {
     if (strings.has((typeof a === 'string' ? a : b) as string)) return;
     const remedy = 'If an input had the wrong kind, give it a type with @reads.';
     warn(() => `${abbreviate(a)} and ${abbreviate(b)} are of different kinds, and so unequal. ${remedy}`, at);
   };
-  setStandIns(all.length === 0 ? undefined : { names: new Set(used), onMixedKinds });
+  const standIns = { ...newStandIns(new Set(used), records), onMixedKinds, onTestForString };
+  setStandIns(names.length === 0 ? undefined : standIns);
   return used;
+}
+
+/** Neither answer is always right: the configuration may have replaced STRING by a set with that model value. */
+function onTestForString(name: string, at: Site): void {
+  warn(
+    () =>
+      `"${name}" is in STRING, but the model value ${name} of the check is not. If the spec relies on that, test for the set of ids instead. If not, write "${name}" in the configuration.`,
+    at,
+  );
 }
 
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {

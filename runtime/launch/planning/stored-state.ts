@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
-import type { FormOfIds } from '../../node/inventory.ts';
+import type { Contents } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
 import { listed, Refusal } from '../refusal.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
@@ -35,44 +35,40 @@ function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): read
 
 /** Call it before the node's first section. */
 export async function listContents(
-  { folder, keepsModelValues }: Deployment,
+  { folder, keepsModelValues, settings }: Deployment,
   node: PlannedNode,
   { store }: SystemNode,
   isStored: StoredTest,
 ): Promise<void> {
   if (store === undefined) return;
+  const earlier = storedDirectoryOf(folder, node.name)?.contents;
+  const constants = constantsOfFile(settings, earlier);
   await writeContents(store, {
     entries: entriesOf(node, isStored),
     formOfIds: keepsModelValues ? 'model values' : 'strings',
-    fileLines: storedDirectoryOf(folder, node.name)?.contents?.fileLines ?? [],
+    fileLines: earlier?.fileLines ?? [],
+    ...(constants.length > 0 && { constantsOfFile: constants }),
   });
 }
 
-/** The form in which a data folder has the model values of the configuration. Undefined if it is new. */
-export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefined {
-  // A store without a list is one of release 0.3.0 whose file CONTENTS is gone.
-  const forms = directories.flatMap(
-    ({ owner, contents }) => contents?.formOfIds ?? (owner === undefined ? [] : ('model values' as const)),
-  );
-  return forms.includes('strings') ? 'strings' : forms[0];
+/** The constants that a file of settings has given for a directory. A run without such a file leaves them as they were. */
+function constantsOfFile(settings: Settings, earlier: Contents | undefined): readonly string[] {
+  if (!settings.hasFile) return earlier?.constantsOfFile ?? [];
+  return settings.entries('constants').flatMap(([name, { folder }]) => (folder === undefined ? [] : name));
 }
 
-/**
- * The program's constants say whether its ids are model values, and a newly written program may differ from the one that
- * has stored the data. Throws a Refusal.
- * @param isNew The program was written after release 0.3.0.
- */
-export function requireStoredForm({ folder, keepsModelValues, settings }: Deployment, isNew: boolean): void {
-  const stored = storedFormOfIds(folder);
-  const wanted = settings.get<boolean>('keepModelValues')?.value;
-  if (keepsModelValues && stored === 'strings' && wanted !== true)
-    throw new Refusal(
-      `${folder.path} has its ids as strings, but the program's constants have model values. Give it strings. If the data have none of those values yet, add keepModelValues: true to the settings.`,
-    );
-  if (isNew && !keepsModelValues && stored === 'model values' && wanted !== false)
-    throw new Refusal(
-      `${folder.path} was written by release 0.3.0, which stored model values as they are. If its program had any, give this one the same constants, and remove its standIns. If not, add keepModelValues: false to the settings.`,
-    );
+/** Release 0.3.0 could run without the file that had made the data, so this is no refusal. */
+export function forgottenSettingsWarnings(
+  settings: Settings,
+  { path, directories }: DataFolder,
+): readonly string[] {
+  const names = settings.hasFile
+    ? []
+    : directories.flatMap(({ contents }) => contents?.constantsOfFile ?? []);
+  if (names.length === 0) return [];
+  return [
+    `warning: the data in ${relative('', path)} were written with ${listed(names)} from a file of settings, and this run has no such file. Pass it with --settings, or pass --data with a new folder.`,
+  ];
 }
 
 /** Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it. */

@@ -11,10 +11,10 @@ import { Endpoint, ResourceError } from '../../resources/index.ts';
 import { TlaEvaluationError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Deployment } from '../planning/deployment.ts';
-import type { Reference } from '../planning/parameters.ts';
+import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import type { Running } from './idleness.ts';
 import type { Delivery } from './link.ts';
-import { examplesFor, requireSpelling } from './model-inputs.ts';
+import { examplesFor, misspellingIn } from './model-inputs.ts';
 
 /** An archetype would have failed on a line, which is therefore left out. */
 export class RefusedLine extends Error {
@@ -27,11 +27,11 @@ export class RefusedLine extends Error {
   }
 }
 
-/** What the node hears of its lines. */
+/** Tells the node about its lines. */
 interface Listener {
   /** A refused call rejects instead. */
   onRefusedInput(place: string, refusal: RefusedLine): void;
-  warn(text: string): void;
+  warn(place: string, text: string): void;
 }
 
 const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> = {
@@ -48,11 +48,9 @@ const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> 
 export class Inlets {
   private readonly deployment: Deployment;
   private readonly listener: Listener;
-  private readonly processes = new Map<string, Running>();
   /** The model's inputs for each parameter without a type. */
   private readonly examples = new Map<Reference, readonly Value[]>();
   private readonly places = new Map<InputChannel, Places>();
-  private readonly warned = new Set<string>();
 
   constructor(deployment: Deployment, listener: Listener) {
     this.deployment = deployment;
@@ -63,51 +61,46 @@ export class Inlets {
   add(process: Running): void {
     const references = process.references.filter(({ stream }) => stream === 'call' || stream === 'input');
     if (references.length === 0) return;
-    this.processes.set(process.title, process);
     for (const reference of references) this.examples.set(reference, examplesFor(process, reference));
     const inlets = references.map(({ name }) => process.resources[name] as Endpoint | InputChannel);
     process.context.screen = this.screenOf(process, inlets);
   }
 
   /** Resolves to the reply of a call, or to undefined once an input is in its channel. */
-  async deliver({ title, param, place, data }: Delivery): Promise<unknown> {
-    const { iface, references, resources } = this.processes.get(title) as Running;
-    const reference = references.find(({ name }) => name === param) as Reference;
+  async deliver(
+    { iface, resources }: Running,
+    reference: Reference,
+    { place, data }: Delivery,
+  ): Promise<unknown> {
     const examples = this.examples.get(reference) ?? [];
-    const { mapping, stream } = reference;
+    const { name, mapping, stream } = reference;
     const { reader, settings } = this.deployment;
-    // Programs that release 0.3.0 could run rely on its reading of a text with the name of a marker.
-    const isNew = mapping.claim !== undefined || settings.get('dataInProject') !== undefined;
-    const onDoubt = isNew ? undefined : (doubt: string): void => this.warnOnce(place, doubt);
-    const value = reader.value(data, `the ${stream}`, mapping.reads?.(iface), { examples, onDoubt });
-    requireSpelling(value, examples);
-    const inlet = resources[param] as Endpoint | InputChannel;
+    const warn = (text: string): void => this.listener.warn(place, text);
+    // Release 0.3.0 has no claims, so no program relies on its reading there.
+    const refusesDoubt = mapping.claim !== undefined || settings.get('refuseAmbiguousTexts')?.value === true;
+    const evidence = { examples, warn: refusesDoubt ? undefined : warn };
+    const value = reader.value(data, `the ${stream}`, mapping.reads?.(iface), evidence);
+    const misspelling = misspellingIn(value, examples);
+    if (misspelling !== undefined) warn(misspelling);
+    const inlet = resources[name] as Endpoint | InputChannel;
     if (inlet instanceof Endpoint) return inlet.call(value);
     this.placesOf(inlet).add(place);
     return inlet.send(value);
   }
 
-  private warnOnce(place: string, text: string): void {
-    if (!this.warned.has(text)) this.listener.warn(`${place}: warning: ${text}`);
-    this.warned.add(text);
-  }
-
-  private screenOf(
-    { references, context }: Running,
-    inlets: readonly (Endpoint | InputChannel)[],
-  ): InputScreen {
+  private screenOf(process: Running, inlets: readonly (Endpoint | InputChannel)[]): InputScreen {
+    const { references, context } = process;
     const views = new Map<Resource | undefined, ResourceView>();
     for (const { name, mapping, plan } of references)
       views.set(context.refParams.get(name), {
         name: mapping.variable ?? `.${name}`,
         kind: (plan && kindsOfModels[plan.model]) ?? 'opaque',
       });
-    const hasOwnResource = references.some(({ plan }) => plan === undefined);
     return {
       hasTakenInput: () => inlets.some(({ hasTaken }) => hasTaken),
       viewOf: (resource) => views.get(resource) ?? { name: '', kind: 'opaque' },
       refuse: (failure) => {
-        if (!isCausedByValue(failure.cause, hasOwnResource)) return false;
+        if (!isCausedByValue(failure.cause, process)) return false;
         if (context instanceof RecordedContext) context.noteSkipped(failure.message);
         for (const inlet of inlets) this.discardTaken(inlet, new RefusedLine(failure));
         return true;
@@ -152,12 +145,10 @@ class Places {
   }
 }
 
-/**
- * False if the failure would have come with any other line too, as that of a closed resource.
- * @param hasOwnResource The process has a resource of the user's, whose errors we cannot tell from those of the spec's operators.
- */
-function isCausedByValue(cause: unknown, hasOwnResource: boolean): boolean {
+/** False if the failure would have come with any other value too, as that of a closed resource. */
+export function isCausedByValue(cause: unknown, { references }: BoundProcess): boolean {
   if (cause instanceof ResourceError)
     return cause.code === 'RESOURCE_BAD_VALUE' || cause.code === 'RESOURCE_INDEX_OUTSIDE_DOMAIN';
-  return cause instanceof TlaEvaluationError || !hasOwnResource;
+  // We cannot tell the errors of a user's own resource from those of the spec's operators.
+  return cause instanceof TlaEvaluationError || references.every(({ plan }) => plan !== undefined);
 }

@@ -1,7 +1,8 @@
 /** One node, as the supervisor directs it. */
 import { relative } from 'node:path';
 import { isMailbox } from '../../../catalogue/resource-models.ts';
-import { reasonOf } from '../../kernel/errors.ts';
+import { FindingError, findingText } from '../../kernel/assumptions/findings.ts';
+import { ArchetypeError, reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
 import { RecordedContext } from '../../kernel/recorded-context.ts';
@@ -13,26 +14,31 @@ import { openNode } from '../../node/index.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { newMonitor } from '../../resources/index.ts';
 import type { Monitor } from '../../resources/index.ts';
+import { DroppedMessages } from '../../resources/mailboxes/dropped-messages.ts';
 import { fromValue, sameValue, TlaAssertionError, TlaEvaluationError } from '../../tla/index.ts';
 import type { Plain } from '../../tla/index.ts';
-import { jsonLine } from '../json.ts';
+import { hasStandIns } from '../../tla/stand-ins.ts';
+import { jsonLine, standInKeyIn } from '../json.ts';
+import { waysOut } from '../planning/abandoned-positions.ts';
+import type { AbandonedPosition } from '../planning/abandoned-positions.ts';
 import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import { isMaker } from '../planning/parameters.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
 import { listContents } from '../planning/stored-state.ts';
-import { say } from '../refusal.ts';
+import { listed, say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
 import type { Activity, Running } from './idleness.ts';
-import { Inlets, RefusedLine } from './inlets.ts';
+import { Inlets, isCausedByValue, RefusedLine } from './inlets.ts';
 import { link } from './link.ts';
 import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
 import { Wiring } from './wiring.ts';
 
 const anyPort = '127.0.0.1:0';
 const mostUnprinted = 256;
+const mostWarningsRemembered = 1000;
 const storedModels = ['Persistent', 'PersistentLog', 'DurableCrdt'];
 
 export class LaunchedNode implements NodeCalls {
@@ -47,6 +53,7 @@ export class LaunchedNode implements NodeCalls {
   private inlets!: Inlets;
   private node!: SystemNode;
   private monitor: Monitor | undefined;
+  private readonly warned = new Set<string>();
   private isWhole = true;
   private unprinted = 0;
   /** The outputs that wait for the reader. Undefined once the run ends, when they must not. */
@@ -62,7 +69,7 @@ export class LaunchedNode implements NodeCalls {
     this.isWhole = isWhole;
     this.inlets = new Inlets(this.deployment, {
       onRefusedInput: (place, line) => this.skip(place, line),
-      warn: say,
+      warn: (place, text) => this.warnOnce(place, text),
     });
     const wiring = (this.wiring = new Wiring(this.deployment));
     const { self, address, listen, monitor, directory, tls } = this.planned;
@@ -80,12 +87,24 @@ export class LaunchedNode implements NodeCalls {
     return { address: address ?? this.node.address, monitor: monitor ?? this.monitor?.address };
   }
 
-  async bind(addresses: ReadonlyMap<string, Addresses>): Promise<void> {
+  async bind(
+    addresses: ReadonlyMap<string, Addresses>,
+    abandoned: readonly AbandonedPosition[],
+  ): Promise<void> {
     this.wiring.addresses = addresses;
     // A process with only a MailboxLength would create the mailboxes without their addresses.
     const rank = ({ references }: BoundProcess): number =>
       references.filter(({ plan }) => isMailbox(plan?.model)).length;
     for (const one of this.planned.processes.toSorted((a, b) => rank(b) - rank(a))) await this.prepare(one);
+    for (const { title, label } of abandoned) {
+      const hasMoved = this.processes.find((one) => one.title === title)?.context.abandonPosition(label);
+      if (hasMoved === undefined) continue;
+      const change = label === undefined ? 'starts with its initial values' : `resumes at ${label}`;
+      const outcome = hasMoved
+        ? `drops its stored position, and ${change}. No check has covered that`
+        : 'has stored no position';
+      say(`warning: ${title} ${outcome}. Leave out the flag at the next start.`);
+    }
   }
 
   async run(): Promise<void> {
@@ -100,11 +119,14 @@ export class LaunchedNode implements NodeCalls {
 
   async deliver(delivery: Delivery): Promise<void> {
     const { title, param, place, id } = delivery;
-    const { self, references } = this.processes.find((one) => one.title === title) as Running;
-    const isCall = references.some(({ name, stream }) => name === param && stream === 'call');
+    const running = this.processes.find((one) => one.title === title) as Running;
+    const reference = running.references.find(({ name }) => name === param) as Reference;
+    const isCall = reference.stream === 'call';
     try {
-      const reply = await this.inlets.deliver(delivery);
-      if (isCall) await this.print({ from: self, param, id, reply });
+      const reply = await this.inlets.deliver(running, reference, delivery);
+      if (!isCall) return;
+      this.warnOfObjects(reference, reply);
+      await this.print({ from: running.self, param, id, reply });
     } catch (error) {
       if (!(error instanceof RefusedLine))
         throw isCall && this.held === undefined
@@ -135,13 +157,30 @@ export class LaunchedNode implements NodeCalls {
 
   private warn(problem: Error): void {
     const { name } = this.planned;
-    const code = problem instanceof NetworkError ? problem.code : undefined;
-    if (code === 'MESSAGE_REFUSED')
+    if (problem instanceof NetworkError && problem.code === 'MESSAGE_REFUSED')
       return this.lose(problem.message, "Correct the sender, or the type of the mailbox's messages.");
-    if (code !== 'UNKNOWN_MAILBOX') return say(`${name}: warning: ${problem.message}`);
-    const text = problem.message.replace(/If it is a node.*/, 'No running process reads it.');
+    if (!(problem instanceof DroppedMessages)) return say(`${name}: warning: ${problem.message}`);
+    const text = `${problem.problem} No running process reads it.`;
     if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
     else say(`${name}: warning: ${text}`);
+  }
+
+  private warnOnce(place: string, text: string): void {
+    if (!this.warned.has(text)) say(`${place}: warning: ${text}`);
+    if (this.warned.size < mostWarningsRemembered) this.warned.add(text);
+  }
+
+  /**
+   * Release 0.3.0 printed a function on `s1` as pairs, and one on a caller's `"s1"` as an object. A program can no longer
+   * tell the two apart.
+   */
+  private warnOfObjects({ name, mapping }: Reference, data: unknown): void {
+    if (!hasStandIns() || mapping.writes !== undefined || !this.deployment.mayPredateStrings) return;
+    if (standInKeyIn(data) === undefined) return;
+    this.warnOnce(
+      mapping.place,
+      `${name} prints a function on the configuration's ids as an object, where release 0.3.0 printed pairs. Set keepModelValues in the file of --settings: true for pairs, false for objects.`,
+    );
   }
 
   /** The exit code tells what the line would have caused. */
@@ -175,12 +214,10 @@ export class LaunchedNode implements NodeCalls {
     const { resources, running } = await this.node
       .start(factory, bindings as never)
       .catch((error: unknown) => {
-        throw new Error(
-          reasonOf(error).replace(
-            /pass waive: \["(\w+)"\]/,
-            `add waive: [${archetype.name}.$1] to the file of --settings`,
-          ),
-        );
+        if (!(error instanceof FindingError)) throw error;
+        // The planner has already refused any broken ASSUME, so this is a parameter.
+        const waiver = `add waive: [${archetype.name}.${error.finding.key}] to the file of --settings`;
+        throw new Error(findingText(error.finding, waiver));
       });
     const started = { ...bound, context, resources };
     this.processes.push(started);
@@ -199,17 +236,26 @@ export class LaunchedNode implements NodeCalls {
   }
 
   /** The values that a step has failed on may be stored, here or in the process that has sent them. */
-  private fail({ title, durable }: BoundProcess, error: unknown): Promise<void> {
+  private fail(failed: BoundProcess, error: unknown): Promise<void> {
     const exitCode = exitCodeOf(error);
-    const all = this.deployment.nodes.flatMap(({ processes }) => processes);
-    if (exitCode === 1 || all.every((one) => one.durable === false))
+    const durable = this.deployment.nodes
+      .flatMap(({ processes }) => processes)
+      .filter((one) => one.durable !== false);
+    const [first] = durable;
+    if (first === undefined || !(error instanceof ArchetypeError && isCausedByValue(error.cause, failed)))
       return this.supervisor.fail(reasonOf(error), exitCode);
+    const others = listed(durable.flatMap(({ title }) => (title === failed.title ? [] : title)));
     const danger =
-      durable === false
-        ? 'A durable archetype may have stored these values, and send them again at the next start.'
-        : `${title} is durable, so the next start takes this step again.`;
-    const remedy = `Let the spec handle the values in this step, and the run will go on with its data. mpcal-ts state shows each directory of ${relative('', this.deployment.folder.path)}.`;
-    return this.supervisor.fail(`${reasonOf(error)}\n  ${danger} ${remedy}`, exitCode);
+      failed.durable === false
+        ? `A durable archetype may have stored these values, and send them again at the next start. The run has ${others}.`
+        : `${failed.title} is durable, so the next start takes this step again.`;
+    const lines = [
+      reasonOf(error),
+      `  ${danger} Let the spec handle the values in this step, and the run will go on with its data. mpcal-ts state shows each directory of ${relative('', this.deployment.folder.path)}.`,
+      '  Or start once with one of these flags, for the archetype that has the values. All other stored data stay.',
+      waysOut(failed.durable === false ? first : failed),
+    ];
+    return this.supervisor.fail(lines.join('\n'), exitCode);
   }
 
   /** The plan could not know what `create` would give, or which elements a map would create. */
@@ -228,13 +274,13 @@ export class LaunchedNode implements NodeCalls {
     if (problem !== undefined) throw new Error(problem);
   }
 
-  private async parameterOf(
-    { self, title }: BoundProcess,
-    { name: param, plan, given, stream }: Reference,
-  ): Promise<unknown> {
+  private async parameterOf({ self, title }: BoundProcess, reference: Reference): Promise<unknown> {
+    const { name: param, plan, given, stream } = reference;
     if (plan !== undefined) {
-      const consumer = (output: Plain, ...index: Plain[]): unknown =>
-        this.print({ from: self, param, ...(index.length > 0 && { index }), output });
+      const consumer = (output: Plain, ...index: Plain[]): unknown => {
+        this.warnOfObjects(reference, output);
+        return this.print({ from: self, param, ...(index.length > 0 && { index }), output });
+      };
       return { ...this.wiring.optionsOf(plan, this.planned), ...(stream === 'output' && { consumer }) };
     }
     if (!isMaker(given)) return given;

@@ -1,6 +1,7 @@
 /** Calls between the supervisor and a node, over Node's IPC channel. They arrive in order. */
 import type { EventEmitter } from 'node:events';
 import { reasonOf } from '../../kernel/errors.ts';
+import type { AbandonedPosition } from '../planning/abandoned-positions.ts';
 import type { Activity } from './idleness.ts';
 
 export interface Addresses {
@@ -21,7 +22,7 @@ export interface Delivery {
 /** Every node finishes each of `listen`, `bind`, `halt` and `close` before any gets the next call. */
 export interface NodeCalls {
   listen(name: string, isWhole: boolean, inputs: unknown): Promise<Addresses>;
-  bind(addresses: ReadonlyMap<string, Addresses>): Promise<void>;
+  bind(addresses: ReadonlyMap<string, Addresses>, abandoned: readonly AbandonedPosition[]): Promise<void>;
   /** Resolves when all its archetypes have ended. */
   run(): Promise<void>;
   /** Resolves when the input is in its channel, or the reply is on its way. */

@@ -1,7 +1,7 @@
 /**
  * Without a `@reads` type, the model's own inputs are all that says what a line should look like. They are only examples: a
  * model often has `1` where the program has a whole document. So they never narrow what a program takes. They tell a marker
- * from a text, and they show that a field is misspelt.
+ * from a text, and they show that a field may be misspelt.
  */
 import { isNearMiss } from '../../../catalogue/near-misses.ts';
 import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject } from '../../tla/index.ts';
@@ -52,29 +52,29 @@ function formsIn(set: TlaSet): readonly Value[] | undefined {
 }
 
 /**
- * Throws if the value lacks a field that all examples have, and has a slip of the keys for it. Looking ahead would miss
- * that mistake in a line that the archetype only passes on.
+ * A warning if the value lacks a field that all examples have, and has a similar one. Looking ahead misses that mistake in
+ * a line that the archetype only passes on. But the line may be right, as with `keys` where the model has only `key`.
  */
-export function requireSpelling(value: Value, examples: readonly Value[]): void {
+export function misspellingIn(value: Value, examples: readonly Value[]): string | undefined {
   const [first] = examples;
-  if (first === undefined || !isRecord(first) || !isRecord(value)) return;
+  if (first === undefined || !isRecord(first) || !isRecord(value)) return undefined;
   for (const field of fieldsOf(first)) {
     const given = value.get(field);
     if (given !== undefined && !isRecord(given)) continue;
     const parts = examples.map((example) => (isRecord(example) ? example.get(field) : undefined));
     if (!parts.every((part) => part !== undefined)) continue;
     if (given !== undefined) {
-      requireSpelling(given, parts);
+      const inner = misspellingIn(given, parts);
+      if (inner !== undefined) return inner;
       continue;
     }
     const isKnown = (name: string): boolean =>
       examples.some((example) => isRecord(example) && example.get(name) !== undefined);
     const slip = fieldsOf(value).find((name) => isNearMiss(name, field) && !isKnown(name));
     if (slip !== undefined)
-      throw new TypeError(
-        `the line has the field ${slip}, where all inputs of the model have ${field}. Correct the line.`,
-      );
+      return `the line has the field ${slip}, where all inputs of the model have ${field}. Correct the line, or give the parameter a type with @reads.`;
   }
+  return undefined;
 }
 
 function fieldsOf(record: TlaRecord): string[] {

@@ -10,7 +10,7 @@ import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
-import { requireAllResumed } from '../planning/stored-state.ts';
+import { forgottenSettingsWarnings, requireAllResumed } from '../planning/stored-state.ts';
 import { at, listed, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
 import { handingOver, Idleness } from './idleness.ts';
@@ -55,6 +55,7 @@ export async function supervise(
 ): Promise<Outcome> {
   const selection = select(deployment, flags);
   requireAllResumed(deployment);
+  forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
   const { record } = selection;
   const folders = new NewFolders();
   if (record !== undefined) at('--record', () => folders.create(record), 'Name another folder.');
@@ -228,7 +229,7 @@ class Supervisor implements SupervisorCalls {
       addresses.set(name, await calls.listen(name, isWhole, inputs));
       this.folders.claim(nodes.find((one) => one.name === name)?.directory);
     });
-    if (!this.isEnding) await this.ask((calls) => calls.bind(addresses));
+    if (!this.isEnding) await this.ask((calls) => calls.bind(addresses, this.selection.abandoned));
     if (this.isEnding) return;
     for (const [position, { name, processes, tls }] of nodes.entries()) {
       const where = `${addresses.get(name)?.address}${tls ? ' over TLS' : ''} (pid ${this.children[position]?.process.pid})`;

@@ -12,6 +12,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
+import { DroppedMessages, unknownMailbox } from './dropped-messages.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
@@ -340,12 +341,10 @@ export class Mailboxes<T = Plain> extends Resource {
 
   private reportUnaddressed(id: Value): void {
     const { hub, dropsUnaddressed = false } = this.options;
-    const problem = `no address is known for mailbox ${abbreviate(id)}`;
-    if (!dropsUnaddressed) throw new NetworkError('UNKNOWN_MAILBOX', problem);
+    if (!dropsUnaddressed) throw new NetworkError('UNKNOWN_MAILBOX', unknownMailbox(id));
     if (this.unaddressedWarnings >= mostUnaddressedWarnings) return;
     this.unaddressedWarnings += 1;
-    const remedy = 'so messages to it are dropped. If it is a node of the system, add it to the peers.';
-    hub.environment.warn?.(new NetworkError('UNKNOWN_MAILBOX', `${problem}, ${remedy}`));
+    hub.environment.warn?.(new DroppedMessages(id));
   }
 
   private newGroup(limits: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {

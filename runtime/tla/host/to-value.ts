@@ -5,7 +5,9 @@ import { makeFunctionFromEntries } from '../functions/function-literals.ts';
 import { MAX_RECORD_FIELDS, TlaRecord, shapeOfSorted } from '../functions/record.ts';
 import type { RecordShape } from '../functions/record.ts';
 import { TlaTuple } from '../functions/tuple.ts';
+import { withStrings } from '../leaves.ts';
 import { makeSetFrom } from '../sets/enumerated-set.ts';
+import { currentStandIns } from '../stand-ins.ts';
 import { TlaObject, compareStrings } from '../value.ts';
 import type { Value } from '../value.ts';
 import { Mismatch } from './mismatch.ts';
@@ -47,11 +49,12 @@ function convertContainer(part: object, depth: number): Value | Mismatch {
   return new Mismatch(() => problemWithPlain(part));
 }
 
-/** Checks a part that is a TLA+ value already. */
+/** Checks a part that is a TLA+ value already. A host's `modelValue('s1')` is the id `"s1"` where that is a stand-in. */
 export function inspected(value: TlaObject, depth: number): Value | Mismatch {
   try {
     inspectParts(value, '', depth);
-    return value;
+    const names = currentStandIns()?.names;
+    return names === undefined || names.size === 0 ? value : withStrings(value, names);
   } catch (error) {
     if (!(error instanceof TlaValueError)) throw error;
     return Object.assign(new Mismatch(() => error.problem), { innerPath: error.path });

@@ -1,4 +1,5 @@
 /** The community module BagsExt. */
+import { keysAsChecked } from './functions.ts';
 import { asFunction } from '../coerce.ts';
 import { TlaEvaluationError } from '../errors.ts';
 import { withoutKey } from '../functions/function-merge.ts';
@@ -34,9 +35,7 @@ export function bagRemoveAll(bag: Value, x: Value, at?: Site): Value {
 /** The copies of each element, in canonical order. */
 function groupsOf(bag: Value, operator: string, at?: Site): readonly (readonly Value[])[] {
   const source = asBag(bag, operator, at);
-  return Array.from({ length: source.size }, (_, i) =>
-    new Array<Value>(source.valueAt(i) as number).fill(source.keyAt(i)),
-  );
+  return keysAsChecked(source, at).map((key) => new Array<Value>(source.get(key) as number).fill(key));
 }
 
 /**

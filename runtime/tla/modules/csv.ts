@@ -1,15 +1,15 @@
 /** The community module CSV. As in TLC, fields are not quoted. */
+import { textAsChecked } from '../printed.ts';
 import { asBoolean, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import { makeFunctionFromEntries } from '../functions/function-literals.ts';
-import { domain } from '../functions/operators.ts';
 import { warn } from '../hooks.ts';
 import type { Site } from '../site.ts';
 import { TlaTuple, emptyTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 import { linesOf, readIfPresent, readParsed, writeText } from './files.ts';
-import { valuesOf } from './functions.ts';
+import { keysAsChecked, valuesOf } from './functions.ts';
 
 /** A specifier of Java's `String.format`: the argument, the flag `-`, the width, the precision and the conversion. */
 const specifier = /%(\d+\$|<)?(-)?([1-9]\d*)?(?:\.(\d+))?(.?)/gs;
@@ -35,7 +35,7 @@ export function csvWrite(template: Value, values: Value, path: Value, at?: Site)
       const field =
         fields.get(position) ??
         fail('not-in-domain', `CSVWrite has no value for ${whole} in {0}`, [values], at);
-      text = toTlaString(field).slice(0, Number(precision));
+      text = textAsChecked(field).slice(0, Number(precision));
     }
     if (conversion === 'S') text = text.toUpperCase();
     return left === undefined ? text.padStart(Number(width)) : text.padEnd(Number(width));
@@ -52,10 +52,8 @@ export function csvWriteRecord(
   path: Value,
   at?: Site,
 ): boolean {
-  const names = domain(record, at)
-    .toArray(at)
-    .map((name) => asString(name, at));
-  const lines = [...(asBoolean(header, at) ? [names] : []), valuesOf(record, at).map(toTlaString)];
+  const names = keysAsChecked(record, at).map((name) => asString(name, at));
+  const lines = [...(asBoolean(header, at) ? [names] : []), valuesOf(record, at).map(textAsChecked)];
   const text = lines.map((fields) => `${fields.join(asString(delimiter, at))}\n`).join('');
   writeText(asString(path, at), text, 'append', at);
   return true;

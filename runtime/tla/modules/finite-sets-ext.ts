@@ -1,4 +1,5 @@
 /** The community module FiniteSetsExt. */
+import { elementsAsChecked } from '../checked-order.ts';
 import { asInteger, asSet } from '../coerce.ts';
 import { DeferredSet, isCostly } from '../sets/deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet } from '../sets/enumerated-set.ts';
@@ -25,7 +26,7 @@ import { foldFromFirst } from './folds.ts';
 
 /** `FoldSet(op, base, S)`: op(x, accumulated), starting at the first element in canonical order. */
 export function foldSet(op: Operator2, base: Value, set: Value, at?: Site): Value {
-  return foldFromFirst(op, base, asSet(set, at).toArray(at));
+  return foldFromFirst(op, base, elementsAsChecked(asSet(set, at), at));
 }
 
 /** `ReduceSet(op, S, base)`. */

@@ -1,4 +1,8 @@
 /** The community module Functions. */
+import { sortedAsChecked } from '../checked-order.ts';
+import { withStrings } from '../leaves.ts';
+import { asChecked, currentStandIns } from '../stand-ins.ts';
+import type { StandIns } from '../stand-ins.ts';
 import { asFunction } from '../coerce.ts';
 import { makeSet } from '../sets/enumerated-set.ts';
 import { equals } from '../equality.ts';
@@ -25,13 +29,22 @@ import { foldSet } from './finite-sets-ext.ts';
 import type { Operator1, Operator2 } from './folds.ts';
 import { foldFromFirst } from './folds.ts';
 
-/** The values of a function, in the canonical order of its arguments. */
+/** The arguments of a function, in the order of the check. A field stays in its place, even if an id has its name. */
+export function keysAsChecked(f: Value, at?: Site): readonly Value[] {
+  const keys = domain(f, at).toArray(at);
+  const sorted = sortedAsChecked(keys);
+  if (sorted === keys || currentStandIns()?.records.length === 0) return sorted;
+  const { names } = currentStandIns() as StandIns;
+  return domain(asChecked(f), at)
+    .toArray(at)
+    .map((key) => withStrings(key, names));
+}
+
+/** The values of a function, in the order of `keysAsChecked`. */
 export function valuesOf(f: Value, at?: Site): readonly Value[] {
   const g = asFunction(f, at);
   if (g instanceof TlaTuple) return g.toArray();
-  return domain(g, at)
-    .toArray(at)
-    .map((x) => g.get(x) as Value);
+  return keysAsChecked(g, at).map((x) => g.get(x) as Value);
 }
 
 /** `Restrict(f, S)`. */
@@ -88,7 +101,7 @@ export function inverse(f: Value, from: Value, to: Value, at?: Site): Value {
 /** `AntiFunction(f)`: maps each value to its first argument. */
 export function antiFunction(f: Value, at?: Site): Value {
   const preimages = new ValueMap<Value>();
-  for (const x of domain(f, at).toArray(at).toReversed()) preimages.set(applyFunction(f, x, at), x);
+  for (const x of keysAsChecked(f, at).toReversed()) preimages.set(applyFunction(f, x, at), x);
   return makeFunction(range(f, at), (y) => preimages.get(y) as Value, at);
 }
 

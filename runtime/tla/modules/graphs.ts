@@ -10,7 +10,8 @@ import type { Site } from '../site.ts';
 import { TlaTuple } from '../functions/tuple.ts';
 import { ValueMap } from '../value-map.ts';
 import type { Value } from '../value.ts';
-import { toTlaString } from '../value.ts';
+import { textAsChecked } from '../printed.ts';
+import { elementsAsChecked } from '../checked-order.ts';
 import type { Operator1 } from './folds.ts';
 
 interface Vertex {
@@ -33,7 +34,7 @@ const undirected: Arcs = (edge) => {
 };
 
 function membersOf(graph: Value, field: 'node' | 'edge', at?: Site): readonly Value[] {
-  return asSet(fieldOf(graph, field, at), at).toArray(at);
+  return elementsAsChecked(asSet(fieldOf(graph, field, at), at), at);
 }
 
 function verticesOf(graph: Value, arcs: Arcs, at?: Site): ValueMap<Vertex> {
@@ -124,11 +125,11 @@ export function dotDiGraph(graph: Value, nodeLabel: Operator1, edgeLabel: Operat
     return numbers.get(node) as number;
   };
   const nodes = membersOf(graph, 'node', at).map(
-    (node) => `${numberOf(node)}[label=${toTlaString(nodeLabel(node))}];`,
+    (node) => `${numberOf(node)}[label=${textAsChecked(nodeLabel(node))}];`,
   );
   const edges = membersOf(graph, 'edge', at).map((edge) => {
     const ends = [1, 2].map((end) => numberOf(applyFunction(edge, end, at)));
-    return `${ends.join('->')}[label=${toTlaString(edgeLabel(edge))}];`;
+    return `${ends.join('->')}[label=${textAsChecked(edgeLabel(edge))}];`;
   });
   return `digraph MyGraph {${nodes.join('')}${edges.join('')}}`;
 }

@@ -1,4 +1,6 @@
 /** The community module Json. */
+import { elementsAsChecked } from '../checked-order.ts';
+import { asChecked } from '../stand-ins.ts';
 import { asFunction, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import { linesOf, messageOf, readParsed, writeText } from './files.ts';
@@ -25,7 +27,8 @@ export function toJson(v: Value, at?: Site): string {
 }
 
 /** `ToJsonArray(s)`. As in TLC, a function that is neither a sequence nor a record becomes an object. */
-export function toJsonArray(v: Value, at?: Site): string {
+export function toJsonArray(value: Value, at?: Site): string {
+  const v = asChecked(value);
   if (v instanceof TlaFunctionLike && v.evaluated() instanceof TlaFunction) return toJsonObject(v, at);
   const items = v instanceof TlaSet ? v.toArray(at) : asTuple(v, at).toArray();
   return `[${items.map((x) => toJson(x, at)).join(',')}]`;
@@ -33,7 +36,7 @@ export function toJsonArray(v: Value, at?: Site): string {
 
 /** `ToJsonObject(f)`. The elements of a sequence are numbered from 0. */
 export function toJsonObject(v: Value, at?: Site): string {
-  const f = asFunction(v, at);
+  const f = asFunction(asChecked(v), at);
   if (f.size === Infinity) return fail('not-enumerable', 'The function {0} has an infinite domain', [v], at);
   const members: string[] = [];
   for (let i = 0; i < f.size; i++) {
@@ -80,7 +83,7 @@ export function ndJsonSerialize(path: Value, v: Value, at?: Site): boolean {
 }
 
 export function toJsonLines(v: Value, at: Site | undefined): string {
-  const items = v instanceof TlaSet ? v.toArray(at) : asTuple(v, at).toArray();
+  const items = v instanceof TlaSet ? elementsAsChecked(v, at) : asTuple(v, at).toArray();
   return items.map((item) => `${toJson(item, at)}\n`).join('');
 }
 

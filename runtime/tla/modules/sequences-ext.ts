@@ -1,4 +1,5 @@
 /** The community module SequencesExt. Its search and replace operators are in sequences-ext-search.ts. */
+import { elementsAsChecked } from '../checked-order.ts';
 import { asBoolean, asInteger, asSet, asTuple, tupleOf } from '../coerce.ts';
 import { EnumeratedSet, makeSet } from '../sets/enumerated-set.ts';
 import { equals } from '../equality.ts';
@@ -44,7 +45,7 @@ export function indices(s: Value, at?: Site): TlaSet {
 
 /** `SetToSeq(S)`: the elements in canonical order. */
 export function setToSeq(set: Value, at?: Site): TlaTuple {
-  return TlaTuple.of(asSet(set, at).toArray(at));
+  return TlaTuple.of(elementsAsChecked(asSet(set, at), at));
 }
 
 /** `SetToSeqs(S)`: all permutations of the elements. */
@@ -244,12 +245,12 @@ export function foldRight(op: Operator2, s: Value, base: Value, at?: Site): Valu
 
 /** `FoldLeftDomain(op, base, s)`: folds the positions. */
 export function foldLeftDomain(op: Operator2, base: Value, s: Value, at?: Site): Value {
-  return foldLeftOver(op, base, indices(s, at).toArray(at));
+  return foldLeftOver(op, base, elementsAsChecked(indices(s, at), at));
 }
 
 /** `FoldRightDomain(op, s, base)`: folds the positions. */
 export function foldRightDomain(op: Operator2, s: Value, base: Value, at?: Site): Value {
-  return foldRightOver(op, indices(s, at).toArray(at), base);
+  return foldRightOver(op, elementsAsChecked(indices(s, at), at), base);
 }
 
 /** `SumSeq(s)`. */

@@ -1,4 +1,5 @@
 /** The operators of the standard modules TLC and TLCExt that make sense outside TLC. */
+import { asChecked } from '../stand-ins.ts';
 import { asSet, asTuple } from '../coerce.ts';
 import { EnumeratedSet, emptySet } from '../sets/enumerated-set.ts';
 import { TlaEvaluationError, abbreviate, fail, failAssertion } from '../errors.ts';
@@ -247,5 +248,5 @@ export function tlcCache(v: Value, _key: Value): Value {
 
 /** `TLCFP(v)`: a fingerprint. */
 export function tlcFP(v: Value): number {
-  return hashOf(v);
+  return hashOf(asChecked(v));
 }

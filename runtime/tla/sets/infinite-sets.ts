@@ -1,5 +1,5 @@
 import { fail } from '../errors.ts';
-import { comparesWithAll } from '../stand-ins.ts';
+import { comparesWithAll, currentStandIns } from '../stand-ins.ts';
 import { TlaSet } from './set.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
@@ -27,16 +27,16 @@ abstract class InfiniteSet extends TlaSet {
 /** A built-in set such as Nat, defined by a predicate. The predicate returns undefined where TLC reports an error. */
 class NamedSet extends InfiniteSet {
   readonly #name: string;
-  readonly #test: (x: Value) => boolean | undefined;
+  readonly #test: (x: Value, at?: Site) => boolean | undefined;
 
-  constructor(name: string, test: (x: Value) => boolean | undefined) {
+  constructor(name: string, test: (x: Value, at?: Site) => boolean | undefined) {
     super();
     this.#name = name;
     this.#test = test;
   }
 
   override has(x: Value, at?: Site): boolean {
-    const answer = this.#test(x);
+    const answer = this.#test(x, at);
     if (answer !== undefined) return answer;
     if (comparesWithAll(x)) return false;
     return fail('incomparable', 'Attempted to check if the value: {0} is an element of {1}.', [x, this], at);
@@ -56,7 +56,12 @@ export const Int: TlaSet = new NamedSet('Int', (x) => (typeof x === 'number' ? t
 /** The integers are the only reals that can be represented. */
 export const Real: TlaSet = new NamedSet('Real', (x) => (typeof x === 'number' ? true : undefined));
 /** STRING. */
-export const Str: TlaSet = new NamedSet('STRING', (x) => (typeof x === 'string' ? true : undefined));
+export const Str: TlaSet = new NamedSet('STRING', (x, at) => {
+  if (typeof x !== 'string') return undefined;
+  const standIns = currentStandIns();
+  if (at !== undefined && standIns?.names.has(x) === true) standIns.onTestForString?.(x, at);
+  return true;
+});
 /** TLC's Any: everything is an element. */
 export const Any: TlaSet = new NamedSet('Any', () => true);
 

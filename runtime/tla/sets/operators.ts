@@ -1,3 +1,4 @@
+import { findAsChecked, isInCheckedOrder } from '../checked-order.ts';
 import { noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
 import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
@@ -398,10 +399,13 @@ export function exists(set: Value, predicate: (x: Value) => Value, at?: Site): b
   return firstWhere(base, predicate, true, '\\E x \\in S : P as P', at) !== undefined;
 }
 
-/** `CHOOSE x \in S : p`: the first element in canonical order that satisfies p. */
+/** `CHOOSE x \in S : p`: the first element in the order of the check that satisfies p. */
 export function choose(set: Value, predicate: (x: Value) => Value, at?: Site): Value {
   const base = operand(set, 'CHOOSE x \\in S : P', at);
-  const chosen = firstWhere(base, predicate, true, 'CHOOSE x \\in S : P as P', at);
+  const form = 'CHOOSE x \\in S : P as P';
+  const chosen = isInCheckedOrder(base)
+    ? firstWhere(base, predicate, true, form, at)
+    : findAsChecked(base, (x) => isTrue(predicate(x), form, at), at);
   if (chosen !== undefined) return chosen;
   const message =
     'Attempted to compute the value of an expression of form CHOOSE x \\in S: P, but no element of S satisfied P: S is {0}';

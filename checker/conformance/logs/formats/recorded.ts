@@ -57,6 +57,8 @@ export class RecordedLines {
       isDurable: durable === true,
       isResumed: resumed === true,
       standIns: 'standIns' in header ? namesIn(header['standIns'], 'standIns', place) : undefined,
+      standInRecords:
+        'standInRecords' in header ? namesIn(header['standInRecords'], 'standInRecords', place) : undefined,
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,

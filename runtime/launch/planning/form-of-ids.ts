@@ -1,0 +1,62 @@
+/** A program has the configuration's ids as strings, or as model values like release 0.3.0. Its stored data must agree. */
+import type { FormOfIds } from '../../node/inventory.ts';
+import { listed, Refusal } from '../refusal.ts';
+import type { DataFolder } from './data-folder.ts';
+import type { Settings } from './settings.ts';
+
+export interface ProgramIds {
+  readonly form: FormOfIds;
+  /** Those among its constants. Without any, both forms store the same. */
+  readonly names: readonly string[];
+  /** The constants are written in the program, so no setting changes their form. */
+  readonly isFixed: boolean;
+}
+
+/** The form that the settings ask for, else that of the stored data, else strings. */
+export function preferredFormOfIds(settings: Settings, folder: DataFolder): FormOfIds {
+  return wantedFormOfIds(settings) ?? storedFormOfIds(folder) ?? 'strings';
+}
+
+export function wantedFormOfIds(settings: Settings): FormOfIds | undefined {
+  const keeps = settings.get<boolean>('keepModelValues')?.value;
+  if (keeps === undefined) return undefined;
+  return keeps ? 'model values' : 'strings';
+}
+
+/** Undefined if the folder is new. */
+export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefined {
+  // A store without a list is one of release 0.3.0 whose file CONTENTS is gone.
+  const forms = directories.flatMap(
+    ({ owner, contents }) => contents?.formOfIds ?? (owner === undefined ? [] : ('model values' as const)),
+  );
+  return forms.includes('strings') ? 'strings' : forms[0];
+}
+
+/** Throws a Refusal if the stored data have the ids in the other form. */
+export function requireStoredForm(
+  { form, names, isFixed }: ProgramIds,
+  settings: Settings,
+  folder: DataFolder,
+): void {
+  const stored = storedFormOfIds(folder) ?? form;
+  if (stored === form || names.length === 0) return;
+  const problem = `the data in ${folder.path} have ${listed(names)} as ${stored}`;
+  if (!isFixed)
+    throw new Refusal(
+      `${settings.get('keepModelValues')?.place}: ${problem}. Remove keepModelValues, or pass --data with a new folder.`,
+    );
+  // The setting cannot change this program, so here it is the user's word that the data have none of these ids.
+  if (wantedFormOfIds(settings) === form) return;
+  const remedy =
+    stored === 'strings'
+      ? 'Give it strings'
+      : 'Give it the constants of the program of release 0.3.0, and remove its standIns';
+  throw new Refusal(
+    `launch: ${problem}, but the program has ${form}. ${remedy}. If the data have none of those ids yet, add keepModelValues: ${form === 'model values'} to the settings.`,
+  );
+}
+
+/** False if the settings show that the user knows of the strings. Release 0.3.0 refuses each of these keys. */
+export function mayPredateStrings(settings: Settings): boolean {
+  return ['keepModelValues', 'standIns', 'macros'].every((key) => settings.get(key) === undefined);
+}

@@ -1,0 +1,19 @@
+import { NetworkError } from '../../net/index.ts';
+import { abbreviate } from '../../tla/errors.ts';
+import type { Value } from '../../tla/index.ts';
+
+/** The warning of a node that drops the messages to a mailbox without an address. */
+export class DroppedMessages extends NetworkError {
+  /** The message without its remedy, for a host that has another. */
+  readonly problem: string;
+
+  constructor(mailbox: Value) {
+    const problem = `${unknownMailbox(mailbox)}, so messages to it are dropped.`;
+    super('UNKNOWN_MAILBOX', `${problem} If it is a node of the system, add it to the peers.`);
+    this.problem = problem;
+  }
+}
+
+export function unknownMailbox(mailbox: Value): string {
+  return `no address is known for mailbox ${abbreviate(mailbox)}`;
+}
