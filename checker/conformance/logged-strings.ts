@@ -6,7 +6,7 @@ import { isModelValue, parseTlaValue, TlaParseError } from '../../runtime/tla/in
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../runtime/tla/leaves.ts';
 import { newStandIns } from '../../runtime/tla/new-stand-ins.ts';
-import { setStandIns } from '../../runtime/tla/stand-ins.ts';
+import { setStandIns, withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 import type { Config } from '../config/index.ts';
 import type { Log } from './logs/log.ts';
 
@@ -50,7 +50,7 @@ function asLogged({ name, value }: Config['values'][number], starts: Log['starts
 /** A large value is logged as a digest. */
 function parsed(text: string): Value[] {
   try {
-    return [parseTlaValue(text)];
+    return [withMixedKinds(() => parseTlaValue(text))];
   } catch (error) {
     if (error instanceof TlaParseError) return [];
     throw error;

@@ -13,6 +13,7 @@ import { adoptStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
@@ -52,7 +53,7 @@ export function settingsFrom(sources: Sources): Promise<Settings> {
 
 export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {
   const { spec, commonJs, constants, standIns } = inputs;
-  const values = decoded(constants);
+  const values = withMixedKinds(() => decoded(constants));
   adoptStandIns(standIns, values);
   const operators = settings
     .entries('constants')

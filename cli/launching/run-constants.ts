@@ -17,6 +17,7 @@ import type { FormOfIds } from '../../runtime/node/inventory.ts';
 import { defaultInitValue, encodeValue, isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
+import { asChecked } from '../../runtime/tla/stand-ins.ts';
 import { decoded } from './compiled-module.ts';
 import type { Encoded } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
@@ -84,14 +85,19 @@ export function constantsIn(
   const replaced = keepsModelValues ? new Set<string>() : standInsAmong(decoded(given), archetype);
   const standIns = { names: [...replaced], records: recordsWith(replaced) };
   const model = withoutStandIns(decoded(given), replaced);
-  // The types of the settings' constants, and the computed constants, may already compare ids.
+  // The types of the settings' constants may already compare ids.
   adoptStandIns(standIns, model);
   const hasOwn = settings.entries('constants').length > 0;
-  const computed = hasOwn ? decoded(constantsWith(encoded(model), { skipsFailures: true })) : {};
+  // A constant such as `Leader <- First` is evaluated as in the check, with the model values.
+  const allWith = (own: Values, skipsFailures: boolean): Values => {
+    const checked = Object.fromEntries(Object.entries(own).map(([name, one]) => [name, asChecked(one)]));
+    return withoutStandIns(decoded(constantsWith(encoded(checked), { skipsFailures })), replaced);
+  };
+  const computed = hasOwn ? allWith({}, true) : {};
   const notes: string[] = [];
   const reading = { keepsModelValues, computed, warn: (text: string) => notes.push(text) };
   const own = valuesAmong(constantsOf(archetype, settings, model, reading));
-  const values = withoutStandIns(decoded(constantsWith(encoded({ ...model, ...own }))), replaced);
+  const values = allWith(own, false);
   return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes };
 }
 

@@ -18,6 +18,7 @@ import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bind
 import { requireAmong } from '../../runtime/launch/refusal.ts';
 import { asString, decodeValue, fieldOf, toValue } from '../../runtime/tla/index.ts';
 import type { Plain, Value } from '../../runtime/tla/index.ts';
+import { withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 
 export interface Verdict {
   readonly outcome: 'fit' | 'migrate' | 'fail';
@@ -136,7 +137,7 @@ export function judgeOf(exported: object, candidate: Candidate): Judge {
   const resumers = new Map(archetypes.map((one) => [one.name, resumerOf(one, candidate)]));
   const verdictOn: Judge['verdictOn'] = (bytes, isInstance) => {
     try {
-      const value = decodeValue(bytes);
+      const value = withMixedKinds(() => decodeValue(bytes));
       const name = chosen ?? asString(fieldOf(value, 'archetype'));
       const lacking = `it was stored by the archetype ${name}, which the spec lacks; see --name and --archetype`;
       return resumers.get(name)?.(value, isInstance) ?? { outcome: 'fail', reasons: [lacking] };

@@ -1,7 +1,7 @@
 import { lenient } from '../option-faults.ts';
 import type { Schema } from '../schema/index.ts';
 import { isValue } from '../tla/host/refusal.ts';
-import { TlaValueError, toValue } from '../tla/index.ts';
+import { ModelValue, TlaValueError, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import type { ConstantOperator, ContextSettings, PlainOperator } from './config.ts';
@@ -150,7 +150,8 @@ export function bindOperator(
   return (...args) => {
     try {
       const result = operator(...args);
-      return isValue(result) ? result : toValue(result);
+      // toValue knows the model values that a program has as strings.
+      return isValue(result) && !(result instanceof ModelValue) ? result : toValue(result);
     } catch (cause) {
       if (!(cause instanceof TlaValueError)) throw cause;
       throw new TlaValueError(`the constant operator ${name}`, cause.path, cause.problem);

@@ -35,6 +35,10 @@ export function launch<Factories extends Record<string, Factory>>(
   const plan = async (sources: Sources & { readonly folder?: DataFolder }): Promise<Deployment> => {
     const archetypes = archetypesIn({ ...factories }, 'launch');
     const all = await loadSettings(sources, settings);
+    const namesAt = (key: string): readonly string[] => all.get<readonly string[]>(key)?.value ?? [];
+    const declared = { names: namesAt('standIns'), records: namesAt('standInRecords') };
+    // The constants may already mix ids with other values. They will then show which ids are in use.
+    adoptStandIns(declared, {});
     const own = constantsOf(archetypes[0], new Settings([{ data: settings, placeOf: () => 'launch' }]), {});
     if (all.get('needsSettings')?.value === true && sources.yaml === undefined)
       throw new Refusal(
@@ -58,11 +62,7 @@ export function launch<Factories extends Record<string, Factory>>(
       warn: (text) => warnings.push(text),
     });
     const values = valuesAmong(constants);
-    const namesAt = (key: string): readonly string[] => all.get<readonly string[]>(key)?.value ?? [];
-    const standIns = adoptStandIns(
-      { names: namesAt('standIns'), records: namesAt('standInRecords') },
-      values,
-    );
+    const standIns = adoptStandIns(declared, values);
     const deployment = planDeployment(archetypes, all, constants, { folder, keepsModelValues, standIns });
     const ids: ProgramIds = deployment.keepsModelValues
       ? { form: 'model values', names: [...standInsAmong(values, archetypes[0])], isFixed: true }

@@ -41,6 +41,19 @@ export function setStandIns(standIns: StandIns | undefined): StandIns | undefine
   return earlier;
 }
 
+/** They allow sets of mixed kinds, and change nothing else. */
+export const unnamedStandIns: StandIns = { names: new Set(), records: [], asChecked: (value) => value };
+
+/** Reads the values of a program with stand-ins where these are not set. Its sets may mix kinds, as `{0, "s1"}` does. */
+export function withMixedKinds<Result>(read: () => Result): Result {
+  const earlier = setStandIns(current ?? unnamedStandIns);
+  try {
+    return read();
+  } finally {
+    setStandIns(earlier);
+  }
+}
+
 /** True if some strings of the program were checked as model values of the same names. */
 export function hasStandIns(): boolean {
   return current !== undefined && current.names.size > 0;

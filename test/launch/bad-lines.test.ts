@@ -94,15 +94,15 @@ const relayFiles = {
   's.yaml': `${durable}\nmodule: work.mjs`,
 };
 
-itInBulk("a line may have another form than the model's inputs, but no misspelt field", async () => {
-  const calls = linesOf('call', { op: 'get', item: 'tea' }, { op: 'put', item: 'tea', cuont: 1 });
-  expect(byId(await new Run(folderWith(relayFiles), 's.tla --settings s.yaml').ends(1, calls))).toMatchObject(
-    [
-      { reply: ['tea', 0] },
-      { id: 2, error: expect.stringContaining('cuont, where all inputs of the model have count') },
-    ],
-  );
-});
+itInBulk(
+  "a line may have another form than the model's inputs, and a similar field gets a warning",
+  async () => {
+    const calls = linesOf('call', { op: 'get', item: 'tea' }, { op: 'get', item: 'jam', counts: 1 });
+    const run = await new Run(folderWith(relayFiles), 's.tla --settings s.yaml').ends(0, calls);
+    expect(byId(run)).toMatchObject([{ reply: ['tea', 0] }, { reply: ['jam', 0] }]);
+    expect(run.error).toMatch(/stdin:2: warning: .* counts, where all inputs of the model have count/);
+  },
+);
 
 itInBulk('a durable archetype that fails after a wait says how it can go on with its data', async () => {
   const folder = folderWith(relayFiles);

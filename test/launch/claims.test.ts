@@ -33,6 +33,18 @@ itInBulk('validation rejects a claim that the macro contradicts', async () => {
   expect((await start(counter, claims).ends(12)).error).toContain('count');
 });
 
+itInBulk('only an ordinary process that changes a claimed Crdt leaves its reads untested', async () => {
+  const beside = (statement: string): Run =>
+    start(
+      { 's.tla': counter['s.tla'].replace('} *)', `process (E = 3) { e: ${statement} } } *)`) },
+      `${claims}\nleaveOut: [E]`,
+    );
+  expect((await beside('skip').ends(12)).error).not.toContain('not tested');
+  expect((await beside('counts[1] := counts[2]').ends(0)).error).toContain(
+    'the reads of A.count were not tested',
+  );
+});
+
 itInBulk('processes that share a variable form one node, and the others stay apart', async () => {
   const pairs =
     specOf(`archetype A(ref x[_], ref out, slot) { a: x[slot] := x[slot] + 1; b: await x[slot] = 2; out := slot }

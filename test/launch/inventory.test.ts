@@ -6,13 +6,13 @@ import type { Plain } from '../../runtime/index.ts';
 import { findDataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn, planDeployment } from '../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { requireStoredForm, storedFormOfIds } from '../../runtime/launch/planning/form-of-ids.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import {
   listContents,
   requireAllResumed,
-  requireStoredForm,
-  storedFormOfIds,
+  forgottenSettingsWarnings,
 } from '../../runtime/launch/planning/stored-state.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { Damage } from '../../runtime/resources/durable/leveldb/damage.ts';
@@ -39,16 +39,20 @@ class Site {
   readonly file = join(this.data, '1/CONTENTS');
   ids = '{1}';
 
-  async plan(yaml = ''): Promise<Deployment> {
-    const layers = [await yamlLayer('s.yaml', yaml), { data: { data: this.data }, placeOf: () => '--data' }];
+  /** `null` stands for a run without a file of settings. */
+  async plan(yaml: string | null = ''): Promise<Deployment> {
+    const files = yaml === null ? [] : [await yamlLayer('s.yaml', yaml)];
+    const layers = [...files, { data: { data: this.data }, placeOf: () => '--data' }];
     const settings = new Settings(layers);
     const folder = await findDataFolder(settings, 's', this.data);
     return planDeployment(archetypes, settings, { Ids: parseTlaValue(this.ids) }, { folder });
   }
 
-  async run(yaml = ''): Promise<void> {
+  async run(yaml: string | null = ''): Promise<void> {
     const deployment = await this.plan(yaml);
-    requireStoredForm(deployment, false);
+    const { keepsModelValues, settings, folder } = deployment;
+    if (keepsModelValues)
+      requireStoredForm({ form: 'model values', names: ['m'], isFixed: true }, settings, folder);
     requireAllResumed(deployment);
     for (const planned of deployment.nodes) {
       const node = await testNode({ self: planned.self as Plain, directory: planned.directory });
@@ -118,6 +122,19 @@ describe('the list in a store', () => {
     expect(refusal).toContain(`s.yaml:2: this run keeps ${archetype} in the directory 1. Remove that`);
   });
 
+  it('warns each run that lacks the file of settings whose constants made the data', async () => {
+    const site = new Site();
+    const warnings = async (yaml: string | null): Promise<readonly string[]> => {
+      const { settings, folder } = await site.plan(yaml);
+      await site.run(yaml);
+      return forgottenSettingsWarnings(settings, folder);
+    };
+    expect(await warnings('constants: { Ids: [1] }')).toEqual([]);
+    for (const _ of [1, 2])
+      expect(await warnings(null)).toEqual([expect.stringContaining('written with Ids from a file')]);
+    expect([await warnings(''), await warnings(null)]).toEqual([[], []]);
+  });
+
   it('refuses model values on data with strings, unless the settings ask for them', async () => {
     const site = new Site();
     await site.run();
@@ -135,10 +152,12 @@ describe('a folder of 0.3.0', () => {
     const problemWith = async (yaml: string): Promise<unknown> =>
       site
         .plan(yaml)
-        .then((deployment) => requireStoredForm(deployment, true))
+        .then(({ settings, folder }) =>
+          requireStoredForm({ form: 'strings', names: ['m'], isFixed: true }, settings, folder),
+        )
         .catch(String);
     for (const yaml of ['', 'keepModelValues: true'])
-      expect(await problemWith(yaml)).toContain('was written by release 0.3.0');
+      expect(await problemWith(yaml)).toContain('have m as model values');
     expect(await problemWith('keepModelValues: false')).toBeUndefined();
   });
 

@@ -103,6 +103,51 @@ itInBulk('ToString gives for an id what it gave in the check, and the run confor
   expect(error).toContain('explains 1 event');
 });
 
+itInBulk(
+  'ids among other values keep the order of the check, in constants, lines, logs and stored data',
+  async () => {
+    const folder = folderWith({
+      ...specOf(
+        `archetype A(ref out) variables all = Mixed; {
+        a: out := <<all, CHOOSE x \\in all : TRUE, First, ToString([n1 |-> First, b |-> 1])>> }
+      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+        'CONSTANTS Mixed, First Least == CHOOSE x \\in Mixed : TRUE',
+      ),
+      's.cfg': 'CONSTANTS Mixed = {0, n1} First <- Least',
+      's.yaml': 'archetypes: { A: { durable: true } }',
+    });
+    const { values, error } = await new Run(folder, 's.tla --settings s.yaml --validate').ends();
+    expect(values).toEqual([[['n1', 0], 'n1', 'n1', '[b |-> 1, n1 |-> n1]']]);
+    expect(error).not.toContain('warning');
+    expect((await runIn(folder, 'state', 's.data/1', '--json')).out).toContain('n1');
+  },
+);
+
+itInBulk(
+  "a module's model values are the ids, and the differences that remain get a warning each",
+  async () => {
+    const files = {
+      ...specOf(
+        `archetype A(ref work, ref out) { a: work := self;
+        b: with (done = work) out := <<done.value = {self}, Own(1) = self, self \\in STRING, [n \\in Nodes |-> 1]>> }
+      process (P \\in Nodes) == instance A(NewTask({Ok(Nodes)}), <<>>) mapping @1 via Task mapping @2 via OutputChannel;`,
+        'CONSTANTS Nodes, Own(_)',
+      ),
+      's.cfg': 'CONSTANT Nodes = {n1}',
+      'm.mjs': `import { modelValue } from 'mpcal-ts/runtime';
+      export const A = { work: async () => new Set([modelValue('n1')]) };
+      export const constants = { Own: () => modelValue('n1') };`,
+    };
+    const { values, error } = await start(files, 'module: m.mjs', 's.tla').ends();
+    expect(values).toEqual([[true, true, true, { n1: 1 }]]);
+    expect(error).toMatch(/warning: .*m.mjs gets those strings/);
+    expect(error).toMatch(/s.tla:5:\d+: "n1" is in STRING/);
+    expect(error).toMatch(/s.tla:6: warning: out prints a function .* as an object/);
+    const settled = await start(files, 'module: m.mjs\nkeepModelValues: false', 's.tla').ends();
+    expect(settled.error.match(/warning/g)).toHaveLength(1);
+  },
+);
+
 itInBulk('a real id of the settings may be compared with anything, also in validation', async () => {
   const { values, error } = await start(greeter, 'constants: { Nodes: [north] }').ends();
   expect(values).toEqual([['key-"north"', '[north |-> "text"]', false]]);
@@ -140,13 +185,18 @@ itInBulk('a list in the settings is a set or a sequence as in the model, at any 
     'constants: { Quorums: [[4, 3]], Order: [4, 3], Peers: { ann: [4, 3] } }',
   );
   expect((await run.ends()).values).toEqual(['<<{{3, 4}}, <<4, 3>>, [ann |-> {3, 4}]>>']);
+  expect(run.error.match(/(?<=s.yaml:1: warning: )\w+(?= is .* Release 0.3.0 read)/g)).toEqual([
+    'Quorums',
+    'Order',
+    'Peers',
+  ]);
 });
 
 describe('a string with the name of a model value', () => {
   const warning = 'The string "n1" differs from the model value n1';
   const filesWith = (statement: string, constants: string): Record<string, string> => ({
     ...specOf(
-      `archetype A() variables r = [n1 |-> 0]; { a: ${statement} }
+      `archetype A() variables r = [n1 |-> 0, other |-> 0]; { a: ${statement} }
       process (P \\in Nodes) == instance A();
       process (Q = Last) == instance A();`,
       'CONSTANTS Nodes, Last, Other IsFirst(id) == id = "n1"',
@@ -163,6 +213,16 @@ describe('a string with the name of a model value', () => {
   ])('%s, with %s and %s, gets a warning from check: %s', async (_, statement, constants, isWarned) => {
     const { code, out, error } = await runIn(folderWith(filesWith(statement, constants)), 'check', 's.tla');
     expect([code, (out + error).includes(warning)], error).toEqual([0, isWarned]);
+  });
+
+  it.each([
+    ['r.other := 1', false],
+    ['r := [n1 |-> 1]', true],
+    ['await TRUE \\/ r.n2 = 0', true],
+  ])('is a field that no other tells from an id in "%s": %s', async (statement, isWarned) => {
+    const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');
+    const { out, error } = await runIn(folderWith(files), 'check', 's.tla');
+    expect((out + error).includes('cannot tell a record with the field')).toBe(isWarned);
   });
 
   itInBulk('gets that warning from run too', async () => {
@@ -204,11 +264,27 @@ describe('a text with the name of a marker', () => {
 
   it('is the marker, with a warning, in a program that release 0.3.0 could run', () => {
     const warnings: string[] = [];
-    const value = reader.value('Nobody', 'the call', undefined, { onDoubt: (text) => warnings.push(text) });
+    const value = reader.value('Nobody', 'the call', undefined, { warn: (text) => warnings.push(text) });
     expect([value, warnings]).toEqual([
       modelValue('Nobody'),
       [expect.stringContaining('is read as the model value')],
     ]);
+  });
+
+  it.each([
+    ['a type that takes both', anyValue, []],
+    ['inputs of the model that are integers', undefined, [1, 2]],
+  ])('is a string, with a warning, under %s', (_, schema, examples) => {
+    const warnings: string[] = [];
+    const value = reader.value('Nobody', 'the call', schema, {
+      examples,
+      warn: (text) => warnings.push(text),
+    });
+    expect([value, warnings]).toEqual(['Nobody', [expect.stringContaining('is read as a string')]]);
+  });
+
+  it('is the marker in a setting whose type takes both', () => {
+    expect(reader.setting('Nobody', 'First', anyValue)).toBe(modelValue('Nobody'));
   });
 
   it('is refused if nothing tells, unless it says which it is', () => {

@@ -11,7 +11,7 @@ import type { Value } from '../../tla/index.ts';
 import { modelValueNamesIn, stringsIn, withStrings } from '../../tla/leaves.ts';
 import { newStandIns } from '../../tla/new-stand-ins.ts';
 import type { Site } from '../../tla/site.ts';
-import { setStandIns } from '../../tla/stand-ins.ts';
+import { setStandIns, withMixedKinds } from '../../tla/stand-ins.ts';
 import type { StandIns } from '../../tla/stand-ins.ts';
 
 type Values = Readonly<Record<string, Value>>;
@@ -83,7 +83,10 @@ function onTestForString(name: string, at: Site): void {
 }
 
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {
-  return Object.fromEntries(Object.entries(values).map(([name, one]) => [name, withStrings(one, standIns)]));
+  const entries = Object.entries(values);
+  return Object.fromEntries(
+    entries.map(([name, one]) => [name, withMixedKinds(() => withStrings(one, standIns))]),
+  );
 }
 
 /** The expression may need a constant that only the settings give. The planner reports any other fault. */

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { historiesOf } from '../../../checker/conformance/logs/histories.ts';
 import type { LogReaderOptions } from '../../../checker/conformance/logs/read-log.ts';
 import { surveyOf } from '../../../checker/conformance/steps/lanes.ts';
@@ -8,6 +8,17 @@ import { a, parsed, send } from './mail.ts';
 
 const step = '{"action": "Build"}';
 const read = (text: string, options?: LogReaderOptions) => new LogReader(options).read('a.log', text);
+
+it('a reader warns of each option that it would ignore', () => {
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  read('', { maxMegabytes: 1, skippedNames: ['level'] } as LogReaderOptions);
+  const warnings = spy.mock.calls.map(([warning]) => String(warning));
+  spy.mockRestore();
+  expect(warnings).toEqual([
+    expect.stringContaining('maxMegabytes is not an option of LogReader. Pass it to readLogs'),
+    expect.stringContaining('skippedNames is not an option of LogReader'),
+  ]);
+});
 
 describe('the lines of a recording', () => {
   const [text = ''] = logsOf([send(a, 1), send(a, 2)]).values();

@@ -1,5 +1,6 @@
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../../runtime/tla/index.ts';
+import { withMixedKinds } from '../../../../runtime/tla/stand-ins.ts';
 import { bootOf } from '../../../../runtime/tracing/index.ts';
 import { textIn, valueIn } from '../../../config/json-fields.ts';
 import type { LogPlace, LoggedContext } from '../log.ts';
@@ -12,6 +13,8 @@ const mostCachedValues = 100_000;
 
 /** Shares values, names and contexts between the lines of a run, which repeat them often. */
 export class Interner {
+  /** Set once a log names stand-ins. */
+  allowsMixedKinds = false;
   private readonly values = new Map<unknown, Value>();
   private readonly names = new Map<unknown, string>();
   private readonly contexts = new Map<string, LoggedContext>();
@@ -20,7 +23,9 @@ export class Interner {
     let value = this.values.get(text);
     if (value === undefined) {
       if (this.values.size >= mostCachedValues) this.values.clear();
-      this.values.set(text, (value = valueIn(text, field, place)));
+      const read = (): Value => valueIn(text, field, place);
+      value = this.allowsMixedKinds ? withMixedKinds(read) : read();
+      this.values.set(text, value);
     }
     return value;
   }

@@ -6,7 +6,7 @@ import { traceFormat } from '../../../../runtime/tracing/index.ts';
 import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStay, LoggedStop } from '../log.ts';
 import { Digest, LogProblem } from '../log.ts';
 import type { Fields, Interner } from './fields.ts';
-import { badField, isCount, isFields, listIn, textIn, valueIn } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 
 /** Reads the lines that follow one header of our own recorder. */
 export class RecordedLines {
@@ -43,6 +43,7 @@ export class RecordedLines {
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
     this.origin = origin;
     this.interner = interner;
+    interner.allowsMixedKinds ||= 'standIns' in header;
     this.key = textIn(context, 'context', place);
     this.start = {
       context: interner.namedContext(this.key, place),
@@ -144,7 +145,7 @@ export class RecordedLines {
     if (resumes === null) return;
     let state: StoredState<Value>;
     try {
-      state = storedStateOf(valueIn(resumes, 'resumes', place), (value) => value);
+      state = storedStateOf(this.interner.value(resumes, 'resumes', place), (value) => value);
     } catch (error) {
       if (error instanceof TlaEvaluationError) throw badField('resumes', 'the state of an archetype', place);
       throw error;

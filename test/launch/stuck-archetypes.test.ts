@@ -1,0 +1,72 @@
+/** An operator can get a durable archetype past a stored value that fails each start, without a change of the spec. */
+import { expect } from 'vitest';
+import { itInBulk } from '../bulk.ts';
+import { folderWith } from '../cli/check-spec.ts';
+import { Run } from './run.ts';
+import { specOf } from './specs.ts';
+
+const words = 's.tla --settings s.yaml';
+const durable = 'archetypes: { A: { durable: true } }';
+
+/** The call is used only after a task, inside a procedure, where the look-ahead does not reach. */
+const till = {
+  ...specOf(`procedure Add(ref work, ref total, amount) { ask: work := 1; add: with (done = work) total := total + amount; back: return }
+    archetype A(ref api, ref work, ref served) variables total = 0, c; {
+      take: while (TRUE) { c := api; call Add(ref work, ref total, c.request);
+        tell: served := served + 1; api := [id |-> c.id, reply |-> <<total, served>>] } }
+    process (P = 1) == instance A(NewEndpoint({1}, 2), NewTask({Ok(1)}), 0)
+      mapping @1 via Endpoint mapping @2 via Task mapping @3 via Persistent;`),
+  'work.mjs': 'export const A = { work: async (input) => input };',
+  's.yaml': `${durable}\nmodule: work.mjs`,
+};
+
+async function stuckTill(): Promise<string> {
+  const folder = folderWith(till);
+  await new Run(folder, words).ends(75, '{"call":5}\n{"call":"six"}');
+  const { error } = await new Run(folder, words).ends(75, '');
+  expect(error).toContain("--resume-at 'A(1).LABEL' keeps its variables. LABEL is one of take, tell.");
+  expect(error).toContain("--start-anew 'A(1)'");
+  return folder;
+}
+
+itInBulk('--resume-at keeps all variables, and lasts although the archetype takes no step', async () => {
+  const folder = await stuckTill();
+  const moved = await new Run(folder, `${words} --resume-at A(1).take`).ends(0, '');
+  expect(moved.error).toContain('warning: A(1) drops its stored position, and resumes at take');
+  expect((await new Run(folder, `${words} --validate`).ends(0, '{"call":1}')).values).toEqual([[6, 2]]);
+});
+
+itInBulk("--start-anew resets only the archetype's own variables, and lasts", async () => {
+  const folder = await stuckTill();
+  await new Run(folder, `${words} --start-anew A(1)`).ends(0, '');
+  expect((await new Run(folder, words).ends(0, '{"call":1}')).values).toEqual([[1, 2]]);
+});
+
+itInBulk('a process that fails on a value names the durable archetype that keeps sending it', async () => {
+  const folder = folderWith({
+    ...specOf(`archetype A(ref in, ref net[_], ref timer, ref out) variables job; {
+        take: while (TRUE) { job := in;
+          send: net[2] := job;
+          wait: either { out := net[1] } or { await timer; goto send } } }
+      archetype B(ref net[_]) { double: while (TRUE) with (job = net[2]) net[1] := 2 * job }
+      variables network = NewMailboxes({1, 2});
+      process (P = 1) == instance A(NewInputChannel({1}, 1), ref network[_], NewTimer, <<>>)
+        mapping @1 via InputChannel mapping @2[_] via TcpMailbox mapping @3 via Timer mapping @4 via OutputChannel;
+      process (Q = 2) == instance B(ref network[_]) mapping @1[_] via TcpMailbox;`),
+    's.yaml': durable,
+  });
+  await new Run(folder, words).ends(75, '{"input":"six"}');
+  expect((await new Run(folder, words).ends(75, '')).error).toMatch(/B.double[^]*--resume-at 'A\(1\).LABEL'/);
+  const run = await new Run(folder, `${words} --resume-at A(1).take --validate`).ends(0, '{"input":4}');
+  expect(run.values).toEqual([8]);
+});
+
+itInBulk('a wrong process or label is refused before anything runs', async () => {
+  const folder = folderWith(till);
+  const refusal = async (flags: string, code = 1): Promise<string> =>
+    (await new Run(folder, `${words} ${flags}`).ends(code, '')).error;
+  expect(await refusal('--start-anew A(2)')).toContain('A(2) is no durable archetype of this run');
+  expect(await refusal('--resume-at A(1).back')).toContain('back is no label of A(1)');
+  expect(await refusal('--resume-at A(1)', 2)).toContain('expected a process and a label');
+  expect(await refusal('--resume-at A(1).take --start-anew A(1)', 2)).toContain('both name A(1)');
+});
