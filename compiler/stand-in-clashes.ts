@@ -41,11 +41,11 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
       if (!isMarker) standIns.set(text, span);
     }
   }
-  const names = new Set(standIns.keys());
+  const keys = new Set([...standIns.keys(), ...strings.keys()]);
   return [...standIns].flatMap(([text, constant]) => {
     const string = strings.get(text);
     if (string !== undefined) return clashAt(string, text, constant);
-    const field = ambiguousField(nodes, text, names);
+    const field = ambiguousField(nodes, text, keys);
     return field === undefined ? [] : fieldClashAt(field, text, constant);
   });
 }
@@ -68,15 +68,19 @@ function fieldsOf(node: CoreArgument): string[] {
   return node.kind === 'record' || node.kind === 'recordSet' ? node.fields.map(({ name }) => name) : [];
 }
 
-/** The place of a record that has only the names of stand-ins, or of an access to a field that no record of the spec has. */
+/**
+ * The place of a record whose fields could all be the keys of a function, or of an access to a field that no record of the
+ * spec has.
+ * @param keys The stand-ins and strings of the program.
+ */
 function ambiguousField(
   nodes: readonly CoreArgument[],
   name: string,
-  standIns: ReadonlySet<string>,
+  keys: ReadonlySet<string>,
 ): Span | undefined {
   const records = nodes.filter((node) => fieldsOf(node).includes(name));
   if (records.length === 0) return nodes.find((node) => node.kind === 'field' && node.name === name)?.span;
-  return records.find((node) => fieldsOf(node).every((field) => standIns.has(field)))?.span;
+  return records.find((node) => fieldsOf(node).every((field) => keys.has(field)))?.span;
 }
 
 function fieldClashAt(field: Span, text: string, constant: Span): Diagnostic {

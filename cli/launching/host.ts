@@ -15,8 +15,8 @@ import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
-import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { textAsChecked } from '../../runtime/tla/printed.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
@@ -66,7 +66,7 @@ export async function runSpec(
     return {
       ...outcome,
       constants: constants.ofSettings.map(
-        (name) => `${name} = ${toTlaString(constants.values[name] as Value)}`,
+        (name) => `${name} = ${textAsChecked(constants.values[name] as Value)}`,
       ),
     };
   } catch (error) {

@@ -66,7 +66,7 @@ itInBulk(
     const macros = 'macros: { Queue: InputChannel, Plain: Persistent, A.out: OutputChannel }';
     const folder = folderWith({ ...store, 's.yaml': `${macros}\narchetypes: { A: { durable: true } }` });
     const run = (): Run => new Run(folder, 's.tla --settings s.yaml --validate');
-    expect((await run().ends(1, '{"input":{"amuont":2}}\n{"input":{"amount":2}}')).values).toEqual([2]);
+    expect((await run().ends(75, '{"input":{"amuont":2}}\n{"input":{"amount":2}}')).values).toEqual([2]);
     const { values, error } = await run().ends(0, '{"input":{"amount":3}}');
     expect([values, error.includes('Unchecked')]).toEqual([[5], false]);
   },

@@ -114,10 +114,10 @@ itInBulk(
         'CONSTANTS Mixed, First Least == CHOOSE x \\in Mixed : TRUE',
       ),
       's.cfg': 'CONSTANTS Mixed = {0, n1} First <- Least',
-      's.yaml': 'archetypes: { A: { durable: true } }',
+      's.yaml': 'archetypes: { A: { durable: true } }\nconstants: { Mixed: [1, n1] }',
     });
     const { values, error } = await new Run(folder, 's.tla --settings s.yaml --validate').ends();
-    expect(values).toEqual([[['n1', 0], 'n1', 'n1', '[b |-> 1, n1 |-> n1]']]);
+    expect(values).toEqual([[['n1', 1], 'n1', 'n1', '[b |-> 1, n1 |-> n1]']]);
     expect(error).not.toContain('warning');
     expect((await runIn(folder, 'state', 's.data/1', '--json')).out).toContain('n1');
   },
@@ -218,6 +218,7 @@ describe('a string with the name of a model value', () => {
   it.each([
     ['r.other := 1', false],
     ['r := [n1 |-> 1]', true],
+    ['r := [key \\in Nodes \\cup {"other"} |-> 1]', true],
     ['await TRUE \\/ r.n2 = 0', true],
   ])('is a field that no other tells from an id in "%s": %s', async (statement, isWarned) => {
     const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');

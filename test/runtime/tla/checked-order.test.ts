@@ -16,7 +16,7 @@ import { setStandIns } from '../../../runtime/tla/stand-ins.ts';
 const names = new Set(['n1', 'n2']);
 const modelValues = fc.constantFrom(...['n1', 'n2', 'Nil', 'zero'].map(tla.modelValue));
 const numberOrId = fc.oneof(modelValues, fc.nat(60));
-const textOrId = fc.oneof(modelValues, fc.constantFrom('a', 'b', 'n0', 'z'));
+const textOrId = fc.oneof(modelValues, fc.constantFrom('a', 'c', 'n0', 'z'));
 const elements: Record<string, fc.Arbitrary<Value>> = {
   integers: numberOrId,
   strings: textOrId,
