@@ -21,6 +21,10 @@ const elements: Record<string, fc.Arbitrary<Value>> = {
   integers: numberOrId,
   strings: textOrId,
   tuples: fc.tuple(textOrId, numberOrId).map(tla.makeTupleFrom),
+  records: fc.record({ from: textOrId, round: fc.nat(60) }).map(tla.makeRecordFromObject),
+  'records that mix nothing': fc
+    .record({ from: fc.constantFrom(...names).map(tla.modelValue), round: fc.nat(99) })
+    .map(tla.makeRecordFromObject),
   sets: fc.array(numberOrId, { maxLength: 3 }).map((some) => tla.makeSet(some)),
   'records with the field n1': fc.record({ b: numberOrId, n1: textOrId }).map(tla.makeRecordFromObject),
 };
