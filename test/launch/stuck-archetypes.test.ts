@@ -1,5 +1,5 @@
 /** An operator can get a durable archetype past a stored value that fails each start, without a change of the spec. */
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { Run } from './run.ts';
@@ -29,7 +29,7 @@ async function stuckTill(): Promise<string> {
   return folder;
 }
 
-itInBulk('--resume-at keeps all variables, and lasts although the archetype takes no step', async () => {
+it('--resume-at keeps all variables, and lasts although the archetype takes no step', async () => {
   const folder = await stuckTill();
   const moved = await new Run(folder, `${words} --resume-at A(1).take`).ends(0, '');
   expect(moved.error).toContain('warning: A(1) drops its stored position, and resumes at take');
