@@ -33,6 +33,9 @@ import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
 import { blockedRead } from './undone-attempt.ts';
 
+const initialValueWaits =
+  'an initial value reads a resource that has nothing to give yet, and only a step can wait. Read it in the first step.';
+
 let processScheduler: Scheduler | undefined;
 
 function defaultScheduler(): Scheduler {
@@ -238,7 +241,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
-      this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, error));
+      const cause = error === blockedRead ? new ContextConfigError(initialValueWaits) : error;
+      this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause));
       return;
     }
     if (this.keeper?.instance !== undefined || this.keeper?.isMigrated === true)
