@@ -7,7 +7,7 @@ import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStay, Logg
 import { Digest, LogProblem } from '../log.ts';
 import { failureIn } from './failures.ts';
 import type { Fields, Interner } from './fields.ts';
-import { badField, isCount, isFields, listIn, textIn, valueIn } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 
 /** Reads the lines that follow one header of our own recorder. */
 export class RecordedLines {
@@ -44,6 +44,7 @@ export class RecordedLines {
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
     this.origin = origin;
     this.interner = interner;
+    interner.allowsMixedKinds ||= 'standIns' in header;
     this.key = textIn(context, 'context', place);
     this.start = {
       context: interner.namedContext(this.key, place),
@@ -58,6 +59,8 @@ export class RecordedLines {
       isDurable: durable === true,
       isResumed: resumed === true,
       standIns: 'standIns' in header ? namesIn(header['standIns'], 'standIns', place) : undefined,
+      standInRecords:
+        'standInRecords' in header ? namesIn(header['standInRecords'], 'standInRecords', place) : undefined,
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
@@ -143,7 +146,7 @@ export class RecordedLines {
     if (resumes === null) return;
     let state: StoredState<Value>;
     try {
-      state = storedStateOf(valueIn(resumes, 'resumes', place), (value) => value);
+      state = storedStateOf(this.interner.value(resumes, 'resumes', place), (value) => value);
     } catch (error) {
       if (error instanceof TlaEvaluationError) throw badField('resumes', 'the state of an archetype', place);
       throw error;
