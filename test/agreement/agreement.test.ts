@@ -14,12 +14,13 @@ const seeds = (count: number): number[] => Array.from({ length: count }, (_, pla
 
 it('the checker and the program agree on random systems', { timeout: 900_000 }, async () => {
   const campaign = new Campaign();
-  const count = sized(4, 120);
-  for (const seed of seeds(count)) {
+  // The mutant reconnect-drops-messages needs a seed such as 94, which sends over a connection that breaks.
+  const slice = sized([1, 2, 94, 95], seeds(120));
+  for (const seed of slice) {
     const difference = await campaign.add(seed);
     if (difference !== undefined) expect.fail(await explain(seed, difference));
   }
-  expect(campaign.passed).toBeGreaterThanOrEqual(count / 3);
+  expect(campaign.passed).toBeGreaterThanOrEqual(slice.length / 3);
 });
 
 itInBulk('draws every pair of resources', () => {

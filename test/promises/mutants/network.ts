@@ -571,4 +571,14 @@ export const networkMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'reconnect-drops-messages',
+    promise: 'A broken connection of TCP mailboxes is reopened without loss.',
+    file: 'runtime/net/reliable/link.ts',
+    edit: [
+      'this.dialer.established();\n    this.acknowledge(delivered);',
+      'this.dialer.established();\n    this.acknowledge(this.nextNumber - 1);',
+    ],
+    caughtBy: [['agreement/agreement.test.ts', 'the checker and the program agree on random systems']],
+  },
 ];
