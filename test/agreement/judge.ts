@@ -76,14 +76,14 @@ export class Judge {
     if (failure !== undefined)
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure, question: noFailure }] : []);
     if (complaints.length > 0) return complaints[0];
-    const objection = this.validator.objectionTo(trial, logs.files, this.invariant);
-    if (objection?.kind === 'rejected')
-      return excuseOf(this.model.assumed, 'no behaviour') === undefined ? objection : undefined;
+    const mustConform = excuseOf(this.model.assumed, 'no behaviour') === undefined;
+    const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;
+    if (objection?.kind === 'rejected') return objection;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
     if (this.model.extent !== 'whole') return undefined;
     this.ends += 1;
-    for (const [mailbox, count] of logs.unreadMessages(this.system))
-      trial.ending.facts.add(`UnreadCount(${mailbox})`, `${count}`);
+    for (const mailbox of logs.unreadMailboxes(this.system))
+      trial.ending.facts.add(`(UnreadCount(${mailbox}) > 0)`, 'TRUE');
     return this.confirmed([
       ...this.breachOfClaim(trial),
       ...(objection === undefined

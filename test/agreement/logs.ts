@@ -39,13 +39,13 @@ export class RunLogs {
   }
 
   /**
-   * The TCP messages that were sent and never read, by mailbox. They must still be there in the model, so the loss of a last
+   * The TCP mailboxes with messages that were never read. Those must still be there in the model, so the loss of a last
    * message shows even if no local depends on it. Empty if the run goes on, or if a crash may have lost some.
    */
-  unreadMessages({ variables }: System): ReadonlyMap<string, number> {
+  unreadMailboxes({ variables }: System): readonly string[] {
     const { ending, outcome } = this.trial;
     const counts = new Map<string, number>();
-    if (ending.kind === 'busy' || outcome.sightings.faults.includes('crash')) return counts;
+    if (ending.kind === 'busy' || outcome.sightings.faults.includes('crash')) return [];
     const names = variables.filter(({ kind }) => kind === 'TcpMailbox').map(({ name }) => name);
     for (const { kind, variable, indices } of this.steps.flatMap(({ accesses }) => accesses)) {
       const name = names.find((one) => variable.endsWith(`.${one}`));
@@ -53,6 +53,6 @@ export class RunLogs {
       const mailbox = `${name}[${indices[0] as number}]`;
       counts.set(mailbox, (counts.get(mailbox) ?? 0) + (kind === 'write' ? 1 : -1));
     }
-    return new Map([...counts].filter(([, count]) => count !== 0));
+    return [...counts].flatMap(([mailbox, count]) => (count > 0 ? mailbox : []));
   }
 }
