@@ -271,6 +271,8 @@ export class Recorder {
     this.writes = [];
     this.isDoubtful = false;
     this.replicated = undefined;
+    // A resource without state, such as a dummy, is read without a touch.
+    this.lastUse = undefined;
   }
 
   touch(resource: Touched): void {

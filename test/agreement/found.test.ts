@@ -1,10 +1,14 @@
 /** Systems in which the checker and the program once disagreed. A change of the grammar would lose their seeds. */
 import { expect, it } from 'vitest';
+import { LogReader } from '../../checker/index.ts';
 import { sized } from '../bulk.ts';
 import { compare } from './compare.ts';
 import type { KindName } from './grammar/kinds.ts';
+import { specText } from './grammar/spec-text.ts';
 import { statement } from './grammar/system.ts';
 import type { Process, System } from './grammar/system.ts';
+import { programOf } from './running/program.ts';
+import { Trial } from './running/trial.ts';
 
 /** One process with one resource. */
 function systemWith(kind: KindName, life: Process['life'], ...steps: readonly string[]): System {
@@ -50,4 +54,17 @@ it('validation counts an output as lost if its instance has finished before the 
   const system = { ...systemWith('OutputChannel', 'instance', 'r0 := 0; r0 := 1; r0 := 1;'), restarts: 2 };
   for (let seed = 1; seed <= sized(1, 6); seed += 1)
     expect((await compare(system, seed)).difference).toBeUndefined();
+});
+
+it('a recording names the replicated variable of a proposal, also after a read of a dummy', async () => {
+  const { variables, ...rest } = systemWith('Replicated', 'volatile', 'r0 := 1;', 'a1 := r1; r0 := 0;');
+  const system: System = {
+    ...rest,
+    variables: [...variables, { name: 'r1', kind: 'Dummy', variant: 0, form: 'global' }],
+  };
+  const options = { seed: 1, rounds: 1, quietMilliseconds: 1000 };
+  const { outcome } = await new Trial(system, programOf('Spec', specText(system)), options).execute();
+  const reader = new LogReader();
+  const events = Object.entries(outcome.logs).flatMap(([file, text]) => reader.read(file, text).events);
+  expect(events.flatMap(({ proposes }) => proposes ?? [])).toEqual(['A1.r0', 'A1.r0']);
 });
