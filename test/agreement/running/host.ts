@@ -140,10 +140,12 @@ export class Host {
       this.resources.set(`${self} ${name}`, resource as rt.Resource);
   }
 
-  /** An instance gets resources of its own, and only of some kinds. */
+  /** An instance gets resources of its own, and only of some kinds. Its endpoints have no index. */
   private runsAsInstance({ self, references }: BoundProcess): boolean {
     const isOwn = ({ plan, mapping }: Reference): boolean =>
-      modelsOfInstances.includes(plan?.model as never) && mapping.isShared !== true;
+      modelsOfInstances.includes(plan?.model as never) &&
+      mapping.isShared !== true &&
+      !(plan?.model === 'Endpoint' && (mapping.arity ?? 0) > 0);
     return processOf(this.cluster.system, self as number).life === 'instance' && references.every(isOwn);
   }
 
