@@ -8,6 +8,7 @@ import { knownSlots } from './report/stored-data.ts';
 import type { Violation } from './report/warnings.ts';
 import { statesOf } from './search/behaviour.ts';
 import type { BoundEvent } from './search/bound-event.ts';
+import { isReadingStart } from './search/bound-event.ts';
 import type { Explanation } from './search/explanation.ts';
 import { explanationOf } from './search/explanation.ts';
 
@@ -58,13 +59,17 @@ function firstViolation(
   const known = knownSlots(explanation);
   /** The lost writes of the processes that have not restarted yet. */
   let unsent: { readonly process: number; readonly slot: number }[] = [];
+  /** By process, the number of its events that have changed the state, or that precede such an event. */
+  const done = bound.events.map(() => 0);
+  /** The locals of a process only stand in for the real ones until its start. */
+  const standIns = (): readonly number[] =>
+    bound.events.flatMap((own, process) => {
+      const next = own[done[process] as number];
+      return next !== undefined && isReadingStart(next) ? runner.localsOf(process) : [];
+    });
   const hold = (state: SlotValues, before: SlotValues | undefined): boolean =>
     invariants.hold(state, before) ||
-    ((invariants.suspend(
-      state,
-      before,
-      unsent.map(({ slot }) => slot),
-    ) ||
+    ((invariants.suspend(state, before, [...unsent.map(({ slot }) => slot), ...standIns()]) ||
       (known !== undefined && invariants.excuse(state, before, known))) &&
       hold(state, before));
   // Stored data are no initial state of the spec, and taking them is none of its steps.
@@ -77,7 +82,8 @@ function firstViolation(
     bound.parts,
     layout.sharedSize,
   )) {
-    const { process, restarted, shared } = event;
+    const { process, position, restarted, shared } = event;
+    done[process] = position + 1;
     for (const { isUnsent, part } of runner.machine.losesUnsent ? shared : [])
       if (isUnsent === true) unsent.push({ process, slot: bound.parts.slotOf(part) });
     if (restarted !== undefined) {
@@ -85,7 +91,9 @@ function firstViolation(
       unsent = unsent.filter((write) => !restarted.includes(write.process));
       invariants.resume();
     }
-    const from = (event.entered?.start?.entry?.kind ?? 'continued') === 'continued' ? before : state;
+    const isStep =
+      !isReadingStart(event) && (event.entered?.start?.entry?.kind ?? 'continued') === 'continued';
+    const from = isStep ? before : state;
     if (!hold(state, from)) return { violation: violationAt(event, explained, state, from), lost };
     for (const slot of change.slots) before[slot] = state[slot] as Value;
   }

@@ -8,6 +8,7 @@ import type { ValidationOptions } from './options.ts';
 import { withCrashLoss } from './report/crash-losses.ts';
 import { differencesAt } from './report/diagnosis.ts';
 import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
+import { impossibleStart, lateReadsIn, lateStartNotes } from './report/late-starts.ts';
 import {
   assumedStepsNote,
   limitNote,
@@ -55,7 +56,7 @@ export function judgementOf(
 ): Judgement {
   const explanation = explanationOf(spec, logs, options);
   const { runner, bound, restarts, initial, judged, limit } = explanation;
-  const { result, moves, start, prefixes, blamed, gaveUpAssuming = false } = explanation;
+  const { result, moves, start, blamed, gaveUpAssuming = false } = explanation;
   const unsafe =
     missingDurability(bound.histories, options.restarts) ??
     // A host may store and restore such a variable by its own means.
@@ -63,7 +64,7 @@ export function judgementOf(
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
-  const differences = withCrashLoss(differencesAt(spec, bound.events, prefixes), explanation);
+  const differences = withCrashLoss(differencesAt(spec, explanation), explanation);
   // Taking a message makes room in a queue without appearing in the sender's clock.
   const mayNeedUnjudged = bound.unjudgedReads.some(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
@@ -84,17 +85,23 @@ export function judgementOf(
   if (broken !== undefined) invariants.stop();
   const explained = moves.filter(({ event }) => isAttempt(event)).length;
   const assumed = moves.filter(({ event }) => event.isAssumed);
+  const late = lateReadsIn(explanation);
   return {
     ...{ spec, explanation, differences, isTruncated },
     // The lack of durability explains whatever the search stumbled over.
     result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
-    violation: unsafe ?? failureInSpec(bound.histories, explained) ?? warnings.fatal(broken),
+    violation:
+      unsafe ??
+      failureInSpec(bound.histories, explained) ??
+      warnings.fatal(broken) ??
+      warnings.fatal(impossibleStart(late)),
     isBroken: broken !== undefined,
     parameterNotes: parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
     notes: [
       ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0
         ? unreadNotes(bound, runner)
         : []),
+      ...lateStartNotes(late, explanation),
       ...assumed.map(
         ({ event: { logged } }) =>
           `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,

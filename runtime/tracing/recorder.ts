@@ -159,6 +159,8 @@ export class Recorder {
   private replicated: VariableText | undefined = undefined;
   /** The lines of `found` from the initial values, which are computed before the log starts. */
   private early: string[] | undefined = [];
+  /** The causes of the initial values. The first event repeats them, because a start has no number in clocks. */
+  private readonly causesOfStart: Clock[] = [];
   private readonly aborts = new RecentAborts();
 
   constructor(
@@ -213,18 +215,32 @@ export class Recorder {
     this.files = this.target.newSink(`trace-${name}-${this.life}`, header);
   }
 
-  /** Creates the file, so that a context without events still leaves a log. A durable archetype passes its variables. */
+  /**
+   * Creates the file, so that a context without events still leaves a log, and logs the reads of the initial values.
+   * A durable archetype passes its variables.
+   */
   start(locals: ReadonlyMap<string, Value> = new Map()): void {
     this.files.open();
     for (const line of this.early ?? []) this.files.add(line);
     this.early = undefined;
-    if (locals.size === 0 || !this.files.isRecording()) return;
+    if (locals.size + this.accesses.length === 0 || !this.files.isRecording()) return;
     // No event shows which steps the last crash has lost.
     const texts = [...locals].map(([name, value]) => [
       name,
       fitsIn(value, mostCharacters) ? toTlaString(value) : fullDigestOf(value),
     ]);
-    this.files.add(`${JSON.stringify({ locals: Object.fromEntries(texts) as object })}\n`);
+    // Earlier releases refuse a new kind of line, but they ignore a new field.
+    const initial = this.accesses.length === 0 ? '' : `,"initial":${this.initialReads()}`;
+    this.files.add(`{"locals":${JSON.stringify(Object.fromEntries(texts))}${initial}}\n`);
+  }
+
+  /** The reads before the first attempt, in the form of an event with the number 0. */
+  private initialReads(): string {
+    this.causesOfStart.push(...this.causes, ...this.used.flatMap((use) => this.causeBehind(use) ?? []));
+    const clock: Record<string, number> = { [this.context]: 0 };
+    for (const { context, count } of this.causesOfStart)
+      clock[context] = Math.max(count, clock[context] ?? 0);
+    return `{"accesses":[${this.accessesText()}],"clock":${JSON.stringify(clock)},"end":${this.target.nowMicroseconds()}}`;
   }
 
   /** Names the latest event in the state that it stores, so that the next stay can say which event it follows. */
@@ -375,14 +391,10 @@ export class Recorder {
   private log(ending: string): Clock {
     this.count += 1;
     const clock = { context: this.context, count: this.count };
+    if (this.count === 1) this.causes.push(...this.causesOfStart);
     for (const use of this.used) {
-      // A resource that nobody writes carries no information from one node to another.
-      if (
-        use.clock !== undefined &&
-        use.clock.context !== this.context &&
-        (use.isWritten || use.group === this.group)
-      )
-        this.causes.push(use.clock);
+      const cause = this.causeBehind(use);
+      if (cause !== undefined) this.causes.push(cause);
       use.clock = clock;
       use.group = this.group;
     }
@@ -390,14 +402,24 @@ export class Recorder {
     return clock;
   }
 
-  private line(ending: string): string {
-    let line = `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[`;
+  /** The event of another context that last used a resource. One that nobody writes carries no information between nodes. */
+  private causeBehind({ clock, isWritten, group }: Use): Clock | undefined {
+    return clock?.context !== this.context && (isWritten || group === this.group) ? clock : undefined;
+  }
+
+  private accessesText(): string {
+    let line = '';
     let separator = '';
     for (const access of this.accesses) {
       const text = access.variable.format(access);
       line = line + separator + (access.seen === undefined ? text : `${text.slice(0, -1)},${access.seen}]`);
       separator = ',';
     }
+    return line;
+  }
+
+  private line(ending: string): string {
+    let line = `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[${this.accessesText()}`;
     const overtaken = this.reads.filter(([, use, commits]) => use.commits !== commits).map(([name]) => name);
     line += overtaken.length === 0 ? ending : `${ending},"overtaken":${JSON.stringify(overtaken)}`;
     line += `${this.clockPrefix}${this.count}`;

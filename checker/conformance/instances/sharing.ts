@@ -30,7 +30,10 @@ export class Sharing {
   constructor(spec: LoggedSpec, logs: readonly Log[], userOf = ({ name }: LoggedContext): string => name) {
     this.userOf = userOf;
     this.spec = spec;
-    this.events = logs.flatMap((log) => log.events);
+    this.events = logs.flatMap(({ starts, events }) => [
+      ...starts.flatMap(({ initial }) => initial ?? []),
+      ...events,
+    ]);
   }
 
   /** Computed on demand, because only runs with instances need them. */

@@ -12,6 +12,8 @@ export interface History {
   start: LoggedStart | undefined;
   /** The headers of all its files. */
   readonly starts: LoggedStart[];
+  /** See `LoggedStart.initial`. */
+  initial: LoggedEvent | undefined;
   stop: LoggedStop | undefined;
   /** The number of the last event whose messages or outputs are known to have left, or 0. */
   released: number;
@@ -41,6 +43,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
           events: [],
           start: undefined,
           starts: [],
+          initial: undefined,
           stop: undefined,
           released: 0,
           gap: undefined,
@@ -53,6 +56,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
     for (const start of starts) {
       const history = historyOf(start);
       history.start ??= start;
+      history.initial ??= start.initial;
       history.starts.push(start);
       history.released = Math.max(history.released, start.released ?? 0);
     }

@@ -19,7 +19,7 @@ export interface TimelineEvent {
   readonly restarted: readonly number[] | undefined;
   /** The restart only runs some processes again, while their scheduler goes on. */
   readonly isRerun: boolean;
-  /** Set if the restart is the `entry` of this history. It then affects only its process. */
+  /** Set if the restart is the `entry` of this history, or has its `initial` reads. It then affects only its process. */
   readonly entered?: History | undefined;
 }
 
@@ -60,8 +60,9 @@ export function timelineOf(
     for (const history of members) {
       const process = processOf(history);
       const alone = { first: history, processes: [process], isRerun: true };
-      const entry =
-        history.start?.entry === undefined ? [] : [add(restartOf(history), process, alone, history)];
+      const beginning =
+        history.initial ?? (history.start?.entry === undefined ? undefined : restartOf(history));
+      const entry = beginning === undefined ? [] : [add(beginning, process, alone, history)];
       const events = history.events.map((logged) => add(logged, process));
       const before = latest.get(process);
       const [first, last] = [entry[0] ?? events[0], events.at(-1) ?? entry[0]];

@@ -1,4 +1,6 @@
 import type { BoundEvent } from '../search/bound-event.ts';
+import { isReadingStart } from '../search/bound-event.ts';
+import type { Explanation } from '../search/explanation.ts';
 import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import { Order } from '../search/order.ts';
@@ -12,13 +14,13 @@ import { StepRunner } from '../search/step-runner.ts';
 /** Explains the stuck events at the furthest points of a search. */
 export function differencesAt(
   spec: LoggedSpec,
-  events: readonly (readonly BoundEvent[])[],
-  prefixes: readonly StuckPrefix[],
+  { bound: { events }, prefixes, restarts }: Explanation,
 ): readonly Difference[] {
   if (prefixes.length === 0) return [];
   const detailed = spec.detailed();
   const runner = new StepRunner(spec, detailed.program);
   runner.acceptsKnownDifferences = true;
+  runner.restarts = restarts;
   const points = prefixes.map((prefix) => diagnose(runner, detailed, events, prefix));
   // A wrong guess may be the longest prefix, only because unrelated processes ran further in it.
   const best = points.filter(
@@ -50,9 +52,8 @@ function diagnose(
   const ready = (): readonly BoundEvent[] =>
     events.flatMap((_, process) => {
       const event = order.frontier(process);
-      return event === undefined || event.restarted !== undefined || order.awaited(event) !== undefined
-        ? []
-        : [event];
+      if (event === undefined || order.awaited(event) !== undefined) return [];
+      return event.restarted === undefined || isReadingStart(event) ? [event] : [];
     });
   const takeCertain = (event: BoundEvent): boolean => {
     if (order.rivals(event).length > 0) return false;

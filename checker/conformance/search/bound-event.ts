@@ -64,6 +64,11 @@ export interface Change {
   readonly lost?: number;
 }
 
+/** True for the start of a process whose initial values have read resources. The reads are in `shared`. */
+export function isReadingStart({ entered }: BoundEvent): boolean {
+  return entered?.initial !== undefined;
+}
+
 export function hasUnsent({ shared }: BoundEvent): boolean {
   return shared.some(({ isUnsent }) => isUnsent);
 }

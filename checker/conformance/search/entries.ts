@@ -32,15 +32,19 @@ export interface Found {
 }
 
 /**
- * Computes the state in which a context with an `Entry` begins, and the stored data with which a run begins.
+ * Computes the state in which a context with an `Entry` or with `initial` reads begins, and the stored data with which a run begins.
  *
  * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
  */
 export class Entries {
-  /** The processes whose first state comes from an entry. */
+  /** The processes whose first state comes from an entry, or from logged reads. */
   readonly deferred = new Set<number>();
   /** The histories that have started from data which the spec could not be given. */
   readonly incomplete = new Set<History>();
+  /** The instances whose initial values read resources, in a log of an earlier release, which lacks those reads. */
+  readonly unchecked = new Set<History>();
+  /** The histories that found no stored state, although no crash can have lost it. Their processes keep that state. */
+  readonly stillStored = new Set<History>();
   /** The stored values that the spec has been given. */
   readonly adopted = new Set<Found>();
   /** Those that it could not be given, because its macro keeps them in another form. */
@@ -62,7 +66,7 @@ export class Entries {
     this.used = spec.processes.map(() => []);
     facts.users.forEach((users, part) => users.forEach((process) => this.used[process]?.push(part)));
     for (const [process, [first]] of bound.lives)
-      if (first?.start?.entry !== undefined) this.deferred.add(process);
+      if ((first?.start?.entry ?? first?.initial) !== undefined) this.deferred.add(process);
     this.found = bound.histories.flatMap(({ context, start }) =>
       (start?.found ?? []).flatMap((access) => {
         const variable = runner.variables[spec.processOf(context)]?.get(access.variable);
@@ -72,9 +76,13 @@ export class Entries {
     for (const event of bound.timeline) {
       if (event.entered === undefined) continue;
       const slots = this.renewed(event).map(({ slot }) => slot);
-      event.touched = (this.used[event.process] ?? [])
-        .filter((part) => this.isOwn(part) || slots.includes(bound.parts.slotOf(part)))
-        .map((part) => ({ part, isWritten: true }));
+      const reset = (this.used[event.process] ?? []).filter(
+        (part) => this.isOwn(part) || slots.includes(bound.parts.slotOf(part)),
+      );
+      event.touched = [
+        ...reset.map((part) => ({ part, isWritten: true })),
+        ...event.touched.filter(({ part }) => !reset.includes(part)),
+      ];
     }
   }
 
@@ -89,7 +97,7 @@ export class Entries {
     }
     for (const process of this.deferred) {
       const first = this.bound.lives.get(process)?.[0] as History;
-      this.restore(state, first.start?.entry as Entry, process, first);
+      if (first.start?.entry !== undefined) this.restore(state, first.start.entry, process, first);
     }
     return state;
   }
@@ -99,11 +107,13 @@ export class Entries {
     const { process, position } = event;
     const history = event.entered as History;
     const start = history.start as LoggedStart;
-    const entry = start.entry as Entry;
-    const isNew = entry.kind === 'started' || entry.kind === 'assumed';
-    const states = isNew ? [this.asNew(event, present, initial)] : this.afterStay(event, present, initial);
+    const { entry } = start;
     const following = this.bound.events[process]?.[position + 1];
     const next = following?.logged.context === history.context ? following : undefined;
+    if (entry === undefined)
+      return [{ state: present, lost: 0, starting: this.stillStored.has(history) ? [] : [process], next }];
+    const isNew = entry.kind === 'started' || entry.kind === 'assumed';
+    const states = isNew ? [this.asNew(event, present, initial)] : this.afterStay(event, present, initial);
     return states.map((state) => {
       this.restore(state, entry, process, history);
       if (entry.kind !== 'started') return { state, lost: 0, starting: [] };
@@ -120,10 +130,11 @@ export class Entries {
       this.incomplete.add(history);
   }
 
-  /** Sets the value parameters. If the initial values read resources, which no event shows, it sets these too and returns true. */
+  /** Sets the value parameters. If the initial values read resources, and the log lacks the reads, it sets these too and returns true. */
   private start(state: Value[], { process, entered }: BoundEvent, next: BoundEvent | undefined): boolean {
-    const { start, context, place } = entered as History;
-    const owner = this.ownerOf(process, entered as History);
+    const history = entered as History;
+    const { start, context, place } = history;
+    const owner = this.ownerOf(process, history);
     const params = [...(start?.params ?? [])].map(
       ([name, text]) => [splitName(name)[1], valueIn(text, 'params', place)] as const,
     );
@@ -134,7 +145,8 @@ export class Entries {
     const reads = variables.some(
       ({ initial }) => initial && anyCore(initial.value, ({ kind }) => kind === 'nestedRead'),
     );
-    if (!reads) return false;
+    if (!reads || history.initial !== undefined) return false;
+    this.unchecked.add(history);
     const label = sections?.[0]?.label ?? 'Done';
     const { archetype, self } = context;
     restoreProcess(state, { version: 0, archetype, self, label, variables: {}, calls: [], tasks: [] }, owner);

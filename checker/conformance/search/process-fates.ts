@@ -15,6 +15,8 @@ export interface ProcessFates {
   readonly resumed: ReadonlyMap<number, Resumption>;
   /** The processes that begin at their first label. */
   readonly starting: readonly number[];
+  /** The next history of each process, if that has `initial` reads. The process gets its real initial values then. */
+  readonly deferred: ReadonlyMap<number, History>;
   /** The processes that lose their variables, and that the host does not start this time. */
   readonly dropped: readonly number[];
   /** The histories of the node's processes, up to those that the restart begins. */
@@ -33,12 +35,14 @@ export function processFates(
   const earlier = new Set(order.slice(0, order.indexOf(context.life)));
   const resumed = new Map<number, Resumption>();
   const [starting, dropped]: [number[], number[]] = [[], []];
+  const deferred = new Map<number, History>();
   const histories: History[] = [];
   let isRepeated = false;
   for (const process of restarted) {
     const own = lives.get(process) ?? [];
     const past = own.filter((history) => earlier.has(history.context.life));
     const coming = own[past.length];
+    if (coming?.initial !== undefined && coming.start?.entry === undefined) deferred.set(process, coming);
     const startsNow = coming?.context.boot === context.boot;
     const eventsOf = (some: readonly History[]): readonly BoundEvent[] =>
       events[process]?.filter(
@@ -69,5 +73,5 @@ export function processFates(
     } else if (startsNow && coming.start?.entry === undefined) starting.push(process);
     else if (past.length > 0) dropped.push(process);
   }
-  return { resumed, starting, dropped, histories, isRepeated };
+  return { resumed, starting, deferred, dropped, histories, isRepeated };
 }

@@ -6,6 +6,7 @@ import { ExpressionProblem } from '../../model/index.ts';
 import type { ModelledCrash, SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes, recovered } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
+import type { History } from '../logs/histories.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
@@ -38,6 +39,8 @@ export interface Outcome {
   readonly lost: number;
   /** The processes that have yet to get their initial values. */
   readonly starting: readonly number[];
+  /** The processes whose initial values only stand in for those of a later start. */
+  readonly deferred?: ReadonlySet<number>;
   /** The slots of the value parameters that they have from the host, and not from the spec. */
   readonly given?: ReadonlySet<number>;
   /** An event that shows the initial values which they chose. */
@@ -55,6 +58,8 @@ export class Restarts {
   private readonly listed: readonly number[];
   private readonly fates: MessageFates;
   private readonly plans = new Map<BoundEvent, Plan>();
+  /** For each history that finds no stored state and has `initial` reads, the restart that must lose that state. */
+  private readonly losing = new Map<History, BoundEvent>();
   /** The state before each losable event, on the current path of the search. */
   private readonly before = new Map<BoundEvent, SlotValues>();
 
@@ -87,6 +92,7 @@ export class Restarts {
       const unseen = unseenWrites(writes, restart, bound, plan.stored);
       const losable = rules?.rollback === true ? writes : unseen;
       for (const event of losable) this.before.set(event, []);
+      this.noteFreshStarts(restart, plan, losable);
       const slots = [
         ...plan.crashes.map(({ slot }) => slot),
         ...restart.restarted.flatMap((each) => runner.localsOf(each)),
@@ -95,6 +101,19 @@ export class Restarts {
       const touched = new Set([...plan.durable, ...plan.volatile, ...others]);
       restart.touched = [...touched].map((part) => ({ part, isWritten: true }));
       this.plans.set(restart, { ...plan, losable: losable.toReversed(), unseen: unseen.toReversed() });
+    }
+  }
+
+  private noteFreshStarts(
+    restart: BoundEvent,
+    { deferred, resumed }: ProcessFates,
+    losable: readonly BoundEvent[],
+  ): void {
+    for (const [process, history] of deferred) {
+      const mustUndo = resumed.get(process)?.mustUndo;
+      if (mustUndo === undefined || this.losing.has(history)) continue;
+      this.losing.set(history, restart);
+      if (mustUndo.some((step) => !losable.includes(step))) this.entries.stillStored.add(history);
     }
   }
 
@@ -155,7 +174,7 @@ export class Restarts {
   /** The possible states after a restart, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
     if (restart.entered !== undefined) return this.entries.statesAfter(restart, present, initial);
-    const { durable, volatile, crashes, resumed, starting, dropped, losable } = this.plans.get(
+    const { durable, volatile, crashes, resumed, starting, deferred, dropped, losable } = this.plans.get(
       restart,
     ) as Plan;
     const { parts } = this.bound;
@@ -176,12 +195,17 @@ export class Restarts {
       return { state, lost, starting: [...starting, ...fresh.map(([process]) => process)] };
     });
     const fitting = outcomes.filter(({ state, starting }) =>
-      [...resumed].every(
-        ([process, { next }]) =>
+      [...resumed].every(([process, { next, mustUndo }]) => {
+        if (starting.includes(process)) return true;
+        // A start replaces the state, so no later event would show that the state has survived.
+        const history = mustUndo && deferred.get(process);
+        if (history !== undefined && !this.entries.stillStored.has(history))
+          return this.losing.get(history) !== restart;
+        return (
           next === undefined ||
-          starting.includes(process) ||
-          (next.label === this.runner.labelOf(process, state) && resumedMismatch(next, state) === undefined),
-      ),
+          (next.label === this.runner.labelOf(process, state) && resumedMismatch(next, state) === undefined)
+        );
+      }),
     );
     // If none fits, the next event shows the difference.
     return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) => {
@@ -191,6 +215,7 @@ export class Restarts {
         for (const slot of this.runner.localsOf(process)) state[slot] = initial[slot] as Value;
       return afterModelledCrashes(this.runner.machine, state, crashes).map((after) => ({
         ...outcome,
+        deferred: new Set(deferred.keys()),
         state: this.withRecovery(after, volatile),
       }));
     });

@@ -9,7 +9,7 @@ import type {
   RunnerProcess,
   RunnerStep,
 } from '../../model/internals.ts';
-import { Machine, SectionRunner } from '../../model/internals.ts';
+import { Machine, Odometer, SectionRunner, noInitialState } from '../../model/internals.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import type { Script } from './script.ts';
 
@@ -53,8 +53,8 @@ export class ScriptedMachine extends Machine {
   wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
   /** The read or write that blocked the current run. */
   refusal: number | undefined;
-  /** Every choice takes its first alternative. */
-  isDecided = false;
+  /** If this is set, it makes all choices, so that they add no outcomes. */
+  standIn: Odometer | undefined = undefined;
   /** `M_Unsent` applies to the writes that never left their node. Otherwise they count as delivered. */
   losesUnsent = false;
 
@@ -82,12 +82,12 @@ export class ScriptedMachine extends Machine {
   }
 
   override choose(_site: number, ceiling: number): number {
-    return this.isDecided ? 0 : this.script.choose(ceiling, this.choices);
+    return this.standIn?.choose(ceiling) ?? this.script.choose(ceiling, this.choices);
   }
 
   override chooseInitial(set: Value, site: Site): Value {
-    return this.isDecided && elementCount(set, site) > 0
-      ? elementAt(set, 0, site)
+    return this.standIn !== undefined && elementCount(set, site) > 0
+      ? elementAt(set, this.standIn.choose(elementCount(set, site)), site)
       : super.chooseInitial(set, site);
   }
 
@@ -117,8 +117,10 @@ export class ScriptedMachine extends Machine {
 
 /** Runs single sections of processes on a scripted machine. */
 export class ScriptedSections extends SectionRunner {
-  /** The processes whose initial values only stand in for later ones. They make no choices, and change no resource. */
+  /** The processes whose initial values only stand in for later ones. They take the first choices that work, and change no resource. */
   deferred: ReadonlySet<number> = new Set();
+  /** The reads of initial values must be those of the script. */
+  followsScript = false;
   private readonly scripted: ScriptedMachine;
   /** The archetype of each process declaration. */
   private readonly bodies: readonly ModelDeclaration['body'][];
@@ -157,19 +159,40 @@ export class ScriptedSections extends SectionRunner {
   }
 
   protected override start(process: RunnerProcess): void {
+    if (this.deferred.size === 0 && !this.followsScript) return super.start(process);
+    const number = this.pcSlots.indexOf(process.pcSlot);
+    if (this.followsScript) this.startByScript(process, number);
+    else if (this.deferred.has(number)) this.startAsStandIn(process, number);
+    else super.start(process);
+  }
+
+  private startByScript(process: RunnerProcess, number: number): void {
     const { scripted } = this;
-    const number = this.deferred.size === 0 ? -1 : this.pcSlots.indexOf(process.pcSlot);
-    if (!this.deferred.has(number)) return super.start(process);
+    scripted.references = this.references[number] ??= this.wrapped(process, number);
+    scripted.commits.clear();
+    super.start(process);
+    // Time passes before the first step, so a clock or a timer must not keep its reading.
+    for (const commit of scripted.commits.values()) commit();
+  }
+
+  private startAsStandIn(process: RunnerProcess, number: number): void {
+    const { scripted } = this;
     const resources = [...(this.variables[number]?.values() ?? [])]
       .filter(({ kind }) => kind === 'shared')
       .map(({ slot }) => [slot, scripted.next[slot] as Value] as const);
-    scripted.isDecided = true;
-    try {
-      super.start(process);
-    } finally {
-      scripted.isDecided = false;
-    }
-    for (const [slot, value] of resources) scripted.next[slot] = value;
+    const choices = new Odometer();
+    do {
+      scripted.standIn = choices;
+      try {
+        return super.start(process);
+      } catch (error) {
+        if (error !== noInitialState) throw error;
+      } finally {
+        scripted.standIn = undefined;
+        for (const [slot, value] of resources) scripted.next[slot] = value;
+      }
+    } while (choices.advance());
+    throw noInitialState;
   }
 
   private wrapped(process: RunnerProcess, number: number): readonly (Reference | undefined)[] {

@@ -3,12 +3,13 @@ import { TlaEvaluationError, asEvaluationError, sameValue, toTlaString } from '.
 import type { Program } from '../../model/internals.ts';
 import { force, noInitialState } from '../../model/internals.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
+import { isReadingStart } from './bound-event.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import { variablesOf } from './process-variables.ts';
 import { localMismatch, resumedMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
-import type { Restarts } from './restarts.ts';
+import type { Outcome, Restarts } from './restarts.ts';
 import { Script } from './script.ts';
 import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
 
@@ -59,7 +60,7 @@ export class StepRunner {
     });
   }
 
-  /** The `deferred` processes get their variables later, so each takes only its first choices here. */
+  /** The `deferred` processes get their variables later, so each takes only the first choices that work here. */
   initialStates(deferred: ReadonlySet<number> = new Set()): readonly (readonly Value[])[] {
     const states: (readonly Value[])[] = [];
     this.script.begin(undefined);
@@ -116,15 +117,18 @@ export class StepRunner {
   /** The distinct outcomes of an event in the present state; none if the spec rules it out. `report` receives each mismatch. */
   outcomesOf(event: BoundEvent, report?: (mismatch: Mismatch) => void): readonly Change[] {
     this.restarts?.note(event, this.state);
-    if (event.restarted !== undefined) return this.restartOutcomes(event, this.restarts as Restarts);
-    const strict = this.stepOutcomes(event, false, report);
+    const outcomes = (isLenient: boolean): readonly Change[] =>
+      event.restarted === undefined
+        ? this.stepOutcomes(event, isLenient, report)
+        : this.restartOutcomes(event, isLenient, report);
+    const strict = outcomes(false);
     if (
       strict.length > 0 ||
       !this.acceptsKnownDifferences ||
       event.shared.every(({ known }) => known === undefined)
     )
       return strict;
-    return this.stepOutcomes(event, true, report);
+    return outcomes(true);
   }
 
   private stepOutcomes(
@@ -173,33 +177,56 @@ export class StepRunner {
     return outcomes;
   }
 
-  private restartOutcomes(event: BoundEvent, restarts: Restarts): readonly Change[] {
-    const { machine, sections, state } = this;
-    const [outcomes, unfit]: [Change[], Change[]] = [[], []];
-    this.script.begin(undefined);
-    for (const { state: shared, lost, starting, given, next: shown } of restarts.statesAfter(
-      event,
-      state,
-      this.initial,
-    )) {
+  private restartOutcomes(
+    event: BoundEvent,
+    isLenient: boolean,
+    report?: (mismatch: Mismatch) => void,
+  ): readonly Change[] {
+    const { script, machine, state } = this;
+    const outcomes: Change[] = [];
+    const unfit: Change[] = [];
+    script.begin(isReadingStart(event) ? event : undefined, isLenient);
+    for (const outcome of (this.restarts as Restarts).statesAfter(event, state, this.initial)) {
+      const { lost, starting, given, next: shown } = outcome;
       machine.choices.reset();
       do {
-        const next = shared.slice();
+        const next = outcome.state.slice();
         machine.state = next;
         machine.next = given === undefined ? next : keeping(next, given);
-        this.attempt(() => {
-          for (const process of starting) sections.restart(process);
+        script.beginRun();
+        machine.beginRun();
+        const isMatch = this.attempt(() => {
+          this.startProcesses(event, outcome);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
           const values = slots.map((slot) => machine.computed(next[slot] as Value));
-          if (shown === undefined || resumedMismatch(shown, next) === undefined)
-            add(outcomes, { slots, values, lost });
-          else unfit.push({ slots, values, lost });
+          const { missing, known } = script;
+          if (missing !== undefined && starting.length > 0) {
+            script.mismatch = { kind: 'missing', access: missing };
+            return false;
+          }
+          const change = { slots, values, lost, known };
+          if (shown === undefined || resumedMismatch(shown, next) === undefined) add(outcomes, change);
+          else unfit.push(change);
           return true;
         });
+        if (!isMatch) report?.(script.mismatch ?? { kind: 'blocked' });
       } while (machine.choices.advance());
     }
     // If none fits, the next event shows the difference.
     return outcomes.length > 0 ? outcomes : unfit.slice(0, 1);
+  }
+
+  /** May throw `noInitialState`. */
+  private startProcesses(event: BoundEvent, { starting, deferred = new Set() }: Outcome): void {
+    const { sections } = this;
+    sections.deferred = deferred;
+    sections.followsScript = isReadingStart(event);
+    try {
+      for (const process of starting) sections.restart(process);
+    } finally {
+      sections.deferred = new Set();
+      sections.followsScript = false;
+    }
   }
 
   /** Runs code of the spec. A failed assertion or evaluation counts as false. */

@@ -31,7 +31,7 @@ export interface Owner {
 }
 
 /** The library's macros whose variable is the stored value itself. */
-const plainMacros = ['Persistent', 'SharedVariable'];
+export const plainMacros = ['Persistent', 'SharedVariable'];
 
 /**
  * Sets the label, the variables, the stack and the tasks of a process. Returns false if the spec cannot express all of

@@ -33,16 +33,22 @@ export function withoutUnjudged(histories: readonly History[]): {
   return {
     judged: all
       .filter(({ previous }) => previous === undefined || !isLost(previous))
-      .map(({ history, end }) =>
-        end === history.events.length
-          ? history
-          : { ...history, events: history.events.slice(0, end), stop: undefined },
-      ),
+      .map((cut) => judgedPart(cut, cuts)),
     unjudged: all.flatMap(({ history: { events }, end, missing }) => {
       const first = events[end];
       return first === undefined ? [] : [{ first, count: events.length - end, missing }];
     }),
   };
+}
+
+function judgedPart({ history, end, isBroken }: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): History {
+  const { events, initial } = history;
+  const part =
+    end === events.length ? history : { ...history, events: events.slice(0, end), stop: undefined };
+  // The first event has the causes of the initial values too, so they are complete if that is judged.
+  if (initial === undefined || end > 0) return part;
+  const lacksCause = initial.clock.some(({ context, count }) => count > (cuts.get(context)?.end ?? 0));
+  return isBroken || lacksCause ? { ...part, initial: undefined } : part;
 }
 
 function initialCuts(histories: readonly History[]): ReadonlyMap<LoggedContext, Cut> {

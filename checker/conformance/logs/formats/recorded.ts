@@ -130,8 +130,16 @@ export class RecordedLines {
     };
   }
 
-  /** Reads the variables with which a durable archetype begins. */
-  begin({ locals }: Fields, place: LogPlace): void {
+  /** Reads the variables with which a durable archetype begins, and the accesses of any archetype's initial values. */
+  begin({ locals, initial }: Fields, place: LogPlace): void {
+    if (initial !== undefined) {
+      if (!isFields(initial)) throw badField('initial', 'an object', place);
+      const label = `${this.start.context.archetype}.(start)`;
+      const event = this.event({ ...initial, label, next: label, choices: [] }, place);
+      if (event.accesses.some(({ kind }) => kind === 'write'))
+        throw badField('initial', 'an object whose accesses are reads', place);
+      this.start.initial = { ...event, label: '(start)', next: undefined };
+    }
     this.locals = [...textsIn(locals, 'locals', place)].map(([name, text]) =>
       this.access(['read', name, [], text], place),
     );
