@@ -119,10 +119,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     return lastTouchMark + 1;
   }
 
+  /** A mark that no attempt has or will have. */
+  protected takeMark(): number {
+    lastTouchMark += 1;
+    return lastTouchMark;
+  }
+
   /** @param savesFrame False if the frame can wait until the attempt touches a resource that may veto. */
   protected beginAttempt(savesFrame: boolean): void {
-    lastTouchMark += 1;
-    this.touchMark = lastTouchMark;
+    this.touchMark = this.takeMark();
     this.saved = savesFrame ? copyOf(this.frame) : undefined;
   }
 

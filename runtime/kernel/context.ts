@@ -237,6 +237,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       else this.makeReady();
       return;
     }
+    // A clock gives one reading to each evaluation, so the initial values need their own.
+    this.evaluation = this.takeMark();
     try {
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);

@@ -169,10 +169,7 @@ export class ScriptedSections extends SectionRunner {
   private startByScript(process: RunnerProcess, number: number): void {
     const { scripted } = this;
     scripted.references = this.references[number] ??= this.wrapped(process, number);
-    scripted.commits.clear();
     super.start(process);
-    // Time passes before the first step, so a clock or a timer must not keep its reading.
-    for (const commit of scripted.commits.values()) commit();
   }
 
   private startAsStandIn(process: RunnerProcess, number: number): void {

@@ -168,7 +168,10 @@ export class SectionRunner implements Stepping {
 
   protected start({ declaration, base, pcSlot }: RunnerProcess): void {
     const { machine, layout } = this;
+    machine.commits.clear();
     this.program.initOwn[declaration]?.(machine);
+    // Time passes before the first step, so a clock or a timer must not keep its reading.
+    for (const commit of machine.commits.values()) commit();
     if (layout.stack !== undefined) machine.next[slotOf(layout.stack, base)] = emptyTuple;
     machine.next[pcSlot] = layout.declarations[declaration]?.body.sections[0]?.label ?? 'Done';
   }

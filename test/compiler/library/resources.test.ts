@@ -140,6 +140,12 @@ describe('the models of the resources', () => {
     await expectValues(block, [done, 'x', results], { restarts: 1, durable });
   });
 
+  it('lets time pass after an initial value has read the clock', async () => {
+    const block = `archetype A(ref r) variables t = r; { a: assert r = t; } variables v = NewClock(1);
+      process (P = 1) == instance A(ref v) mapping v via Clock;`;
+    expect((await checked(withResources(block), 'SPECIFICATION Spec')).result).toBe('assert');
+  });
+
   describe('the effects of a task', () => {
     const results = '{Ok(1), Failed("timeout")}';
     const [unkeyed, keyed] = [`NewTaskWithEffects(${results})`, `NewTaskWithKey(${results}, "key")`];
