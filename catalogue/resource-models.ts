@@ -74,8 +74,6 @@ export interface Mapping {
   readonly isOwnElement?: boolean;
   /** A process may notice what another does to a resource that `isLocal`. */
   readonly isShared?: boolean;
-  /** The TCP mailboxes come from `NewBoundedMailboxes`, so their buffers must not grow. */
-  readonly isBounded?: boolean;
   /** Why the node cannot create the resource, although the macro is bindable. */
   readonly obstacle?: string;
   /** The constants that the node reads to create it. */

@@ -12,7 +12,6 @@ import type { OptionCheck } from '../option-faults.ts';
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
  * - `PEER_UNREACHABLE` (a warning): attempts to connect to a peer have failed for five seconds.
  * - `MAILBOX_MISSING` (a warning): a message was sent to a mailbox that this hub does not have.
- * - `MAILBOX_GROWING` (a warning): a buffer has grown large to end a deadlock among writers.
  * - `CREDENTIALS_INVALID`: a certificate or key cannot be used. After the start it is a warning, and the old ones stay.
  * - `CERTIFICATE_EXPIRING` (a warning): this process's certificate is in the last tenth of its life.
  * - `PEER_REFUSED` (a warning): one side of a connection did not accept the other's credentials.
@@ -34,7 +33,6 @@ export type NetworkErrorCode =
   | 'MESSAGES_UNDELIVERED'
   | 'PEER_UNREACHABLE'
   | 'MAILBOX_MISSING'
-  | 'MAILBOX_GROWING'
   | 'CREDENTIALS_INVALID'
   | 'CERTIFICATE_EXPIRING'
   | 'PEER_REFUSED'

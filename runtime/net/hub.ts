@@ -207,11 +207,6 @@ export class Hub {
     return this.context.peers.own.address || undefined;
   }
 
-  /** Node only: a random id, which a restart changes. */
-  get life(): string {
-    return this.context.lives.own;
-  }
-
   get transport(): Transport {
     return this.context.transport;
   }
@@ -255,10 +250,13 @@ export class Hub {
     this.context.lives.name = this.name;
   }
 
-  /** Node only: names the process by its id, so that peers recognise its next life even if it has no fixed address. */
-  nameAfter(id: string): void {
-    const { name, listenAddress = '', advertisedAddress = listenAddress } = this.options;
-    this.context.lives.name = name ?? `${advertisedAddress} ${id}`;
+  /**
+   * Node only: lets peers recognise the next life of a process that has no fixed address.
+   * @param incarnation The id of its data, which only one process can have open. Several running ones may share a `self`.
+   */
+  nameAfter(incarnation: string): void {
+    const { name, listenAddress, advertisedAddress = listenAddress } = this.options;
+    if (name === undefined && this.name !== advertisedAddress) this.context.lives.name = incarnation;
   }
 
   /**

@@ -27,10 +27,6 @@ export class LocalChannel extends BufferedChannel implements Deliverer, MessageO
     this.deliver();
   }
 
-  chase(token: string): void {
-    this.slot.inbox?.chase?.(token);
-  }
-
   inboxChanged(): void {
     this.deliver();
   }

@@ -25,13 +25,6 @@ export interface OutgoingChannel {
   leave?(): void;
   /** Opens a connection, unless there is one or the last attempt has just failed. */
   connect?(): void;
-  /** Doubles the buffer until it is next empty, and notifies the subscribers. Returns the multiple of its usual size. */
-  grow?(): number;
-  /**
-   * Passes a token to `Inbox.chase`, ahead of the messages that wait for room. If a broken connection may have lost it,
-   * the subscribers are notified after the reconnect.
-   */
-  chase?(token: string): void;
 }
 
 /** A channel that drops messages instead of blocking. It always has room, and reserves none. */
@@ -81,10 +74,6 @@ export abstract class BufferedChannel implements OutgoingChannel {
   subscribe(listener: () => void): () => void {
     return this.buffer.subscribe(listener);
   }
-
-  grow(): number {
-    return this.buffer.grow();
-  }
 }
 
 /** The receiving end: a mailbox of this process. */
@@ -106,8 +95,6 @@ export interface Inbox {
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
   ): 'taken' | 'full' | 'invalid';
-  /** Takes a token from a writer that waits for room, and looks for a deadlock. */
-  chase?(token: string): void;
 }
 
 export interface MessageOrigin {
@@ -130,8 +117,6 @@ export class SendBuffer {
   private heldMessages = 0;
   private heldBytes = 0;
   private turnedAway = false;
-  /** The factor by which the limits have grown. */
-  private multiple = 1;
 
   constructor(limitMessages: number, limitBytes: number) {
     this.limitMessages = limitMessages;
@@ -139,9 +124,7 @@ export class SendBuffer {
   }
 
   hasRoom(): boolean {
-    const { multiple } = this;
-    if (this.heldMessages < this.limitMessages * multiple && this.heldBytes < this.limitBytes * multiple)
-      return true;
+    if (this.heldMessages < this.limitMessages && this.heldBytes < this.limitBytes) return true;
     this.turnedAway = true;
     return false;
   }
@@ -163,19 +146,7 @@ export class SendBuffer {
   remove(bytes: number): void {
     this.heldMessages -= 1;
     this.heldBytes -= bytes;
-    if (this.heldMessages === 0) this.multiple = 1;
-    if (this.turnedAway && this.hasRoom()) this.recallWriters();
-  }
-
-  grow(): number {
-    this.multiple *= 2;
-    this.recallWriters();
-    return this.multiple;
-  }
-
-  /** Lets the writers that were turned away try again. */
-  recallWriters(): void {
-    if (!this.turnedAway) return;
+    if (!this.turnedAway || !this.hasRoom()) return;
     this.turnedAway = false;
     for (const listener of [...this.listeners]) listener();
   }

@@ -6,6 +6,7 @@ import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
 import { closedFault, isFields, rule } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
+import { incarnationOf } from '../resources/durable/identified-storage.ts';
 import { openLevelStorage } from '../resources/durable/level-storage.ts';
 import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
@@ -101,7 +102,8 @@ export async function openNode<Self extends Plain = string>(
       advertisedAddress: advertise,
       transport,
     });
-    if (ids.self !== undefined) hub.nameAfter(toTlaString(ids.self));
+    const incarnation = storage && incarnationOf(storage);
+    if (incarnation !== undefined) hub.nameAfter(incarnation);
     return new SystemNode((self ?? hub.advertisedAddress) as Self, {
       scheduler,
       hub,

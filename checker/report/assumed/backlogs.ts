@@ -1,14 +1,20 @@
 /**
  * `NewMailboxes` has no capacity, but a real sender blocks once about two thousand of its messages are unread. That is harmless
- * while the reader reads on, and the runtime frees senders that wait for each other. It hangs a program whose reader first
- * waits for something else, which the sender provides only after its loop:
+ * while the reader reads on. The program hangs if the reader needs the sender to leave its loop first. In this example the
+ * worker blocks at the boss's mailbox, and then the boss at the worker's:
  *
- *     send: while (sent < Jobs) { sent := sent + 1; jobs[worker] := sent };        wait: await orders[self] = "go";
- *     go:   orders[worker] := "go";                                                work: ... jobs[self] ...
+ *     send:    while (sent < Jobs) { sent := sent + 1; net[worker] := sent };     work: while (TRUE) { net[boss] := net[self] }
+ *     collect: while (got < Jobs) { got := got + 1; sum := sum + net[self] };
+ *
+ * The rule looks for a loop that sends without reading. It then looks for a reader that sends back, directly or through
+ * others, or that waits for something which the sender provides after the loop.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
+import type { LoweredArchetype, Section, WriteStep } from '../../../compiler/internals.ts';
+import { isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
@@ -16,53 +22,132 @@ import type { CheckedProgram } from './checked-program.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
-  const mailboxes = program.parametersWith('TcpMailbox').filter(({ mapping }) => mapping.isBounded !== true);
+  const mailboxes = program.parametersWith('TcpMailbox').filter((one) => isUnbounded(program, one));
   const texts = new Set<string>();
   for (const sender of mailboxes)
-    for (const { section, body, later } of burstsOf(program, sender)) {
-      const readers = mailboxes.filter(
-        ({ variable, mapping }) => variable === sender.variable && mapping.uses.includes('r'),
-      );
+    for (const burst of burstsOf(program, sender)) {
+      const { body, section, later } = burst;
+      const readers = readersOf(program, mailboxes, burst.send, sender);
       const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, later));
-      if (wait === undefined) continue;
+      const obstacle =
+        wait === undefined ? replyTo(program, mailboxes, sender, readers) : `its reader waits at ${wait}`;
+      if (obstacle === undefined) continue;
       texts.add(
-        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while its reader waits at ${wait}. A real sender blocks at a full mailbox. Let the reader take the messages as they come, or check with NewBoundedMailboxes`,
+        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Read while you send, or limit the messages that are under way`,
       );
     }
   return [...texts].map((text) => note('backlog', text));
 }
 
-/** A loop that sends to one mailbox without waiting for any input. */
+function isUnbounded(program: CheckedProgram, mailboxes: ProgramParameter): boolean {
+  const states = elementsOf(program.initialValueOf(mailboxes) ?? false, 1).map(([, state]) => state);
+  return states.every((state) => !isFunctionLike(state) || state.get('capacity') === undefined);
+}
+
+/** The arguments through which processes may read what a statement sends. A constant index selects the process with that id. */
+function readersOf(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  send: WriteStep,
+  { variable }: ProgramParameter,
+): readonly ProgramParameter[] {
+  const { model } = program;
+  const readers = mailboxes.filter((one) => one.variable === variable && one.mapping.uses.includes('r'));
+  const [index] = send.indices;
+  const id = index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
+  const addressed = readers.filter(({ declaration }) =>
+    program
+      .processesOf(declaration)
+      .some((process) => id !== undefined && sameValue(model.processes[process]?.self ?? false, id)),
+  );
+  return addressed.length > 0 ? addressed : readers;
+}
+
+/** Follows the messages from reader to reader. Describes a statement that sends one back to the sender, if there is any. */
+function replyTo(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  sender: ProgramParameter,
+  readers: readonly ProgramParameter[],
+): string | undefined {
+  const reached = new Set(readers.map(({ declaration }) => declaration));
+  // Iterating over a Set also visits the elements added on the way.
+  for (const declaration of reached)
+    for (const body of program.bodiesOf(declaration))
+      for (const section of body.sections.filter((one) => repeats(program, declaration, body, one)))
+        for (const send of stepsWithin(section.body).filter((step) => step.kind === 'write'))
+          for (const target of program
+            .writtenBy([send], declaration)
+            .filter((one) => mailboxes.includes(one)))
+            for (const next of readersOf(program, mailboxes, send, target)) {
+              if (next.declaration === sender.declaration)
+                return `the messages from ${body.name}.${section.label} stay unread`;
+              reached.add(next.declaration);
+            }
+  return undefined;
+}
+
+/** True if the section lies in a loop that also reads a mailbox, or in a procedure, which such a loop may call. */
+function repeats(
+  program: CheckedProgram,
+  declaration: number,
+  body: LoweredArchetype,
+  section: Section,
+): boolean {
+  if (body.kind === 'procedure') return true;
+  return loopThrough(section, body, () => true).some((one) =>
+    program.readBy(one.body, declaration).some(isInput),
+  );
+}
+
+/** A loop that sends to one mailbox without waiting for another process. */
 interface Burst {
   readonly body: LoweredArchetype;
   readonly section: Section;
+  readonly send: WriteStep;
   /** The other variables that the sender writes after the loop, and not in it. */
   readonly later: readonly ProgramParameter['variable'][];
 }
 
 function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly Burst[] {
   const { declaration } = sender;
-  const takesNoInput = ({ body }: Section): boolean => !program.readBy(body, declaration).some(isInput);
   const writtenIn = (sections: readonly Section[]): Burst['later'] =>
     sections.flatMap(({ body }) => program.writtenBy(body, declaration)).map(({ variable }) => variable);
-  return program.bodiesOf(declaration).flatMap((body) =>
-    body.sections.filter(takesNoInput).flatMap((section) => {
-      const loop = reachedFrom(section, body, takesNoInput).filter((one) =>
-        reachedFrom(one, body, takesNoInput).includes(section),
-      );
-      const sends = stepsWithin(section.body).filter(
-        (step) => step.kind === 'write' && program.writtenBy([step], declaration).includes(sender),
-      );
-      if (!loop.includes(section) || sends.every((send) => variesIn(loop, send))) return [];
+  const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
+  const bursts: Burst[] = [];
+  for (const body of program.bodiesOf(declaration))
+    for (const section of body.sections) {
+      const loop = loopThrough(section, body, isOwnPace);
+      const send = stepsWithin(section.body)
+        .filter((step) => step.kind === 'write')
+        .find((step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step));
+      if (loop.length === 0 || send === undefined) continue;
       const inLoop = writtenIn(loop);
       const later = writtenIn(reachedFrom(section, body, () => true)).filter((one) => !inLoop.includes(one));
-      return [{ body, section, later }];
-    }),
-  );
+      bursts.push({ body, section, send, later });
+    }
+  return bursts;
+}
+
+/** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
+function pacesSender(argument: ProgramParameter): boolean {
+  return isInput(argument) && argument.model !== 'Endpoint' && argument.model !== 'InputChannel';
+}
+
+/** The sections on a way from one back to itself, if only those count that are `isPassable`. */
+function loopThrough(
+  section: Section,
+  body: LoweredArchetype,
+  isPassable: (section: Section) => boolean,
+): readonly Section[] {
+  const reached = reachedFrom(section, body, isPassable);
+  return reached.includes(section)
+    ? reached.filter((one) => reachedFrom(one, body, isPassable).includes(section))
+    : [];
 }
 
 /** True if the loop changes the index of the write, as a broadcast does. */
-function variesIn(loop: readonly Section[], send: Step): boolean {
+function variesIn(loop: readonly Section[], send: WriteStep): boolean {
   const changed = new Set<object>(
     loop
       .flatMap(({ body }) => stepsWithin(body))
@@ -71,8 +156,9 @@ function variesIn(loop: readonly Section[], send: Step): boolean {
         return step.kind === 'choose' ? [step.symbol] : [];
       }),
   );
-  const indices = send.kind === 'write' ? send.indices : [];
-  return indices.some((index) => anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)));
+  return send.indices.some((index) =>
+    anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)),
+  );
 }
 
 /** The labels at which a reader waits for one of the variables, and cannot read its mailbox instead. */

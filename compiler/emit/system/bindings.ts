@@ -151,32 +151,21 @@ export class Bindings {
 
   /** True if the spec builds or changes the state of a model by hand, as in `[NewChannel(1) EXCEPT !.values = <<7>>]`. */
   private isFilled(initial: Core | undefined): boolean {
-    return this.nodesOf(initial).some(
-      (node) =>
-        node.kind === 'except' ||
-        (node.kind === 'record' && node.fields.some(({ name }) => contents.includes(name))),
-    );
-  }
-
-  private isBounded({ argument }: MappedParameter): boolean {
-    return this.nodesOf(this.computable.initially(argument)).some((node) => {
-      const used = definitionUsedBy(node);
-      return used?.name === 'NewBoundedMailboxes' && this.spec.outline.libraries.has(used);
-    });
-  }
-
-  /** The nodes of an expression, and of the user's definitions that it uses. */
-  private nodesOf(core: Core | undefined): readonly CoreArgument[] {
-    const nodes = new Set<CoreArgument>(core && [core]);
+    const nodes = new Set<CoreArgument>(initial && [initial]);
     // Iterating over a Set also visits the elements added on the way.
     for (const node of nodes) {
+      if (
+        node.kind === 'except' ||
+        (node.kind === 'record' && node.fields.some(({ name }) => contents.includes(name)))
+      )
+        return true;
       const used = definitionUsedBy(node);
       if (used !== undefined && this.spec.outline.libraries.has(used)) continue;
       const { definition } = (used && this.spec.operators.find(({ symbol }) => symbol === used)) ?? {};
       for (const next of [...coreChildren(node), ...(definition ? definitionChildren(definition) : [])])
         nodes.add(next);
     }
-    return [...nodes];
+    return false;
   }
 
   private bound(one: MappedParameter): BoundParameter {
@@ -205,13 +194,7 @@ export class Bindings {
     const hasState = traits.hasState === true && !needsNoState;
     const whole = hasState ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
-    const isBounded = model === 'TcpMailbox' && this.isBounded(one);
-    const facts = {
-      ...mapping,
-      ...(isOwnElement && { isOwnElement }),
-      ...(isShared && { isShared }),
-      ...(isBounded && { isBounded }),
-    };
+    const facts = { ...mapping, ...(isOwnElement && { isOwnElement }), ...(isShared && { isShared }) };
     const obstacle =
       this.obstacleOf({ ...one, mapping: facts }, model, users) ??
       (hasState && initial === undefined

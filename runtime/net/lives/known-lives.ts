@@ -2,8 +2,8 @@ import type { NetEnvironment } from '../transport.ts';
 
 /** The lives that a hub remembers. Beyond that, it forgets the one that it heard of the longest ago. */
 const rememberedLives = 4096;
-/** The most lives that a hub passes on at once. Far more are remembered, so an echo is never taken for news. */
-const toldLives = 100;
+/** The most lives that a hub passes on at once. It remembers far more, so it knows an id that comes back to it. */
+const mostLivesTold = 100;
 /** Two machines may measure one duration differently, by up to this share. */
 const driftShare = 0.001;
 
@@ -66,7 +66,7 @@ export class KnownLives {
     if (this.positions.size > rememberedLives)
       this.positions.delete(this.positions.keys().next().value as string);
     this.latest.push(id);
-    if (this.latest.length > toldLives) this.latest.shift();
+    if (this.latest.length > mostLivesTold) this.latest.shift();
   }
 
   /** The latest of the ids heard of since `count` had the given value. A first report always has our own. */

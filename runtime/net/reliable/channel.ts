@@ -2,20 +2,12 @@ import { Deque } from '../../deque.ts';
 import { BufferedChannel } from '../mail.ts';
 import type { SendBuffer } from '../mail.ts';
 
-/** The link's part in what a channel does. */
-export interface ChannelOwner {
-  enqueued(channel: ReliableChannel): void;
-  chased(channel: ReliableChannel, token: string): void;
-  left(): void;
-}
-
 /** One mailbox at the other end of a reliable link. */
 export class ReliableChannel extends BufferedChannel {
   readonly number: number;
   readonly id: Uint8Array;
-  /** It has been given a token since the last welcome, which the connection may lose. */
-  hasChased = false;
-  private readonly owner: ChannelOwner;
+  private readonly enqueued: (channel: ReliableChannel) => void;
+  private readonly left: () => void;
   private readonly queue = new Deque<Uint8Array>();
   /** The number of queued messages taken out of the link's send order because they lack a grant. */
   private aside = 0;
@@ -24,25 +16,27 @@ export class ReliableChannel extends BufferedChannel {
   private limitMessages = 0;
   private limitBytes = 0;
 
-  constructor(number: number, id: Uint8Array, buffer: SendBuffer, owner: ChannelOwner) {
+  constructor(
+    number: number,
+    id: Uint8Array,
+    buffer: SendBuffer,
+    enqueued: (channel: ReliableChannel) => void,
+    left: () => void,
+  ) {
     super(buffer);
     this.number = number;
     this.id = id;
-    this.owner = owner;
+    this.enqueued = enqueued;
+    this.left = left;
   }
 
   send(payload: Uint8Array): void {
     this.queue.push(payload);
-    this.owner.enqueued(this);
-  }
-
-  chase(token: string): void {
-    this.hasChased = true;
-    this.owner.chased(this, token);
+    this.enqueued(this);
   }
 
   leave(): void {
-    this.owner.left();
+    this.left();
   }
 
   /** The byte limit may be overrun by one message, so that a message of any size gets through. */

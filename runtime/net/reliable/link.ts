@@ -62,8 +62,6 @@ export class ReliableLink {
   /** The send order: one entry per queued message, except those known to lack a grant. */
   private readonly order = new Deque<ReliableChannel>();
   private readonly inFlight = new Deque<InFlight>();
-  /** The tokens to send on the current connection. */
-  private readonly tokens = new Deque<{ readonly channel: ReliableChannel; readonly token: string }>();
   /** Messages in the buffers of all channels, reservations not counted. */
   private waiting = 0;
   private link = '';
@@ -109,11 +107,8 @@ export class ReliableLink {
       this.channelsByNumber.length + 1,
       encodeValue(id),
       new SendBuffer(bufferMessages, bufferBytes),
-      {
-        enqueued: (sender) => this.enqueue(sender),
-        chased: (sender, token) => this.chase(sender, token),
-        left: () => this.noteLeft(),
-      },
+      (sender) => this.enqueue(sender),
+      () => this.noteLeft(),
     );
     this.channels.set(id, channel);
     this.channelsByNumber.push(channel);
@@ -202,13 +197,6 @@ export class ReliableLink {
     else this.dialer.request();
   }
 
-  private chase(channel: ReliableChannel, token: string): void {
-    const { wire } = this.dialer;
-    if (wire === undefined || this.life === undefined) return;
-    this.tokens.push({ channel, token });
-    wire.requestFlush();
-  }
-
   /** The messages of all channels share one sequence, so the peer must be entitled to them all. */
   private isTrusted({ peer }: Wire): boolean {
     const violated = peer && [...this.guards.values()].find(({ admits }) => !admits(peer));
@@ -247,10 +235,6 @@ export class ReliableLink {
     this.answered = this.greeted;
     this.nextOnWire = this.firstUnacknowledged;
     this.flush(wire);
-    for (const channel of this.channelsByNumber.filter(({ hasChased }) => hasChased)) {
-      channel.hasChased = false;
-      channel.buffer.recallWriters();
-    }
     return undefined;
   }
 
@@ -328,7 +312,6 @@ export class ReliableLink {
     if (this.unopened.length > 0 && !this.isTrusted(wire)) return;
     while (this.unopened.length > 0 && wire.hasRoom) this.sendOpen(wire);
     while (this.hasNext() && wire.hasRoom) this.sendData(wire);
-    while (this.tokens.length > 0 && wire.hasRoom) this.sendTokens(wire);
     if (this.waiting > 0 && this.watchdog === undefined) {
       wire.hasMoved();
       this.watch(this.silenceMilliseconds / 2);
@@ -346,18 +329,6 @@ export class ReliableLink {
       count += 1;
     }
     this.unopened = this.unopened.slice(count);
-    wire.sendFrame();
-  }
-
-  private sendTokens(wire: Wire): void {
-    const { frame } = wire;
-    frame.begin(frameKinds.chase);
-    while (frame.bodyBytes < comfortableBodyBytes) {
-      const next = this.tokens.shift();
-      if (next === undefined) break;
-      frame.integer(next.channel.number);
-      frame.text(next.token);
-    }
     wire.sendFrame();
   }
 
@@ -427,7 +398,6 @@ export class ReliableLink {
 
   private onClosed(): void {
     this.unopened = [...this.channelsByNumber];
-    this.tokens.clear();
     if (this.waiting === 0) return;
     const limit = this.users > 0 ? this.forgetAfterMilliseconds : forgetUnattendedMilliseconds;
     if (this.dialer.outageMilliseconds >= Math.min(limit, this.forgetAfterMilliseconds)) this.forgetPeer();

@@ -20,7 +20,6 @@ const acknowledgeMilliseconds = 20;
 export const channelLimit = 4096;
 /** The memory of a channel and its mailbox slot, without the id. */
 const channelBytes = 1024;
-const tokenLimitBytes = 64;
 
 /**
  * The receiving side of a reliable link, which persists across one sender's connections. It delivers each message once,
@@ -91,7 +90,6 @@ export class ReliableSession implements Half {
     const reader = new ByteReader(body);
     const kind = reader.integer();
     if (kind === frameKinds.data) return this.data(reader);
-    if (kind === frameKinds.chase) return this.chase(reader);
     return kind === frameKinds.open ? this.open(reader) : 'malformed';
   }
 
@@ -211,15 +209,6 @@ export class ReliableSession implements Half {
     return undefined;
   }
 
-  private chase(reader: ByteReader): DropCause | undefined {
-    while (!reader.atEnd) {
-      const channel = this.channels.get(reader.integer());
-      if (channel === undefined) return 'malformed';
-      channel.chase(reader.block(tokenLimitBytes).toString('ascii'));
-    }
-    return undefined;
-  }
-
   private acknowledgeSoon(isAsked: boolean): void {
     const owed = this.delivered - this.acknowledged;
     if (isAsked || owed >= acknowledgeMessages || this.bytesSinceAcknowledged >= acknowledgeBytes) {
@@ -311,10 +300,6 @@ class IncomingChannel implements Deliverer, MessageOrigin {
 
   inboxChanged(): void {
     if (this.slot.inbox !== undefined) this.session.noteGrant(this);
-  }
-
-  chase(token: string): void {
-    this.slot.inbox?.chase?.(token);
   }
 
   roomMade(): void {

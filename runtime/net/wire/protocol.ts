@@ -16,9 +16,8 @@ import type { NetEnvironment } from '../transport.ts';
  *   Channel 0 has no payload and requests an immediate acknowledgement.
  * - control (reliable): number of the last message delivered, then any number of
  *   (channel, message limit, byte limit). The limits count from the start of the link.
- * - chase (reliable, only to a peer whose welcome has a life): any number of (channel, token).
  */
-export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5, chase: 6 } as const;
+export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5 } as const;
 
 /** Longest text in a handshake, in bytes. */
 const textLimitBytes = 512;

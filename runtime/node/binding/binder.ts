@@ -168,8 +168,6 @@ export class Binder {
     };
     const order: Order = {
       ...{ node: this.node, parameter, name, indices, ids, shared },
-      self: iface.self,
-      isBounded: mapping.isBounded === true,
       initial: initialAt(plan, indices),
       reads: (mapping.reads?.(iface) ?? anyValue) as Schema<Plain>,
       writes: (mapping.writes?.(iface) ?? anyValue) as Schema<Plain>,

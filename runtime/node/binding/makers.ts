@@ -4,7 +4,6 @@ import type { DurableStore, Environment, Resource } from '../../kernel/index.ts'
 import type { Transport } from '../../net/index.ts';
 import { hasCode } from '../../resources/errors.ts';
 import * as resources from '../../resources/index.ts';
-import type { LocalMailbox } from '../../resources/mailboxes/local-mailbox.ts';
 import { mailboxesOptionNames } from '../../resources/mailboxes/mailboxes.ts';
 import type { Schema } from '../../schema/index.ts';
 import { asInteger, fieldOf, fromValue } from '../../tla/index.ts';
@@ -35,8 +34,6 @@ export interface Workshop {
 export interface Order {
   readonly node: Workshop;
   readonly parameter: string;
-  /** The id of the process. */
-  readonly self: Value;
   /** Its default name on the disk or on the network. */
   readonly name: string;
   /** Its place in a map. */
@@ -45,8 +42,6 @@ export interface Order {
   readonly reads: Schema<Plain>;
   readonly writes: Schema<Plain>;
   readonly isTyped: boolean;
-  /** See `Mapping.isBounded`. */
-  readonly isBounded: boolean;
   /** The mailboxes that the process reads, or the ids of all replicas. */
   readonly ids: readonly Value[];
   /** The set of mailboxes that the variable stands for. */
@@ -92,16 +87,13 @@ const mailboxes: MakerOf<'TcpMailbox'> = {
       ...common
     } = options;
     const set = order.mailboxes(common);
-    if (order.isBounded) set.keepBounds();
     const given = Object.entries({ ...options, schema: order.isTyped ? order.reads : undefined });
     for (const id of order.ids) {
       const known = set.localMailbox(id);
       const rules = (known && rulesOfMailboxes.get(known)) ?? {};
       Object.assign(rules, Object.fromEntries(given.filter(([, value]) => value !== undefined)));
       if (known === undefined) set.openLocal(id, rules);
-      const mailbox = set.localMailbox(id) as LocalMailbox;
-      mailbox.readerSelf = order.self;
-      rulesOfMailboxes.set(mailbox, rules);
+      rulesOfMailboxes.set(set.localMailbox(id) as Resource, rules);
     }
     return set;
   },

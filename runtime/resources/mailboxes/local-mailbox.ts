@@ -1,3 +1,4 @@
+import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Hub, Inbox, Letter, MessageOrigin, PeerIdentity, Registration } from '../../net/index.ts';
 import { TlaCodecError, decodeValue, encodeValue } from '../../tla/index.ts';
@@ -6,7 +7,6 @@ import { unsealed } from '../../tracing/index.ts';
 import type { Clock, Listener, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
 import { Deque } from '../../deque.ts';
-import { BlockingMailbox } from './blocking-mailbox.ts';
 
 interface Received {
   readonly value: Value;
@@ -19,25 +19,17 @@ interface Received {
 export interface MailboxCapacity {
   readonly messages: number;
   readonly bytes: number;
-  /** See `Bottleneck.mayGrow`. */
-  readonly mayGrow: () => boolean;
 }
 
 /** Decides on a message from outside the set. A consumed one is valid, but stays out of the mailbox. */
 export type Reception = (message: Value, peer: PeerIdentity | undefined) => 'kept' | 'consumed' | 'invalid';
 
 /** A mailbox in this process. Its archetype reads it, and both the network and local sections write to it. */
-export class LocalMailbox extends BlockingMailbox implements Inbox {
+export class LocalMailbox extends Resource implements Inbox {
   readonly capacityMessages: number;
   readonly capacityBytes: number;
   /** In a recording, a reader depends only on the message's sender, not on every earlier user of the mailbox. */
   readonly carriesClocks = true;
-  /** Node only: the `self` of the process that will read the mailbox. */
-  readerSelf: Value;
-  /** The context that last tried to read it. */
-  private reader: Attempt | undefined = undefined;
-  /** The factor by which the room for the writers of this process has grown. */
-  private multiple = 1;
   private readonly dropsOverflow: boolean;
   private readonly receive: Reception;
   private readonly hub: Hub;
@@ -61,8 +53,7 @@ export class LocalMailbox extends BlockingMailbox implements Inbox {
     dropsOverflow: boolean,
     receive: Reception,
   ) {
-    super(id, hub, capacity.mayGrow);
-    this.readerSelf = id;
+    super();
     this.hub = hub;
     this.capacityMessages = capacity.messages;
     this.capacityBytes = capacity.bytes;
@@ -93,19 +84,6 @@ export class LocalMailbox extends BlockingMailbox implements Inbox {
     return 'taken';
   }
 
-  grow(): number {
-    this.multiple *= 2;
-    this.wake();
-    return this.multiple;
-  }
-
-  chase(token: string): void {
-    // A reader that waits here is only short of messages, whatever else it would like to send.
-    if (this.queue.length === 0 && this.hasParked) return;
-    const isRunning = this.reader?.currentLabel !== undefined;
-    this.writers.chase(token, isRunning ? this.reader : undefined, this.readerSelf);
-  }
-
   /** The number of messages that the section could still take; undefined while another section's commit holds the mailbox. */
   readLength(attempt: Attempt): number | undefined {
     attempt.touch(this);
@@ -124,7 +102,6 @@ export class LocalMailbox extends BlockingMailbox implements Inbox {
       this.queueBytes -= message.bytes;
       message.origin?.consumed(message.bytes);
     }
-    if (this.queue.length + this.unreleased === 0) this.multiple = 1;
     if (written.length > takenOwn) this.sendOwn(written.slice(takenOwn), scope);
     // There is room again for writers, and the length has changed.
     if (taken > 0) this.wake();
@@ -146,7 +123,6 @@ export class LocalMailbox extends BlockingMailbox implements Inbox {
 
   protected override readValue(attempt: Attempt & Listener): Value | undefined {
     if (this.closed) throw closedError('mailbox');
-    this.reader = attempt;
     const message = this.queue.at(this.taken);
     if (message !== undefined) {
       this.taken += 1;
@@ -160,17 +136,12 @@ export class LocalMailbox extends BlockingMailbox implements Inbox {
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value, attempt: Attempt): boolean {
+  protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
     const waiting = this.queue.length + this.unreleased - this.taken;
     const waitingBytes = this.queueBytes + this.unreleasedBytes;
-    const isFull =
-      waiting >= this.capacityMessages * this.multiple ||
-      (waiting > 0 && waitingBytes >= this.capacityBytes * this.multiple);
-    if (!this.dropsOverflow && this.written.length === 0 && isFull) {
-      this.refused = attempt;
-      return false;
-    }
+    const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
+    if (!this.dropsOverflow && this.written.length === 0 && isFull) return false;
     this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
     return true;
   }

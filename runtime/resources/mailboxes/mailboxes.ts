@@ -14,7 +14,7 @@ import { closedError, requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { DroppedMessages, unknownMailbox } from './dropped-messages.ts';
 import { LocalMailbox } from './local-mailbox.ts';
-import type { MailboxCapacity, Reception } from './local-mailbox.ts';
+import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
 import type { OpenWay } from './remote-mailboxes.ts';
 import type { RemoteMailbox } from './remote-mailbox.ts';
@@ -142,7 +142,6 @@ export const mailboxesOptionNames: readonly (keyof MailboxesOptions)[] = [
 const mostUnaddressedWarnings = 10;
 const connectionWaitMilliseconds = 5_000;
 
-const sizeOptions = ['receiveChanSize', 'sendChanSize', 'receiveChanBytes', 'sendChanBytes'] as const;
 const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
 
 /**
@@ -155,15 +154,12 @@ export class Mailboxes<T = Plain> extends Resource {
   declare readonly '~index'?: (id: unknown) => Resource & { readonly '~read'?: Supplies<T> };
   private readonly options: MailboxesOptions<unknown>;
   private readonly isRelaxed: boolean;
-  private readonly capacity: MailboxCapacity;
+  private readonly capacity: { readonly messages: number; readonly bytes: number };
   private readonly locals = new ValueMap<LocalMailbox>();
   private readonly usual: RemoteMailboxes;
   private readonly urgent: RemoteMailboxes;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
-  /** The host or the spec has asked for a bound, so no buffer grows to end a deadlock. */
-  private isBounded: boolean;
-  private readonly mayGrow = (): boolean => !this.isBounded;
   private unaddressedWarnings = 0;
   private patience: { cancel(): void } | undefined = undefined;
   private closed = false;
@@ -187,7 +183,6 @@ export class Mailboxes<T = Plain> extends Resource {
     if (options.name !== undefined) requireValue(options.name, 'the name of a mailbox set');
     this.options = options;
     this.isRelaxed = isRelaxed;
-    this.isBounded = isRelaxed || sizeOptions.some((name) => options[name] !== undefined);
     const relaxedOnly = relaxedOptions.find((name) => Boolean(options[name]));
     if (relaxedOnly !== undefined && !isRelaxed) {
       throw new NetworkError('OPTION_INVALID', `${relaxedOnly} is for relaxed mailboxes only`);
@@ -212,13 +207,8 @@ export class Mailboxes<T = Plain> extends Resource {
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
-    this.capacity = { messages: receiveChanSize, bytes: receiveChanBytes, mayGrow: this.mayGrow };
+    this.capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
     for (const id of localIds) this.openLocal(id);
-  }
-
-  /** Node only: keeps the default sizes as bounds, because the spec's mailboxes have a capacity. */
-  keepBounds(): void {
-    this.isBounded = true;
   }
 
   /** Node only: adds a mailbox of this process. `rules` replace the set's options on incoming messages. */
@@ -233,16 +223,10 @@ export class Mailboxes<T = Plain> extends Resource {
       return rules.keepsReceived === false ? 'consumed' : 'kept';
     };
     const addressOf = (): string | undefined => this.options.addressOf(id);
-    const mailbox = new LocalMailbox(
-      this.options.hub,
-      this.hubIdOf(id),
-      addressOf,
-      this.capacity,
-      this.isRelaxed,
-      receive,
+    this.locals.set(
+      id,
+      new LocalMailbox(this.options.hub, this.hubIdOf(id), addressOf, this.capacity, this.isRelaxed, receive),
     );
-    mailbox.readerSelf = id;
-    this.locals.set(id, mailbox);
   }
 
   /** Urgent messages overtake others, which neither model allows. Forgetting a peer loses messages. */
@@ -374,12 +358,7 @@ export class Mailboxes<T = Plain> extends Resource {
         : hub.openReliable(address, hubId, channelOptions);
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
-    return new RemoteMailboxes(hub, open, {
-      readsClocks,
-      skipsDisk,
-      mayGrow: this.mayGrow,
-      onSent: this.options.onSent,
-    });
+    return new RemoteMailboxes(hub, open, { readsClocks, skipsDisk, onSent: this.options.onSent });
   }
 
   /** The id of a mailbox on its hub. */
@@ -396,8 +375,8 @@ function requireSender(peer: PeerIdentity, claimed: Plain): void {
 
 /**
  * Reliable mailboxes. Messages from one process to one mailbox arrive exactly once and in order, even across
- * reconnects. Writers block while the buffers are full, unless they wait for each other in a cycle and no size is given.
- * A crash loses the process's mailbox contents and the messages in flight to it.
+ * reconnects. Writers block while the buffers are full. A crash loses the process's mailbox contents and the messages
+ * in flight to it.
  */
 export function newTcpMailboxes<T = Plain>(options: MailboxesOptions<T>): Mailboxes<T> {
   return new Mailboxes(options, false);

@@ -1,4 +1,5 @@
-import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import { Resource } from '../../kernel/resource.ts';
+import type { CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Hub, OutgoingChannel } from '../../net/index.ts';
 import { encodeValue, toTlaString } from '../../tla/index.ts';
@@ -6,7 +7,6 @@ import type { Value } from '../../tla/index.ts';
 import { sealed } from '../../tracing/index.ts';
 import type { Clock, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
-import { BlockingMailbox } from './blocking-mailbox.ts';
 
 /** Callbacks into the mailbox set, used when a section commits. */
 export interface SendingRules {
@@ -14,13 +14,12 @@ export interface SendingRules {
   readonly readsClocks: (id: Value) => boolean;
   /** Messages may leave before the durable changes of their section are synced. */
   readonly skipsDisk: (() => boolean) | undefined;
-  /** See `Bottleneck.mayGrow`. */
-  readonly mayGrow: () => boolean;
   readonly onSent: ((message: Value) => void) | undefined;
 }
 
 /** A write-only mailbox in another process. Messages are sent once the section's durable changes are synced. */
-export class RemoteMailbox extends BlockingMailbox {
+export class RemoteMailbox extends Resource {
+  private readonly id: Value;
   private readonly channel: OutgoingChannel;
   private readonly hub: Hub;
   private readonly rules: SendingRules;
@@ -31,8 +30,9 @@ export class RemoteMailbox extends BlockingMailbox {
   private closed = false;
 
   constructor(id: Value, channel: OutgoingChannel, hub: Hub, rules: SendingRules) {
-    super(id, hub, rules.mayGrow);
+    super();
     this.rules = rules;
+    this.id = id;
     this.channel = channel;
     this.hub = hub;
     this.unsubscribe = channel.subscribe(() => this.wake());
@@ -64,14 +64,6 @@ export class RemoteMailbox extends BlockingMailbox {
     this.channel.connect?.();
   }
 
-  grow(): number {
-    return this.channel.grow?.() ?? 1;
-  }
-
-  chase(token: string): void {
-    this.channel.chase?.(token);
-  }
-
   private withClock(written: readonly Uint8Array[], clock: Clock): Uint8Array[] {
     return written.map((payload) => {
       const whole = this.rules.readsClocks(this.id) ? sealed(payload, clock) : payload;
@@ -101,17 +93,14 @@ export class RemoteMailbox extends BlockingMailbox {
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value, attempt: Attempt): boolean {
+  protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
     const { hub } = this;
     if (hub.isClosed) {
       const message = `the hub was closed: nothing can be sent to mailbox ${toTlaString(this.id)}`;
       throw new NetworkError('CLOSED', message);
     }
-    if (this.written.length === 0 && !this.channel.hasRoom()) {
-      this.refused = attempt;
-      return false;
-    }
+    if (this.written.length === 0 && !this.channel.hasRoom()) return false;
     // Encode now rather than on commit, so that an unsendable value fails at the write.
     const payload = encodeValue(value);
     if (payload.length > hub.messageLimitBytes) {

@@ -530,44 +530,11 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'node-without-name',
     promise: 'No message arrives behind one from a later life of its sender.',
     file: 'runtime/node/open-node.ts',
-    edit: ['ids.self !== undefined) hub', 'ids.self === null) hub'],
-    caughtBy: [
-      ['runtime/net/lives/sender-restart.test.ts', 'a node without an address is recognised by its id'],
-    ],
-  },
-  {
-    name: 'token-lost-with-connection',
-    promise: 'Writers that wait for each other at full mailboxes go on.',
-    file: 'runtime/net/reliable/link.ts',
-    edit: ['channel.buffer.recallWriters();', 'void channel;'],
+    edit: ['incarnation !== undefined) hub', 'incarnation === null) hub'],
     caughtBy: [
       [
-        'runtime/resources/mailboxes/blocked-writers.test.ts',
-        'a blocked writer can repeat a token that a broken connection has lost',
-      ],
-    ],
-  },
-  {
-    name: 'bounded-token-kept',
-    promise: 'Writers that wait for each other at full mailboxes go on.',
-    file: 'runtime/resources/mailboxes/blocked-writers.ts',
-    edit: ['? own : token', '? token : token'],
-    caughtBy: [
-      [
-        'runtime/resources/mailboxes/blocked-writers.test.ts',
-        'another buffer grows if a bounded one closes the cycle',
-      ],
-    ],
-  },
-  {
-    name: 'growth-without-cycle',
-    promise: 'A slow reader slows its writer down.',
-    file: 'runtime/resources/mailboxes/blocked-writers.ts',
-    edit: ['    bottleneck.chase(token);\n', '    this.grow(bottleneck);\n'],
-    caughtBy: [
-      [
-        'runtime/resources/mailboxes/cycles.test.ts',
-        'a pipeline keeps its back-pressure while its last stage does not read',
+        'runtime/net/lives/sender-restart.test.ts',
+        'a node without an address is recognised by its data, and not by its id',
       ],
     ],
   },

@@ -256,6 +256,34 @@ describe('a loop that sends', () => {
     ]);
   });
 
+  const collecting = (boss: string, target = '"boss"'): Case => ({
+    algorithm: tla`archetype Boss(ref net[_]) variables sent = 0, m; { ${boss} }
+      archetype Relay(ref net[_], next) { pass: while (TRUE) { net[next] := net[self] } }
+      archetype Worker(ref net[_]) { work: while (TRUE) { net[${target}] := net[self] } }
+      archetype Sink(ref net[_]) variables m; { drop: while (TRUE) { m := net[self] } }
+      variables network = NewMailboxes({"boss", "worker", "relay", "sink"});
+      fair process (B = "boss") == instance Boss(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (W = "worker") == instance Worker(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (R = "relay") == instance Relay(ref network[_], "boss") mapping @1[_] via TcpMailbox;
+      fair process (S = "sink") == instance Sink(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>(sent = 2)'] },
+  });
+  const sendsAll =
+    'send: while (sent < 2) { sent := sent + 1; net["worker"] := sent }; collect: m := net[self];';
+
+  it.each(['"boss"', '"relay"'])('is doubted if the answers, sent to %s, stay unread', async (target) => {
+    expect(await notesOf('backlog', collecting(sendsAll, target))).toEqual([
+      expect.stringMatching(/Boss.send .* the messages from (Worker.work|Relay.pass) stay unread/),
+    ]);
+  });
+
+  it('needs no note in a pipeline, or if it reads each answer', async () => {
+    const inTurn =
+      'send: while (sent < 2) { sent := sent + 1; net["worker"] := sent; collect: m := net[self] };';
+    expect(await notesOf('backlog', collecting(sendsAll, '"sink"'))).toEqual([]);
+    expect(await notesOf('backlog', collecting(inTurn))).toEqual([]);
+  });
+
   it('needs no note for a broadcast, or if the reader takes either', async () => {
     const takesEither = 'wait: either { m := orders[self] } or { m := jobs[self]; goto wait };';
     expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);

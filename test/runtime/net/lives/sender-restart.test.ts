@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openNode } from '../../../../runtime/index.ts';
+import { newMemoryStorage, openNode } from '../../../../runtime/index.ts';
 import type { Hub } from '../../../../runtime/net/hub.ts';
 import type { Transport } from '../../../../runtime/net/transport.ts';
 import { HubWorld, sendText, TextInbox } from '../hub-world.ts';
@@ -62,7 +62,7 @@ describe('the late bytes of a sender that has restarted', () => {
     ['relaxed', 'sender:0', 'client'],
     ['reliable', 'sender:1', undefined],
     ['reliable', 'sender:0', 'client'],
-  ] as const)('are dropped on a %s link from the address %s and the id %s', async (kind, address, id) => {
+  ] as const)('are dropped on a %s link from the address %s and the data %s', async (kind, address, id) => {
     const { world, texts } = await withBoard();
     const lives: Sender[] = [];
     for (const life of [1, 2, 3]) {
@@ -115,7 +115,7 @@ describe('the late bytes of a sender that has restarted', () => {
   });
 });
 
-describe('two running processes with one id', () => {
+describe('two running processes with one name', () => {
   it('are independent once the older one has reconnected', async () => {
     const { world, receiver, texts } = await withBoard();
     const twins = [await new Sender(world).start(undefined), await new Sender(world).start(undefined)];
@@ -131,17 +131,45 @@ describe('two running processes with one id', () => {
   });
 });
 
-it('a node without an address is recognised by its id', async () => {
-  const { world, texts } = await withBoard();
-  const environment = { ...world.time.environment, print: () => undefined };
-  const hubs: Hub[] = [];
-  for (const text of ['old', 'new']) {
-    const { hub } = await openNode({ self: 'client', environment, transport: world.network });
-    hubs.push(hub);
-    sendText(world.relaxed(hub, board, 2), text);
+it.each([
+  ['one', ['old', 'new']],
+  [undefined, ['old', 'new', 'late']],
+])(
+  'a node without an address is recognised by its data, and not by its id',
+  async (incarnation, expected) => {
+    const { world, texts } = await withBoard();
+    const environment = { ...world.time.environment, print: () => undefined };
+    const hubs: Hub[] = [];
+    for (const text of ['old', 'new']) {
+      const storage = Object.assign(newMemoryStorage(), { incarnation });
+      const { hub } = await openNode({ self: 'client', environment, transport: world.network, storage });
+      hubs.push(hub);
+      sendText(world.relaxed(hub, board, 2), text);
+      world.time.advance(60);
+    }
+    sendText(world.relaxed(hubs[0] as Hub, board, 2), 'late');
     world.time.advance(60);
+    expect(texts).toEqual(expected);
+  },
+);
+
+it('the ids of many lives fit into the smallest frames', async () => {
+  const world = new HubWorld();
+  const listening = async (listenAddress: string): Promise<[Hub, TextInbox]> => {
+    const hub = world.newHub({ listenAddress, frameLimitBytes: 128 });
+    await hub.listen();
+    const inbox = new TextInbox();
+    hub.register(2, inbox);
+    return [hub, inbox];
+  };
+  const [server] = await listening(board);
+  for (let number = 0; number < 12; number += 1) {
+    const address = `client${number}:1`;
+    const [client, inbox] = await listening(address);
+    sendText(world.relaxed(client, board, 2), 'question');
+    world.time.advance(60);
+    sendText(world.relaxed(server, address, 2), 'answer');
+    world.time.advance(60);
+    expect(inbox.texts).toEqual(['answer']);
   }
-  sendText(world.relaxed(hubs[0] as Hub, board, 2), 'late');
-  world.time.advance(60);
-  expect(texts).toEqual(['old', 'new']);
 });
