@@ -17,6 +17,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   majority: ['no progress'],
   suspicion: ['no progress'],
   race: ['no progress'],
+  backlog: ['no progress'],
   excused: ['no progress'],
   'late-start': [...usually, 'no behaviour'],
   // The campaign's hosts send only the inputs of the model.
