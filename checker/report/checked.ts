@@ -105,7 +105,7 @@ export function propertyNotes({ properties }: Model): readonly Note[] {
   return notesOfKind('vacuous', texts);
 }
 
-/** Warns of archetypes that no process runs. */
+/** Warns of archetypes that no process runs. That is no doubt, since a host may run them inside a nested resource. */
 export function archetypeNotes({ spec }: BuiltModel): readonly Note[] {
   const { archetypes = [], instances = [] } = spec.bound.spec.algorithm ?? {};
   const idle = archetypes.filter(({ name }) => !instances.some(({ archetype }) => archetype === name));
@@ -114,5 +114,5 @@ export function archetypeNotes({ spec }: BuiltModel): readonly Note[] {
   const names = idle.map(({ name }) => name).join(', ');
   const [subject, verb] = idle.length === 1 ? ['Archetype', 'was'] : ['Archetypes', 'were'];
   const remedy = `Add an instance: process (P = 1) == instance ${first.name}(...)`;
-  return [note('no-instance', `${subject} ${names} ${verb} not checked. ${remedy}`)];
+  return [note('scope', `${subject} ${names} ${verb} not checked. ${remedy}`)];
 }

@@ -15,7 +15,6 @@ const doubts = {
   'small-mailbox': 'a mailbox is smaller than a real one',
   'cut-short': 'a search past the bounds was cut short',
   skipped: 'the search past the bounds was skipped',
-  'no-instance': 'an archetype has no instance',
   'no-step': 'no step leads to a new state',
   vacuous: 'a property says less than it seems to',
   excused: 'TimeIsUp may excuse a hang',

@@ -10,25 +10,26 @@
  * others, or that waits for something which the sender provides after the loop.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, Section, WriteStep } from '../../../compiler/internals.ts';
-import { isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
-import { elementsOf } from '../../model/machine/callers.ts';
+import type { LoweredArchetype, ReadStep, Section, WriteStep } from '../../../compiler/internals.ts';
+import { sameValue } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { operatorOf } from './data-flow.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
-  const mailboxes = program.parametersWith('TcpMailbox').filter((one) => isUnbounded(program, one));
+  const mailboxes = program.parametersWith('TcpMailbox');
   const texts = new Set<string>();
   for (const sender of mailboxes)
     for (const burst of burstsOf(program, sender)) {
-      const { body, section, later } = burst;
+      const { body, section } = burst;
       const readers = readersOf(program, mailboxes, burst.send, sender);
-      const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, later));
+      const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
       const obstacle =
         wait === undefined ? replyTo(program, mailboxes, sender, readers) : `its reader waits at ${wait}`;
       if (obstacle === undefined) continue;
@@ -37,11 +38,6 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       );
     }
   return [...texts].map((text) => note('backlog', text));
-}
-
-function isUnbounded(program: CheckedProgram, mailboxes: ProgramParameter): boolean {
-  const states = elementsOf(program.initialValueOf(mailboxes) ?? false, 1).map(([, state]) => state);
-  return states.every((state) => !isFunctionLike(state) || state.get('capacity') === undefined);
 }
 
 /** The arguments through which processes may read what a statement sends. A constant index selects the process with that id. */
@@ -53,8 +49,7 @@ function readersOf(
 ): readonly ProgramParameter[] {
   const { model } = program;
   const readers = mailboxes.filter((one) => one.variable === variable && one.mapping.uses.includes('r'));
-  const [index] = send.indices;
-  const id = index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
+  const id = constantIndexOf(program, send);
   const addressed = readers.filter(({ declaration }) =>
     program
       .processesOf(declaration)
@@ -105,14 +100,19 @@ interface Burst {
   readonly body: LoweredArchetype;
   readonly section: Section;
   readonly send: WriteStep;
-  /** The other variables that the sender writes after the loop, and not in it. */
-  readonly later: readonly ProgramParameter['variable'][];
+  /** The writes of the sender after the loop. */
+  readonly later: readonly { readonly variable: ProgramParameter['variable']; readonly write: WriteStep }[];
 }
 
 function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly Burst[] {
   const { declaration } = sender;
   const writtenIn = (sections: readonly Section[]): Burst['later'] =>
-    sections.flatMap(({ body }) => program.writtenBy(body, declaration)).map(({ variable }) => variable);
+    sections
+      .flatMap(({ body }) => stepsWithin(body))
+      .filter((step) => step.kind === 'write')
+      .flatMap((write) =>
+        program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })),
+      );
   const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
   const bursts: Burst[] = [];
   for (const body of program.bodiesOf(declaration))
@@ -122,8 +122,8 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
         .filter((step) => step.kind === 'write')
         .find((step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step));
       if (loop.length === 0 || send === undefined) continue;
-      const inLoop = writtenIn(loop);
-      const later = writtenIn(reachedFrom(section, body, () => true)).filter((one) => !inLoop.includes(one));
+      const after = reachedFrom(section, body, () => true).filter((one) => !loop.includes(one));
+      const later = writtenIn(after);
       bursts.push({ body, section, send, later });
     }
   return bursts;
@@ -146,7 +146,7 @@ function loopThrough(
     : [];
 }
 
-/** True if the loop changes the index of the write, as a broadcast does. */
+/** True if the loop sends to each mailbox in turn, as a broadcast does. An index such as `n % 2` comes again. */
 function variesIn(loop: readonly Section[], send: WriteStep): boolean {
   const changed = new Set<object>(
     loop
@@ -156,25 +156,61 @@ function variesIn(loop: readonly Section[], send: WriteStep): boolean {
         return step.kind === 'choose' ? [step.symbol] : [];
       }),
   );
+  if (send.indices.some((index) => anyCore(index, (node) => operatorOf(node) === '%'))) return false;
   return send.indices.some((index) =>
     anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)),
   );
 }
 
-/** The labels at which a reader waits for one of the variables, and cannot read its mailbox instead. */
+/** The labels at which a reader waits for something that follows the loop, before it reads the loop's messages. */
 function waitsInstead(
   program: CheckedProgram,
   reader: ProgramParameter,
-  awaited: Burst['later'],
+  { send, later }: Burst,
 ): readonly string[] {
-  return program.bodiesOf(reader.declaration).flatMap(({ name, sections }) =>
-    sections.flatMap(({ label, body }) => {
-      const read = program.readBy(body, reader.declaration);
-      const hasGuard = stepsWithin(body).some(({ kind }) => kind === 'await');
-      const waits = read.some((one) => awaited.includes(one.variable) && (hasGuard || isInput(one)));
-      return waits && !read.includes(reader) ? [`${name}.${label}`] : [];
-    }),
-  );
+  const { declaration } = reader;
+  const readsIn = (section: Section): readonly ReadStep[] =>
+    stepsWithin(section.body).filter((step) => step.kind === 'read');
+  const takesMessages = (section: Section): boolean =>
+    readsIn(section).some(
+      (read) => program.readBy([read], declaration).includes(reader) && mayMeet(program, send, read),
+    );
+  const waits = (section: Section): boolean => {
+    const hasGuard = stepsWithin(section.body).some(({ kind }) => kind === 'await');
+    return readsIn(section).some((read) =>
+      program
+        .readBy([read], declaration)
+        .some(
+          (source) =>
+            (hasGuard || isInput(source)) &&
+            later.some((one) => one.variable === source.variable && mayMeet(program, one.write, read)),
+        ),
+    );
+  };
+  return program
+    .bodiesOf(declaration)
+    .flatMap((body) =>
+      body.sections
+        .filter(
+          (one) =>
+            waits(one) && !takesMessages(one) && reachedFrom(one, body, () => true).some(takesMessages),
+        )
+        .map(({ label }) => `${body.name}.${label}`),
+    );
+}
+
+/** False if the two accesses have different constant indices. */
+function mayMeet(program: CheckedProgram, write: WriteStep, read: ReadStep): boolean {
+  const written = constantIndexOf(program, write);
+  const wanted = constantIndexOf(program, read);
+  return written === undefined || wanted === undefined || sameValue(written, wanted);
+}
+
+function constantIndexOf(
+  { model }: CheckedProgram,
+  { indices: [index] }: WriteStep | ReadStep,
+): Value | undefined {
+  return index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
 }
 
 /** The sections that follow one in one step or more, if only those count that are `isPassable`. */

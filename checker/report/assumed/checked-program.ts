@@ -1,14 +1,22 @@
 /** The facts about a spec's archetypes that several rules need. */
 import { coreNodes, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
-import type { JumpTarget, LoweredArchetype, Span, Step } from '../../../compiler/internals.ts';
-import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
+import type {
+  CoreArgument,
+  CoreDefinition,
+  JumpTarget,
+  LoweredArchetype,
+  Span,
+  Step,
+} from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
 import { programParameters } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
+import { inSilence } from '../outside-search.ts';
 
 /** A read or a write of a `ref` parameter, in an archetype or in a procedure. */
 export interface Access {
@@ -21,7 +29,7 @@ export class CheckedProgram {
   readonly model: ExecutableModel;
   private knownParameters: readonly ProgramParameter[] | undefined;
   private initialValues: readonly Value[] | undefined;
-  /** For each argument so far, its parameter and the parameters of the procedures that it is passed on to. */
+  private knownExpressions: readonly CoreArgument[] | undefined;
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
   constructor(model: ExecutableModel) {
@@ -35,6 +43,24 @@ export class CheckedProgram {
     return this.knownParameters;
   }
 
+  /** The statements of all archetypes that run, and of their procedures. */
+  get steps(): readonly Step[] {
+    const declarations = new Set(this.parameters.map(({ declaration }) => declaration));
+    return [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))].flatMap(allStepsOf);
+  }
+
+  /** All parts of the expressions in those statements, and in the definitions that they use. */
+  get expressions(): readonly CoreArgument[] {
+    this.knownExpressions ??= nodesBehind(this.model.spec, this.steps.flatMap(stepExpressions));
+    return this.knownExpressions;
+  }
+
+  /** The definitions of the module, and those in a LET among `expressions`. */
+  get definitions(): readonly CoreDefinition[] {
+    const local = this.expressions.flatMap((node) => (node.kind === 'let' ? node.definitions : []));
+    return [...this.model.spec.bound.spec.operators.map(({ definition }) => definition), ...local];
+  }
+
   /** The arguments that get this resource. Binding those of a large spec takes time, so it looks for the macro first. */
   parametersWith(resource: NonNullable<ProgramParameter['model']>): readonly ProgramParameter[] {
     const { spec, lowered } = this.model;
@@ -45,10 +71,10 @@ export class CheckedProgram {
 
   /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */
   initialValueOf({ variable }: ProgramParameter): Value | undefined {
-    const { parts, engine, context, slots } = this.model;
-    // The search has already shown what the initial values print.
-    const compute = context.bind(() => firstInitialState(parts, engine.machine, engine.stepping));
-    this.initialValues ??= withoutWarnings(() => context.with({ output: () => undefined }, compute));
+    const { parts, engine, slots } = this.model;
+    this.initialValues ??= inSilence(this.model, () =>
+      firstInitialState(parts, engine.machine, engine.stepping),
+    );
     return this.initialValues?.[slots.findIndex((slot) => slot.variable === variable.name)];
   }
 
@@ -116,7 +142,8 @@ export class CheckedProgram {
     return [...new Set(sharing.flatMap(({ declaration }) => this.processesOf(declaration)))];
   }
 
-  private symbolsOf(argument: ProgramParameter): ReadonlySet<object> {
+  /** The argument's parameter, and the parameters of the procedures that it is passed on to. */
+  symbolsOf(argument: ProgramParameter): ReadonlySet<object> {
     const symbols = this.symbols.get(argument) ?? this.passedOn(argument);
     this.symbols.set(argument, symbols);
     return symbols;

@@ -1,57 +1,196 @@
 /**
- * Follows a kind of value, such as a time, through the statements of an archetype. It ignores their order: a variable that
- * gets such a value anywhere counts as holding one everywhere.
+ * Follows one kind of value, such as a time, through all archetypes and the definitions that they use. It ignores the order
+ * of statements: a variable that gets such a value anywhere holds one everywhere.
+ *
+ * A set, a sequence or a function *carries* what its elements carry. The fields of records are told apart by name, so after
+ * `m := [until |-> clock, count |-> 1]`, each `x.until` carries a time, and no `x.count` does.
  */
-import type { Core, CoreArgument, Step } from '../../../compiler/internals.ts';
+import {
+  boundSymbols,
+  coreChildren,
+  definitionUsedBy,
+  isExpression,
+  patternSymbols,
+} from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreDefinition, Step } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
-/** True if the expression gives such a value. `holders` has the names that are known to hold one. */
-export type Carries = (core: Core, holders: ReadonlySet<object>) => boolean;
-
-/** The variables, parameters, bound names and temporaries that may hold such a value, beginning with `sources`. */
-export function holdersAmong(
-  program: CheckedProgram,
-  steps: readonly Step[],
-  sources: readonly object[],
-  carries: Carries,
-): ReadonlySet<object> {
-  const holders = new Set(sources);
-  const assignments = steps.flatMap((step) => assignmentsOf(step, program));
-  for (let known = -1; known < holders.size;) {
-    known = holders.size;
-    for (const step of steps)
-      if (step.kind === 'read' && holders.has(step.parameter)) holders.add(step.temporary);
-    for (const { target, value } of assignments) if (carries(value, holders)) holders.add(target);
-  }
-  return holders;
+export interface Origin {
+  /** The arguments whose reads give such a value. */
+  readonly resources?: readonly ProgramParameter[];
+  /** Decides for the expressions that create or end such a value. Undefined leaves an expression to the usual rules. */
+  readonly decide?: (core: Core, flow: DataFlow) => boolean | undefined;
 }
 
-/** The variable, parameter, bound name or temporary that an expression is. */
-export function holderIn(node: CoreArgument): object | undefined {
-  if (node.kind === 'name') return node.symbol;
-  if (node.kind === 'temporary') return node.temporary;
-  return node.kind === 'nestedRead' ? node.parameter : undefined;
-}
+/** A symbol, a temporary, a variable of the model, or the name of a field. */
+type Holder = object | string;
 
-function assignmentsOf(step: Step, { model }: CheckedProgram): readonly { target: object; value: Core }[] {
-  switch (step.kind) {
-    case 'evaluate':
-      return [{ target: step.temporary, value: step.value }];
-    case 'set':
-      return [{ target: step.target, value: step.value }];
-    case 'write':
-      return [{ target: step.parameter, value: step.value }];
-    case 'bind':
-      return [{ target: step.symbol, value: step.value }];
-    case 'choose':
-      return [{ target: step.symbol, value: step.set }];
-    case 'call': {
-      const params = model.spec.layout.procedures.find(({ name }) => name === step.procedure)?.params ?? [];
-      return step.args.flatMap((argument, position) =>
-        argument.kind === 'value' ? [{ target: params[position] as object, value: argument.value }] : [],
-      );
+/** The result of these operators consists of parts of their operands. */
+const keeping: readonly unknown[] = [
+  ...['Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o', ':>', '@@'],
+  ...['\\cup', '\\union', '\\cap', '\\intersect', '\\', 'UNION', 'Min', 'Max', 'Range'],
+];
+
+export class DataFlow {
+  private readonly holders: Set<Holder>;
+  private readonly origin: Origin;
+  /** For each `ref` parameter, the variables that it may stand for. */
+  private readonly variables = new Map<object, Holder[]>();
+
+  constructor(program: CheckedProgram, origin: Origin) {
+    this.origin = origin;
+    this.holders = new Set(origin.resources?.map(({ variable }) => variable));
+    for (const argument of program.parameters)
+      for (const symbol of program.symbolsOf(argument))
+        this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
+    const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
+    const assignments = [
+      ...program.steps.flatMap((step) => this.assignedBy(step, program)),
+      ...program.expressions.flatMap((node) => assignedIn(node, definitions)),
+    ];
+    for (let known = -1; known < this.holders.size;) {
+      known = this.holders.size;
+      for (const [target, value] of assignments) if (this.carries(value)) this.holders.add(target);
     }
-    default:
-      return [];
   }
+
+  carries(core: Core): boolean {
+    const decided = this.origin.decide?.(core, this);
+    if (decided !== undefined) return decided;
+    switch (core.kind) {
+      case 'name':
+        return this.holders.has(core.symbol);
+      case 'temporary':
+        return this.holders.has(core.temporary);
+      case 'nestedRead':
+        return this.behind(core.parameter).some((holder) => this.holders.has(holder));
+      case 'field':
+        return this.holders.has(core.name);
+      default: {
+        const used = definitionUsedBy(core);
+        return used === undefined
+          ? partsOfResult(core).some((part) => this.carries(part))
+          : this.holders.has(used);
+      }
+    }
+  }
+
+  /** True if the value is a record, or has one inside, with a field that carries such a value. */
+  carriesInField(core: Core): boolean {
+    return core.kind === 'record'
+      ? core.fields.some(({ value }) => this.carries(value) || this.carriesInField(value))
+      : partsOfResult(core).some((part) => this.carriesInField(part));
+  }
+
+  /** A parameter of a procedure may also stand for a local of its caller. */
+  private behind(parameter: object): readonly Holder[] {
+    return this.variables.get(parameter) ?? [parameter];
+  }
+
+  private assignedBy(step: Step, program: CheckedProgram): readonly Assignment[] {
+    const { span } = step;
+    switch (step.kind) {
+      case 'read':
+        return [[step.temporary, { kind: 'nestedRead', parameter: step.parameter, indices: [], span }]];
+      case 'write':
+        return this.behind(step.parameter).map((target) => [target, step.value]);
+      case 'evaluate':
+        return [[step.temporary, step.value]];
+      case 'set':
+        return [[step.target, step.value]];
+      case 'bind':
+        return [[step.symbol, step.value]];
+      case 'choose':
+        return [[step.symbol, step.set]];
+      case 'call': {
+        const { procedures } = program.model.spec.layout;
+        const params = procedures.find(({ name }) => name === step.procedure)?.params ?? [];
+        return params.flatMap((parameter, position): Assignment[] => {
+          const argument = step.args[position];
+          if (argument?.kind === 'value') return [[parameter, argument.value]];
+          if (argument?.kind !== 'variable') return [];
+          return [
+            [parameter, { kind: 'name', symbol: argument.variable, span }],
+            [argument.variable, { kind: 'nestedRead', parameter, indices: [], span }],
+          ];
+        });
+      }
+      default:
+        return [];
+    }
+  }
+}
+
+type Assignment = readonly [target: Holder, value: Core];
+
+/** The values that an expression gives to fields, bound names and the parameters of a definition. */
+function assignedIn(
+  node: CoreArgument,
+  definitions: ReadonlyMap<object, CoreDefinition>,
+): readonly Assignment[] {
+  if (node.kind === 'record') return node.fields.map(({ name, value }) => [name, value]);
+  if (node.kind === 'except')
+    return node.updates.flatMap(({ path, value }): Assignment[] => {
+      const last = path.at(-1);
+      return last?.kind === 'string' ? [[last.value, value]] : [];
+    });
+  if ('bounds' in node)
+    return node.bounds.flatMap((bound) => boundSymbols([bound]).map((name): Assignment => [name, bound.set]));
+  if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set]);
+  const definition = node.kind === 'apply' ? definitions.get(node.operator) : undefined;
+  if (node.kind !== 'apply' || definition?.kind !== 'operator') return [];
+  const parameters = definition.params.flatMap((parameter, position): Assignment[] => {
+    const argument = node.args[position];
+    return argument !== undefined && isExpression(argument) ? [[parameter, argument]] : [];
+  });
+  return [...parameters, [definition.symbol, definition.body]];
+}
+
+/** The operands from which an expression takes its result, or the elements of that. */
+function partsOfResult(core: Core): readonly Core[] {
+  switch (core.kind) {
+    case 'tuple':
+    case 'set':
+      return core.elements;
+    case 'if':
+      return [core.then, core.else];
+    case 'case':
+      return [...core.arms.map(({ value }) => value), ...(core.other === undefined ? [] : [core.other])];
+    case 'let':
+    case 'function':
+    case 'setMap':
+      return [core.body];
+    case 'choose':
+    case 'setFilter':
+      return [core.set];
+    case 'functionApplication':
+      return [core.function];
+    case 'except':
+      return [
+        core.base,
+        ...core.updates.flatMap(({ path, value }) => (path.at(-1)?.kind === 'string' ? [] : [value])),
+      ];
+    default: {
+      const operator = operatorOf(core);
+      if (operator === ':>') return operandsOf(core).slice(1);
+      return keeping.includes(operator) ? operandsOf(core) : [];
+    }
+  }
+}
+
+/** The name of a built-in operator or of a definition that the expression applies. */
+export function operatorOf(node: CoreArgument): string | undefined {
+  if (node.kind === 'primitive') return node.operator;
+  return node.kind === 'apply' ? node.operator.name : undefined;
+}
+
+export function operandsOf(node: CoreArgument): readonly Core[] {
+  return coreChildren(node).filter(isExpression);
+}
+
+export function isComparison(node: CoreArgument): boolean {
+  return ['=', '/=', '<', '>', '<=', '=<', '>=', '\\leq', '\\geq', '\\in', '\\notin'].includes(
+    operatorOf(node) ?? '',
+  );
 }

@@ -11,7 +11,7 @@ import type { Note } from '../notes.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
-import { clockSkewNotes } from './clock-skew.ts';
+import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { filePathNotes } from './file-paths.ts';
 import { lateStartNotes } from './late-starts.ts';
@@ -34,6 +34,7 @@ const rules: readonly Rule[] = [
   majorityNotes,
   raceNotes,
   clockSkewNotes,
+  largeTimeNotes,
   callIdNotes,
   filePathNotes,
   backlogNotes,

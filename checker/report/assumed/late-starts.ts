@@ -48,9 +48,7 @@ function assumptionAbout(program: CheckedProgram, target: ProgramParameter): str
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
   const readers = program.processesOf(declaration);
-  // The time moves on while other processes take their steps.
-  const others = model === 'Clock' ? program.usersOf(target) : program.writersOf(target);
-  const other = others.find((one) => readers.some((reader) => reader !== one));
+  const other = program.writersOf(target).find((one) => readers.some((reader) => reader !== one));
   if (other === undefined) return undefined;
   return `before ${program.processName(other)} takes a step. Real processes start one after the other`;
 }

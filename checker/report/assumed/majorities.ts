@@ -1,7 +1,9 @@
 /**
  * A process without fairness stands for one that may die. The model of a replicated variable works on without it, but the
- * real one needs a majority of its replicas. A node counts as alive if it has a fair process.
+ * real one needs a majority of its replicas. A node counts as alive if it has a fair process. But a spec with a
+ * failure detector expects that one of the processes which it watches may die, even if that one is fair.
  */
+import { isFunctionLike } from '../../../runtime/tla/index.ts';
 import type { ModelStep } from '../../model/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -19,13 +21,23 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
       .filter((one) => one.variable === variable && one.mapping.variable !== undefined)
       .flatMap(({ declaration }) => program.processesOf(declaration));
     const replicas = nodes.filter((processes) => processes.some((process) => users.includes(process)));
-    const mortal = replicas.filter((processes) => !processes.some((process) => fair.has(process)));
+    const unfair = replicas.filter((processes) => !processes.some((process) => fair.has(process)));
+    const watched = replicas.filter((processes) => processes.some((process) => isWatched(program, process)));
+    const mortal = unfair.length > 0 ? unfair : watched.slice(0, 1);
     const hasMajority = 2 * mortal.length < replicas.length;
     if (hasMajority || !users.some((process) => fair.has(process))) return [];
     const names = mortal.flat().map((process) => program.processName(process));
     const text =
       `Assumed: ${variable.name} keeps a majority of its ${replicas.length} replicas, although ${names.join(', ')} may stop for good. ` +
-      'Without one, each step that uses it waits. Give it more replicas with fair processes, or make these fair';
+      'Without one, each step that uses it waits. Give it more replicas with fair processes';
     return [note('majority', text)];
+  });
+}
+
+function isWatched(program: CheckedProgram, process: number): boolean {
+  const id = program.model.processes[process]?.self ?? false;
+  return program.parametersWith('FailureDetector').some((detector) => {
+    const state = program.initialValueOf(detector) ?? false;
+    return isFunctionLike(state) && state.get(id) !== undefined;
   });
 }

@@ -6,109 +6,137 @@
  *     wait:  either { result := work; goto done } or { await clock >= deadline };
  *     late:  result := work; goto start;
  *
- * The rule looks for a choice between a task's result and the clock, and for a way back to it that starts the task again. A
- * way does not count if it takes a new input, counts its rounds, or tests the time, because it then ends by itself.
+ * The rule looks for a branch that depends on a deadline, and from which a way leads back to the same choice. That way must
+ * start a task again and renew the deadline. It does not count if it may end by itself, because it takes a new input or tests
+ * something that it changes. Neither does a choice whose branches all lead back, as in a periodic probe.
  */
-import { anyCore, endsPath, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
+import { coreNodes, endsPath, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
-import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
+import { accessesOf, isInput, labelsAfter, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import type { DataFlow } from './data-flow.ts';
+import { timesFrom } from './times.ts';
 
 export function raceNotes(program: CheckedProgram): readonly Note[] {
   if (program.model.parts.waiting.checksLiveness !== true) return [];
+  const clocks = program.parametersWith('Clock');
+  const tasks = program.parametersWith('Task');
+  if (clocks.length === 0 || tasks.length === 0) return [];
+  const times = timesFrom(program, clocks);
   const texts = new Set<string>();
-  for (const task of program.parametersWith('Task'))
-    for (const body of program.bodiesOf(task.declaration))
+  for (const declaration of new Set(tasks.map((task) => task.declaration)))
+    for (const body of program.bodiesOf(declaration))
       for (const section of body.sections) {
-        if (!new Race(program, task, body, section).repeats()) continue;
+        if (!new Race(program, times, { declaration, body, section }).repeats()) continue;
         texts.add(
-          `Assumed: ${task.name} beats the deadline in ${body.name}.${section.label} (${placeTextOf(section.span)}) sooner or later, because the clock of the model ends. A task that is always slower is started again for ever. Limit the attempts, or use the late result`,
+          `Assumed: a task beats the deadline in ${body.name}.${section.label} (${placeTextOf(section.span)}) sooner or later, because the clock of the model ends. One that is always slower is started again for ever. Limit the attempts, or use the late result`,
         );
       }
   return [...texts].map((text) => note('race', text));
 }
 
+interface Site {
+  readonly declaration: number;
+  readonly body: LoweredArchetype;
+  readonly section: Section;
+}
+
+/** A branch of an `if` or an `either`. `steps` has its statements, and those that follow it in the section. */
+interface Branch {
+  readonly conditions: readonly Core[];
+  readonly steps: readonly Step[];
+}
+
 /** A section in which a task may lose against the clock. */
 class Race {
   private readonly program: CheckedProgram;
-  private readonly task: ProgramParameter;
-  private readonly body: LoweredArchetype;
-  private readonly section: Section;
+  private readonly times: DataFlow;
+  private readonly site: Site;
 
-  constructor(program: CheckedProgram, task: ProgramParameter, body: LoweredArchetype, section: Section) {
+  constructor(program: CheckedProgram, times: DataFlow, site: Site) {
     this.program = program;
-    this.task = task;
-    this.body = body;
-    this.section = section;
+    this.times = times;
+    this.site = site;
   }
 
   repeats(): boolean {
-    const { body } = this.section;
-    if (!this.read(body).some(({ model }) => model === 'Clock')) return false;
-    return this.timeoutsIn(body).some((steps) => this.leadsBack(steps, false, new Set()));
-  }
-
-  /** For each branch that waits beside one that reads the task, its steps and those that follow it in the section. */
-  private timeoutsIn(steps: readonly Step[], rest: readonly Step[] = []): readonly (readonly Step[])[] {
-    return steps.flatMap((step, position) => {
-      const after = [...steps.slice(position + 1), ...rest];
-      if (step.kind === 'bind' || step.kind === 'choose') return this.timeoutsIn(step.body, after);
-      if (step.kind === 'if') return [step.then, step.else].flatMap((one) => this.timeoutsIn(one, after));
-      if (step.kind !== 'either') return [];
-      const others = step.branches.filter((branch) => !this.read(branch).includes(this.task));
-      if (others.length === step.branches.length) return [];
-      return others
-        .filter((branch) => stepsWithin(branch).some(({ kind }) => kind === 'await'))
-        .map((branch) => (endsPath(branch) ? branch : [...branch, ...after]));
+    return choicesIn(this.site.section.body, []).some((branches) => {
+      if (!branches.some((branch) => this.deadlinesOf(branch).length > 0)) return false;
+      const ways = branches.map(({ steps }) => this.wayBack(steps));
+      return (
+        ways.some((way) => way.length === 0) &&
+        branches.some((branch, position) => this.isRetry(ways[position] as readonly Step[], branch))
+      );
     });
   }
 
-  /** @param seen The labels so far, each with whether the task had been started again on the way there. */
-  private leadsBack(steps: readonly Step[], wasRestarted: boolean, seen: Set<string>): boolean {
-    if (this.endsByItself(steps)) return false;
-    const isRestarted =
-      wasRestarted || this.program.writtenBy(steps, this.task.declaration).includes(this.task);
-    return labelsAfter(steps).some((label) => {
-      if (label === this.section.label) return isRestarted;
-      const key = `${label} ${isRestarted}`;
-      const next = this.body.sections.find((one) => one.label === label);
-      if (next === undefined || seen.has(key)) return false;
-      seen.add(key);
-      return this.leadsBack(next.body, isRestarted, seen);
-    });
-  }
-
-  private endsByItself(steps: readonly Step[]): boolean {
-    const all = stepsWithin(steps);
-    const read = this.read(steps);
-    const testsTime = all.some((step) => this.isTestOfTime(step, all));
-    return read.some(isInput) || testsTime || all.some((step) => this.isCount(step));
-  }
-
-  /** `if (clock >= end)` */
-  private isTestOfTime(step: Step, around: readonly Step[]): boolean {
-    if (step.kind !== 'if') return false;
-    const readings = around.flatMap((one) =>
-      one.kind === 'read' && this.read([one]).some(({ model }) => model === 'Clock') ? [one.temporary] : [],
+  /** The variables with a time that decide on the branch. */
+  private deadlinesOf({ conditions }: Branch): readonly object[] {
+    return coreNodes(conditions).flatMap((node) =>
+      node.kind === 'name' && this.times.carries(node) ? [node.symbol] : [],
     );
-    return anyCore(step.condition, (node) => node.kind === 'temporary' && readings.includes(node.temporary));
   }
 
-  /** `tries := tries + 1`, if a condition of the archetype tests that variable. */
-  private isCount(step: Step): boolean {
-    if (step.kind !== 'set') return false;
-    const mentionsTarget = (core: Core): boolean =>
-      anyCore(core, (node) => node.kind === 'name' && node.symbol === step.target);
-    const conditions = this.body.sections
-      .flatMap(({ body }) => stepsWithin(body))
-      .flatMap((one) => (one.kind === 'if' || one.kind === 'await' ? stepExpressions(one) : []));
-    return mentionsTarget(step.value) && conditions.some(mentionsTarget);
+  private isRetry(way: readonly Step[], branch: Branch): boolean {
+    const steps = stepsWithin([...way, ...this.site.section.body]);
+    const changed = new Set<object>(steps.flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
+    const written = new Set(
+      steps.flatMap(accessesOf).flatMap(({ symbol, isWrite }) => (isWrite ? [symbol] : [])),
+    );
+    const isChanged = (condition: Core): boolean =>
+      coreNodes([condition]).some((node) => {
+        if (node.kind === 'name') return changed.has(node.symbol);
+        const read = steps.find(
+          (step) => step.kind === 'read' && node.kind === 'temporary' && step.temporary === node.temporary,
+        );
+        return read?.kind === 'read' && (written.has(read.parameter) || this.times.carries(node as Core));
+      });
+    const tests = stepsWithin(way).flatMap((step) => (step.kind === 'if' ? [step.condition] : []));
+    const restarts = this.program.writtenBy(way, this.site.declaration).some(({ model }) => model === 'Task');
+    return restarts && this.deadlinesOf(branch).some((one) => changed.has(one)) && !tests.some(isChanged);
   }
 
-  private read(steps: readonly Step[]): readonly ProgramParameter[] {
-    return this.program.readBy(steps, this.task.declaration);
+  /** The statements on the ways from a branch back to the section that take no input. Empty if there is no such way. */
+  private wayBack(steps: readonly Step[]): readonly Step[] {
+    const { body, section, declaration } = this.site;
+    const passable = body.sections.filter(
+      (one) => one !== section && !this.program.readBy(one.body, declaration).some(isInput),
+    );
+    const reachedFrom = (start: readonly Step[]): ReadonlySet<string> => {
+      const labels = new Set(labelsAfter(start));
+      // Iterating over a Set also visits the elements added on the way.
+      for (const label of labels)
+        for (const next of labelsAfter(passable.find((one) => one.label === label)?.body ?? []))
+          labels.add(next);
+      return labels;
+    };
+    const reached = reachedFrom(steps);
+    if (!reached.has(section.label)) return [];
+    const between = passable.filter(
+      (one) => reached.has(one.label) && reachedFrom(one.body).has(section.label),
+    );
+    return [...steps, ...between.flatMap((one) => one.body)];
   }
+}
+
+/** The branches of each `if` and `either` among the statements. `rest` has the statements that follow. */
+function choicesIn(steps: readonly Step[], rest: readonly Step[]): readonly (readonly Branch[])[] {
+  return steps.flatMap((step, position) => {
+    const after = [...steps.slice(position + 1), ...rest];
+    if (step.kind === 'bind' || step.kind === 'choose') return choicesIn(step.body, after);
+    if (step.kind !== 'if' && step.kind !== 'either') return [];
+    const bodies = step.kind === 'if' ? [step.then, step.else] : step.branches;
+    const branches = bodies.map((own) => ({
+      conditions:
+        step.kind === 'if'
+          ? [step.condition]
+          : stepsWithin(own)
+              .filter(({ kind }) => kind === 'await')
+              .flatMap(stepExpressions),
+      steps: endsPath(own) ? own : [...own, ...after],
+    }));
+    return [branches, ...bodies.flatMap((own) => choicesIn(own, after))];
+  });
 }

@@ -2,73 +2,120 @@
  * The function of a task can always throw, and with any message. The macro Task adds a failure if the spec lists none. If it
  * lists some, those stand for all others, unless the code treats each of them specially, as in `r.error = "declined"`.
  */
-import { anyTaskError, definitionUsedBy, stepExpressions } from '../../../compiler/internals.ts';
-import type { CoreArgument } from '../../../compiler/internals.ts';
-import { elements, fieldOf, isFunctionLike, isSet, toTlaString } from '../../../runtime/tla/index.ts';
+import {
+  anyTaskError,
+  coreNodes,
+  definitionUsedBy,
+  isExpression,
+  stepExpressions,
+  stepsWithin,
+} from '../../../compiler/internals.ts';
+import type { Core } from '../../../compiler/internals.ts';
+import { elements, isFunctionLike, isSet, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-
-const comparisons: readonly string[] = ['=', '/=', '\\in', '\\notin'];
+import { DataFlow, isComparison, operandsOf } from './data-flow.ts';
 
 export function errorTextNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
-  for (const [task, errors] of listedErrors(program)) {
-    const tested = testedErrors(program, task.declaration);
-    if (errors.length === 0 || !errors.every((error) => tested.includes(error))) continue;
+  for (const [task, results] of listedResults(program)) {
+    const errors = [...new Set(results.flatMap((result) => fieldIn(result, 'error') ?? []))];
+    if (errors.length === 0 || !treatsEachSpecially(program, task, errors)) continue;
     texts.add(
       `Assumed: ${task.name} fails only with ${errors.map((error) => toTlaString(error)).join(' or ')}, which the code tests for. Its function may throw any error. Add Failed("other") to the results of the task`,
     );
   }
+  for (const task of program.parametersWith('Task'))
+    if (task.mapping.claim !== undefined && !mentionsFailure(program, task))
+      texts.add(
+        `Assumed: ${task.name} never fails, since its macro has no failure. Its function may throw. Let the macro also yield Failed("other")`,
+      );
   return [...texts].map((text) => note('task-error', text));
 }
 
-export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
-  const infallible = [...listedErrors(program)].filter(([, errors]) => errors.length === 0);
-  if (infallible.length === 0) return [];
-  const names = [...new Set(infallible.map(([task]) => task.name))].join(', ');
-  const text = `The results of ${names} list no failure. Any function can throw, so the check also tried Failed("${anyTaskError}")`;
-  return [note('counterexample', text)];
-}
-
-/** The errors among the results of each task. A task without results never ends, and is left out. */
-function listedErrors(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {
-  const found = new Map<ProgramParameter, readonly Value[]>();
-  for (const task of program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined)) {
-    const results = elementsOf(program.initialValueOf(task) ?? false, task.parameter.arity).flatMap(
-      ([, one]) => {
-        const listed = isFunctionLike(one) ? one.get('results') : undefined;
-        return listed !== undefined && isSet(listed) ? elements(listed) : [];
-      },
-    );
-    const failures = results.filter((result) => isFunctionLike(result) && result.get('ok') === false);
-    if (results.length > 0) found.set(task, [...new Set(failures.map((one) => fieldOf(one, 'error')))]);
-  }
-  return found;
-}
-
-/** The constants that the code of a declaration compares with something, if it looks at errors at all. */
-function testedErrors(program: CheckedProgram, declaration: number): readonly Value[] {
+/** True if the user's macro for a claimed task, or the initial value of its variable, can build a failure. */
+function mentionsFailure(
+  program: CheckedProgram,
+  { instance, position, argument }: ProgramParameter,
+): boolean {
   const { spec } = program.model;
-  const code = program.bodiesOf(declaration).flatMap(allStepsOf).flatMap(stepExpressions);
-  const nodes = nodesBehind(spec, code);
-  const compared = nodesBehind(
-    spec,
-    nodes.flatMap((node) =>
-      node.kind === 'primitive' && comparisons.includes(node.operator) ? node.args : [],
-    ),
+  const macro = spec.layout.mappingMacros.find(({ name }) => name === instance.mappings[position]);
+  const code = stepsWithin([...(macro?.read ?? []), ...(macro?.write ?? [])]).flatMap(stepExpressions);
+  const global = spec.layout.globals.find(
+    ({ symbol }) => argument.kind === 'name' && symbol === argument.symbol,
   );
-  const readsError = (node: CoreArgument): boolean => node.kind === 'field' && node.name === 'error';
-  const buildsFailure = (node: CoreArgument): boolean => definitionUsedBy(node)?.name === 'Failed';
-  if (!nodes.some(readsError) && !compared.some(buildsFailure)) return [];
-  return compared.flatMap((node) => {
-    if (node.kind === 'string') return [node.value];
-    const value = constantOf(spec, node);
-    return value === undefined ? [] : [value];
+  return nodesBehind(spec, [...code, global?.initial?.value ?? argument]).some(
+    (node) =>
+      (node.kind === 'record' || node.kind === 'recordSet') &&
+      node.fields.some(({ name }) => name === 'error'),
+  );
+}
+
+export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
+  const texts = new Set<string>();
+  for (const [{ name }, results] of listedResults(program)) {
+    const plain = results.find((result) => fieldIn(result, 'ok') === undefined);
+    if (plain !== undefined)
+      texts.add(
+        `A task gives a record, so write the result ${toTlaString(plain)} of ${name} as Ok(${toTlaString(plain)})`,
+      );
+    else if (results.length > 0 && results.every((result) => fieldIn(result, 'ok') === true))
+      texts.add(
+        `The results of ${name} list no failure. Any function can throw, so the check also tried Failed("${anyTaskError}")`,
+      );
+  }
+  return [...texts].map((text) => note('counterexample', text));
+}
+
+function fieldIn(record: Value, name: string): Value | undefined {
+  return isFunctionLike(record) ? record.get(name) : undefined;
+}
+
+function listedResults(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {
+  const tasks = program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined);
+  const resultsOf = (task: ProgramParameter): readonly Value[] =>
+    elementsOf(program.initialValueOf(task) ?? false, task.parameter.arity).flatMap(([, state]) => {
+      const listed = fieldIn(state, 'results');
+      return listed !== undefined && isSet(listed) ? elements(listed) : [];
+    });
+  return new Map(tasks.map((task) => [task, resultsOf(task)]));
+}
+
+/** True if the code compares the task's error with each of these, or uses it as an index. */
+function treatsEachSpecially(
+  program: CheckedProgram,
+  task: ProgramParameter,
+  errors: readonly Value[],
+): boolean {
+  const { spec } = program.model;
+  const results = new DataFlow(program, { resources: [task] });
+  const texts = new DataFlow(program, {
+    decide: (core) =>
+      (core.kind === 'field' && core.name === 'error' && results.carries(core.record)) || undefined,
   });
+  const isFailure = (core: Core): boolean =>
+    coreNodes([core]).some((node) => definitionUsedBy(node)?.name === 'Failed');
+  const compared = program.expressions.filter(isComparison).flatMap((node) => {
+    const operands = operandsOf(node);
+    const isOfResult = operands.some((one) => results.carries(one)) && operands.some(isFailure);
+    return isOfResult || operands.some((one) => texts.carries(one)) ? operands : [];
+  });
+  // A parameter of a definition stands for the constants that are passed to it.
+  const tested = errors.filter((error) => {
+    const isError = (core: Core): boolean =>
+      (core.kind === 'string' ? core.value : constantOf(spec, core)) === error;
+    const flow = new DataFlow(program, { decide: (core) => isError(core) || undefined });
+    const parts = nodesBehind(spec, compared).filter(isExpression);
+    return parts.some((part) => flow.carries(part));
+  });
+  const isIndex = program.expressions.some(
+    (node) => node.kind === 'functionApplication' && node.args.some((index) => texts.carries(index)),
+  );
+  // A test such as `r.error \in DOMAIN Advice` guards an index.
+  return tested.length === errors.length || (isIndex && compared.length === 0);
 }

@@ -1,5 +1,4 @@
 /** Says what a complete search did not reach. gaps.ts finds that code, and the lookouts of scout.ts the rest. */
-import { withoutWarnings } from '../../../runtime/tla/hooks.ts';
 import { newModel } from '../../model/assemble.ts';
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
@@ -9,6 +8,7 @@ import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { effectOf, outsideSearch } from '../outside-search.ts';
 import type { Bound, ModelBound } from './bounds.ts';
 import { boundsOf, boundsText, withRestart } from './bounds.ts';
 import { Causes } from './causes.ts';
@@ -39,7 +39,6 @@ export interface Reached {
 
 /** The scout may generate this many states, and one more for each thousand of the search. */
 const FEWEST_STATES = 1200;
-const harmless = new Set(['Print', 'PrintT', 'AssertEq', 'TLCGet']);
 const MOST_NOTES = 4;
 const MOST_IN_NOTE = 3;
 
@@ -109,7 +108,7 @@ class Scouts {
     share = 1,
   ): readonly Note[] {
     const search = (): readonly Note[] => this.scouted(this.model, lookoutOn, share).notes;
-    return beyond(this.model, search) ?? [];
+    return outsideSearch(this.model, search) ?? [];
   }
 
   causesOf(gaps: readonly Gap[]): ReadonlyMap<Gap, readonly ModelBound[]> {
@@ -120,7 +119,7 @@ class Scouts {
       for (const [gap, bounds] of found) causes.set(gap, bounds);
     };
     if (gaps.length === 0) return causes;
-    beyond(model, () => {
+    outsideSearch(model, () => {
       if (boundsOf(model).length > 0) search(model, gaps);
       const others = gaps.filter((gap) => !gap.needsBound && !causes.has(gap));
       const crashing = others.length === 0 ? undefined : withRestart(model);
@@ -141,19 +140,6 @@ class Scouts {
     this.wereCutShort ||= !isWhole;
     return lookout;
   }
-}
-
-/** An operator of the spec that uses files or sets registers. */
-function effectOf({ impurities }: ExecutableModel): string | undefined {
-  const uses = [...impurities.initialValues, ...impurities.steps, ...impurities.formulas];
-  return uses.find(({ operator }) => !harmless.has(operator))?.operator;
-}
-
-/** Takes steps outside the model, in silence. Undefined if they could have an effect. */
-function beyond<Result>(model: ExecutableModel, search: () => Result): Result | undefined {
-  if (effectOf(model) !== undefined) return undefined;
-  const { context } = model;
-  return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(search)));
 }
 
 function neverRanTexts(unreached: readonly UnreachedCode[]): readonly string[] {

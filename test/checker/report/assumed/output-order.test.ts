@@ -22,13 +22,14 @@ it.each<[string, string?]>([
   [tla`Len(lines) = 2 => lines[Len(lines)] = 2`],
   [tla`lines \in {<<>>, <<1>>, <<1, 2>>}`],
   [tla`lines # <<2, 1>>`],
+  ['Has(2) => Has(1)', tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`],
   [tla`{i \in DOMAIN lines : lines[i] = 2} \subseteq {2}`],
   [tla`DOMAIN SelectSeq(lines, LAMBDA n : n > 0) # {} => SelectSeq(lines, LAMBDA n : n > 0)[1] = 1`],
   ['IsSorted(lines)', tla`IsSorted(s) == \A i \in 2..Len(s) : s[i - 1] < s[i]`],
   [tla`\A i \in DOMAIN Log : LET line == Log[i] IN line = i`, 'Log == lines'],
 ])('doubts %s, which sees the order of two processes', async (claim, units) => {
   expect(await notesOf('output-order', claiming(claim, units))).toEqual([
-    expect.stringContaining('several processes write to lines'),
+    expect.stringContaining('in the order of their steps'),
   ]);
 });
 
@@ -41,6 +42,8 @@ it.each<[string, string?]>([
   [tla`Cardinality({i \in DOMAIN lines : lines[i] = 1}) <= 1`],
   [tla`Len(SelectSeq(lines, LAMBDA n : n = 1)) <= 1`],
   [tla`Elements(lines) \subseteq 1..2`, tla`Elements(s) == {s[i] : i \in DOMAIN s}`],
+  [tla`\A i, j \in DOMAIN lines : i < j => lines[i] # lines[j]`],
+  ['Sum(lines) <= 3', 'RECURSIVE Sum(_) Sum(s) == IF s = <<>> THEN 0 ELSE Head(s) + Sum(Tail(s))'],
   [tla`LET all == lines IN \A i \in DOMAIN all : all[i] > 0`],
 ])('accepts %s, which holds in every order', async (claim, units) => {
   expect(await notesOf('output-order', claiming(claim, units))).toEqual([]);
@@ -57,8 +60,27 @@ it.each([
   ['self', 0],
   ['1', 1],
 ])('gives the outputs at the index %s %i notes', async (index, count) => {
-  const algorithm = tla`archetype A(ref out[_]) { a: out[${index}] := 1; } variables lines = [id \in 1..2 |-> <<>>];
-    process (P \in 1..2) == instance A(ref lines[_]) mapping lines[_] via OutputChannel;`;
+  const algorithm = tla`archetype A(ref out[_], ref turn) { a: await turn = self; turn := 2; out[${index}] := self; } variables next = 1, lines = [id \in 1..2 |-> <<>>];
+    process (P \in 1..2) == instance A(ref lines[_], ref next) mapping lines[_] via OutputChannel;`;
   const invariants = [tla`lines[1] # <<>> => lines[1][1] = 1`];
   expect(await notesOf('output-order', { algorithm, options: { invariants } })).toHaveLength(count);
+});
+
+it('doubts an order between two outputs of one process', async () => {
+  const algorithm = `archetype A(ref first, ref second) { a: first := 1; b: second := 1; } variables paid = <<>>, shipped = <<>>;
+    process (P = 1) == instance A(ref paid, ref shipped) mapping paid via OutputChannel mapping shipped via OutputChannel;`;
+  const options = { invariants: ['Len(shipped) <= Len(paid)'] };
+  expect(await notesOf('output-order', { algorithm, options })).toHaveLength(1);
+});
+
+it.each([
+  [tla`\A i, j \in DOMAIN lines : i < j => lines[i] # lines[j]`, 1],
+  ['Len(lines) <= 2', 0],
+])('reads the text of %s if the model is too large for a search', async (claim, count) => {
+  const { algorithm, ...rest } = claiming(claim);
+  const large = {
+    ...rest,
+    algorithm: algorithm.replace('variables next', tla`variables any \in 1..1000, next`),
+  };
+  expect(await notesOf('output-order', large)).toHaveLength(count);
 });

@@ -63,7 +63,6 @@ describe('an initial value that reads a variable', () => {
   it.each([
     ['Replicated', '0', 'r', 1, 'may be stale'],
     ['FileSystem', '[p \\in {"f"} |-> [exists |-> TRUE, content |-> ""]]', 'r["f"]', 1, 'fails to start'],
-    ['Clock', 'NewClock(1)', 'r', 2, 'one after the other'],
   ])('is named for a %s that no process writes', async (macro, initial, read, count, cause) => {
     const index = read === 'r' ? '' : '[_]';
     const algorithm = tla`archetype A(ref r${index}) variables seen = ${read}; { a: skip; } variables v = ${initial};
@@ -104,6 +103,15 @@ describe('the majority of a replicated variable', () => {
     expect(await notesOf('majority', replicas(1, 1, '[](leader < 2)'))).toEqual([]);
   });
 
+  it('expects the death of a fair process that a detector watches', async () => {
+    const { algorithm, options } = replicas(2, 0);
+    const watching = algorithm
+      .replace('A(ref v) { a:', 'A(ref v, ref fd[_]) variables isDead = FALSE; { a: isDead := fd[1];')
+      .replace('leader = 0', 'leader = 0, detector = NewFailureDetector({1})')
+      .replaceAll('A(ref leader)', 'A(ref leader, ref detector[_]) mapping detector[_] via FailureDetector');
+    expect(await notesOf('majority', { algorithm: watching, options })).toHaveLength(1);
+  });
+
   it('counts nodes, and not processes', async () => {
     const { options, ...rest } = replicas(2, 1);
     const together = await withSettings('nodes: { one: { processes: [F] } }');
@@ -128,6 +136,11 @@ describe('strong fairness', () => {
     ['SF of a part of a step', { ...lock('fair', '', 'SharedVariable'), config: 'SPECIFICATION Partly' }],
   ])('is doubted for %s', async (_, given) => {
     expect(await notesOf('strong-fairness', given)).toEqual([expect.stringContaining('only weak fairness')]);
+  });
+
+  it('needs no note if the property also holds with weak fairness', async () => {
+    const options = { properties: ['[]<>(owner # 0)'] };
+    expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options })).toEqual([]);
   });
 
   it('needs no note without liveness', async () => {
@@ -180,6 +193,19 @@ describe('a clock of several nodes', () => {
     ]);
   });
 
+  it.each(['a: net[3 - self] := clock - due;', 'a: net[3 - self] := [isLate |-> clock >= due];'])(
+    'needs no note for a duration or a test: %s',
+    async (code) => {
+      expect(await notesOf('clock-skew', sending(`first: due := clock; ${code}`))).toEqual([]);
+    },
+  );
+
+  it('is doubted if a real time would overflow', async () => {
+    expect(await notesOf('short-clock', sending('a: due := clock * 1000000;'))).toEqual([
+      expect.stringContaining('2^53'),
+    ]);
+  });
+
   it('needs no note if each node keeps its times, or has a clock of its own', async () => {
     expect(
       await notesOf('clock-skew', sending('a: due := clock; b: await clock >= due; net[3 - self] := 1;')),
@@ -200,15 +226,18 @@ describe('the ids of calls', () => {
     'id := c.id; d: n := id - 1',
     'if (c.id = 1) { n := 1 }',
     'assert c.id <= 2',
+    'n := n + 1; d: await c.id = n',
+    'n := LET Previous(one) == one - 1 IN Previous(c.id)',
   ])('are doubted as numbers in %s', async (code) => {
     expect(await notesOf('call-id', serving(code))).toEqual([
-      expect.stringContaining('A.api have the ids 1, 2'),
+      expect.stringContaining('calls have the ids 1, 2'),
     ]);
   });
 
   it.each([
     'waiting := (c.id :> c.request) @@ waiting; d: n := Cardinality(DOMAIN waiting) + waiting[c.id].id',
     'waiting := Append(waiting, c); d: api := [id |-> Head(waiting).id, reply |-> Len(waiting)]',
+    'waiting := <<[id |-> 7, from |-> c]>>; d: n := Head(waiting).id + 1',
     'id := c.id; d: if (id # 0 /\\ id = c.id) { n := c.request.id + 1 }',
   ])('may be stored and compared: %s', async (code) => {
     expect(await notesOf('call-id', serving(code))).toEqual([]);
@@ -286,6 +315,8 @@ describe('a loop that sends', () => {
 
   it('needs no note for a broadcast, or if the reader takes either', async () => {
     const takesEither = 'wait: either { m := orders[self] } or { m := jobs[self]; goto wait };';
+    const waitsLast = 'work: m := jobs[self]; wait: m := orders[self];';
+    expect(await notesOf('backlog', sending('jobs[2] := sent', waitsLast))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[2] := sent', takesEither))).toEqual([]);
   });

@@ -27,6 +27,12 @@ describe('a task whose results list no failure', () => {
     expect(noteDetails.filter(({ doubtsVerdict }) => doubtsVerdict)).toEqual([]);
   });
 
+  it('is explained if its results are no records', async () => {
+    const { result, notes } = await reportOf(calling('{1}', 'skip'));
+    expect(result).toBe('error');
+    expect(notes).toEqual([expect.stringContaining('as Ok(1)')]);
+  });
+
   it('never ends if it has no result at all', async () => {
     const given = { ...calling('{}', 'skip'), options: { invariants: ['pc[1] # "use"'] } };
     expect((await reportOf(given)).result).toBe('ok');
@@ -48,6 +54,8 @@ describe('a task that lists failures', () => {
     [tla`n := IF ~r.ok /\ r.error = "declined" THEN 0 ELSE r.value`],
     [tla`n := IF r = Failed("declined") THEN 0 ELSE r.value`],
     [tla`n := IF r # Failed("declined") THEN r.value ELSE 0`],
+    [tla`n := IF r.ok THEN 0 ELSE Advice[r.error]`, 'Advice == [declined |-> 1]'],
+    [tla`assert r.ok \/ Is(r, "declined")`, 'Is(result, text) == result.error = text'],
     [tla`assert r.ok \/ r.error \in Known`, 'Known == {"declined"}'],
   ])('is doubted if the code tests for each: %s', async (use, units) => {
     expect(await notesOf('task-error', calling(declined, use, units))).toEqual([
@@ -61,6 +69,8 @@ describe('a task that lists failures', () => {
       tla`n := IF ~r.ok /\ r.error = "declined" THEN 0 ELSE 1`,
     ],
     [declined, 'n := IF r.ok THEN 0 ELSE Len(r.error)'],
+    [declined, 'n := IF r.ok \\/ ToString(n) = "declined" THEN 0 ELSE Len(r.error)'],
+    ['{Ok(3), [ok |-> FALSE]}', 'skip'],
   ])('needs no note if one of %s stands for the others', async (results, use) => {
     expect(await notesOf('task-error', calling(results, use))).toEqual([]);
   });
@@ -89,10 +99,11 @@ describe('@fair', () => {
 });
 
 describe('a deadline on the clock', () => {
-  const racing = (afterTimeout: string): Case => ({
+  const eitherOfBoth = 'either { r := work; goto Done } or { await clock >= due }';
+  const racing = (afterTimeout: string, wait = eitherOfBoth): Case => ({
     algorithm: tla`archetype A(ref work, ref clock) variables r = Ok(0), due = 0, tries = 0; {
         start: work := 1; due := clock + 1;
-        wait: either { r := work; goto Done } or { await clock >= due };
+        wait: ${wait};
         late: r := work; ${afterTimeout};
       }
       fair process (P = 1) == instance A(NewTask({Ok(1), Failed("down")}), NewClock(2)) mapping @1 via Task mapping @2 via Clock;`,
@@ -101,14 +112,17 @@ describe('a deadline on the clock', () => {
 
   it('is doubted if the task is started again for ever', async () => {
     expect(await notesOf('race', racing('goto start'))).toEqual([
-      expect.stringContaining('A.work beats the deadline in A.wait'),
+      expect.stringContaining('a task beats the deadline in A.wait'),
     ]);
+    expect(await notesOf('race', racing('if (clock > due) { goto start }', 'skip'))).toHaveLength(1);
   });
 
-  it.each(['skip', 'tries := tries + 1; if (tries < 2) { goto start }', 'if (clock < 2) { goto start }'])(
-    'needs no note if the attempts end: %s',
-    async (code) => {
-      expect(await notesOf('race', racing(code))).toEqual([]);
-    },
-  );
+  it.each([
+    'skip',
+    'if (tries = 0) { tries := 1; goto start }',
+    'tries := tries + 1; if (tries < 2) { goto start }',
+    'if (clock < 2) { goto start }',
+  ])('needs no note if the attempts end: %s', async (code) => {
+    expect(await notesOf('race', racing(code))).toEqual([]);
+  });
 });

@@ -1,0 +1,154 @@
+/**
+ * Tests invariants on the outputs as the hosts may see them. Each process has a queue for each of its outputs, and the queues
+ * drain independently. So if two processes write `"paid"` and then `"shipped"`, the hosts may see `<<"shipped">>` alone, and
+ * later `<<"shipped", "paid">>`.
+ *
+ * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
+ * been written, so it gets only the other orders. The search is breadth-first, and ends after a fixed number of evaluations.
+ */
+import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { ExecutableModel } from '../../model/executable-model.ts';
+import { isInsideConstraints } from '../../model/index.ts';
+import type { ModelStep, State, StatePredicate } from '../../model/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
+import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
+
+const MOST_STATES = 1000;
+const MOST_VIEWS = 20_000;
+
+/** A global variable that is mapped via OutputChannel. It is a sequence after `arity` indices. */
+export interface Output {
+  readonly name: string;
+  readonly slot: number;
+  readonly arity: number;
+}
+
+interface Write {
+  readonly slot: number;
+  readonly indices: readonly Value[];
+  /** Names the process and the sequence. */
+  readonly queue: string;
+  readonly value: Value;
+}
+
+export interface ViewResult {
+  /** The name of an invariant that fails in a view. */
+  readonly broken: string | undefined;
+  /** False if the model has further states or views. */
+  readonly isComplete: boolean;
+}
+
+export function searchHostViews(
+  model: ExecutableModel,
+  outputs: readonly Output[],
+  invariants: readonly StatePredicate[],
+): ViewResult {
+  try {
+    return new ViewSearch(model, outputs, invariants).result();
+  } catch (error) {
+    // With a VIEW or a SYMMETRY, this search may meet states that the check has not.
+    if (isFailureOfSpec(error)) return { broken: undefined, isComplete: false };
+    throw error;
+  }
+}
+
+class ViewSearch {
+  private readonly model: ExecutableModel;
+  private readonly outputs: readonly Output[];
+  private readonly invariants: readonly StatePredicate[];
+  private readonly ofOutputsOnly: readonly StatePredicate[];
+  private viewsLeft = MOST_VIEWS;
+
+  constructor(model: ExecutableModel, outputs: readonly Output[], invariants: readonly StatePredicate[]) {
+    this.model = model;
+    this.outputs = outputs;
+    this.invariants = invariants;
+    this.ofOutputsOnly = invariants.filter(({ reads = [undefined] }) =>
+      [...reads].every((variable) => outputs.some(({ name }) => name === variable)),
+    );
+  }
+
+  result(): ViewResult {
+    const { model } = this;
+    const found = new Map<string, { readonly state: State; readonly writes: readonly Write[] }>();
+    const add = (state: State, writes: readonly Write[]): void => {
+      const key = state.join();
+      if (!found.has(key) && found.size < MOST_STATES) found.set(key, { state: state.slice(), writes });
+    };
+    model.initialStates((state) => add(state, []));
+    // Iterating over a Map also visits the entries added on the way.
+    for (const { state, writes } of found.values()) {
+      const broken = this.brokenIn(model.valuesOf(state).slice(), writes);
+      if (broken !== undefined || this.viewsLeft <= 0) return { broken, isComplete: false };
+      const successors: (readonly [State, ModelStep])[] = [];
+      model.successors(state, (next, step) =>
+        successors.push([next.slice(), model.steps[step] as ModelStep]),
+      );
+      for (const [next, { process, fault }] of successors)
+        if (fault === undefined && isInsideConstraints(model, state, next))
+          add(next, [...writes, ...this.writesBetween(state, next, process)]);
+    }
+    return { broken: undefined, isComplete: found.size < MOST_STATES };
+  }
+
+  private writesBetween(before: State, after: State, process: number): readonly Write[] {
+    const earlier = this.model.valuesOf(before).slice();
+    const later = this.model.valuesOf(after);
+    return this.outputs.flatMap(({ slot, arity }) => {
+      const lengths = elementsOf(earlier[slot] as Value, arity).map(
+        ([, sequence]) => itemsOf(sequence).length,
+      );
+      return elementsOf(later[slot] as Value, arity).flatMap(([indices, sequence], position) => {
+        const queue = [process, slot, ...indices.map((index) => toTlaString(index))].join(' ');
+        return itemsOf(sequence)
+          .slice(lengths[position])
+          .map((value) => ({ slot, indices, queue, value }));
+      });
+    });
+  }
+
+  /** Takes all writes back, and then delivers them in every order that keeps each queue's. */
+  private brokenIn(values: readonly Value[], writes: readonly Write[]): string | undefined {
+    if (new Set(writes.map(({ queue }) => queue)).size < 2) return undefined;
+    const unsent = writes.reduce(
+      (view, write) => changed(view, write, (items) => items.slice(0, -1)),
+      values,
+    );
+    const seen = new Set<string>();
+    const deliver = (view: readonly Value[], pending: readonly Write[]): string | undefined => {
+      const state = this.model.stateOf(view);
+      const key = `${state.join()} ${pending.map((write) => writes.indexOf(write)).join()}`;
+      if (seen.has(key) || this.viewsLeft <= 0) return undefined;
+      seen.add(key);
+      this.viewsLeft -= 1;
+      let broken = (pending.length === 0 ? this.invariants : this.ofOutputsOnly).find(
+        (one) => !one.holds(state),
+      )?.name;
+      for (const next of pending.filter(
+        (write) => write === pending.find(({ queue }) => queue === write.queue),
+      ))
+        broken ??= deliver(
+          changed(view, next, (items) => [...items, next.value]),
+          pending.filter((write) => write !== next),
+        );
+      return broken;
+    };
+    return deliver(unsent, writes);
+  }
+}
+
+function itemsOf(sequence: Value): readonly Value[] {
+  return isTuple(sequence) ? [...sequence] : [];
+}
+
+/** The values of a state in which the sequence of a write is changed. */
+function changed(
+  values: readonly Value[],
+  { slot, indices }: Write,
+  change: (items: readonly Value[]) => Value[],
+): readonly Value[] {
+  const replace = (sequence: Value): Value => makeTupleFrom(change(itemsOf(sequence)));
+  const whole = values[slot] as Value;
+  return values.with(slot, indices.length === 0 ? replace(whole) : exceptPath(whole, indices, replace));
+}
