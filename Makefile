@@ -309,9 +309,9 @@ bench-crdt: $(DIST)
 bench-ycsb: $(DIST)
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
-# Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (ARGS='--profile --only Bakery').
+# Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (BASE=commit compares with that).
 bench-checker: $(DIST)
-	npx tsx bench/checker.ts $(ARGS)
+	npx tsx bench/checker.ts $(if $(BASE),--base $(BASE)) $(ARGS)
 
 # Measure a trace specification on Raft logs.
 bench-tla: $(DIST)

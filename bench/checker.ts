@@ -6,16 +6,17 @@
  *     --only TEXT     the models whose configuration contains the text
  *     --workers 1,2   the numbers of workers, which take turns
  *     --runs 3        the median of this many runs counts
+ *     --base COMMIT   compares one worker with that commit instead; `make bench-checker BASE=commit` passes it
  *     --profile       prints the hottest functions
  *     --long          searches of five seconds and more instead, with the gain from more workers
  *     --large         a hundred million states instead
  */
-import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
+import { compareWith } from './checker/comparison.ts';
 import type { Run } from './checker/runs.ts';
 import { inTemporaryFolder, runCheck, runTlc } from './checker/runs.ts';
 import type { Search } from './checker/searches.ts';
-import { hugeSearches, longSearches, searches } from './checker/searches.ts';
+import { hardSearches, hugeSearches, longSearches, searches, titleOf } from './checker/searches.ts';
 import { publish, tableHead, tableRow } from './page.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 
@@ -23,6 +24,7 @@ const { values } = parseArgs({
   options: {
     only: { type: 'string', default: '' },
     workers: { type: 'string', default: '1,2' },
+    base: { type: 'string' },
     runs: { type: 'string' },
     long: { type: 'boolean', default: false },
     large: { type: 'boolean', default: false },
@@ -41,7 +43,7 @@ function median(numbers: readonly number[]): number {
 function measure(search: Search, workers: number): Run {
   if (!values.profile) return runCheck(search, workers);
   return inTemporaryFolder((folder) => {
-    const run = runCheck(search, workers, ['--cpu-prof', `--cpu-prof-dir=${folder}`]);
+    const run = runCheck(search, workers, { nodeArguments: ['--cpu-prof', `--cpu-prof-dir=${folder}`] });
     console.log(`${topOfProfiles(folder, 20)}\n`);
     return run;
   });
@@ -54,6 +56,7 @@ function print(line: string): void {
   console.log(line);
 }
 
+function measureAll(chosen: readonly Search[]): void {
 const heads = [
   'model',
   'states',
@@ -64,10 +67,8 @@ const heads = [
 ];
 tableHead(heads).forEach(print);
 const ratios: number[] = [];
-for (const search of (values.large ? hugeSearches : values.long ? longSearches : searches).filter(
-  ({ config }) => config.includes(values.only),
-)) {
-  const { config, depth, tlc } = search;
+for (const search of chosen) {
+  const { config, tlc } = search;
   // The first run of a command line writes the code cache.
   const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
   const runs = Array.from({ length: rounds }, () => workerCounts.map((workers) => measure(search, workers)));
@@ -81,7 +82,7 @@ for (const search of (values.large ? hugeSearches : values.long ? longSearches :
   if (ratio !== undefined) ratios.push(ratio);
   print(
     tableRow([
-      `${config.startsWith('specs/') ? `${basename(search.spec, '.tla')} ` : ''}${basename(config, '.cfg')}${depth === undefined ? '' : `, depth ${depth}`}`,
+      titleOf(search),
       distinct.toLocaleString('en'),
       megabytes.toFixed(0),
       ...[start, ...seconds].map((time) => time.toFixed(2)),
@@ -99,3 +100,10 @@ if (ratios.length > 0) {
 
 if (hasPeer && process.argv.length === 2) publish('checker', lines);
 if (values.long && process.argv.length === 3) publish('workers', lines);
+}
+
+const usual = values.base === undefined ? searches : [...hardSearches, ...searches];
+const all = values.large ? hugeSearches : values.long ? longSearches : usual;
+const chosen = all.filter(({ config }) => config.includes(values.only));
+if (values.base === undefined) measureAll(chosen);
+else compareWith(values.base, chosen, rounds);

@@ -10,20 +10,27 @@ import type { Search } from './searches.ts';
 export interface Run {
   readonly distinct: number;
   readonly seconds: number;
+  readonly userSeconds: number;
   readonly megabytes: number;
 }
 
-const reportMemory = fileURLToPath(new URL('report-memory.cjs', import.meta.url));
+interface RunOptions {
+  /** The checkout whose build runs. Default: this one. */
+  readonly root?: string;
+  readonly nodeArguments?: readonly string[];
+}
+
+const reportUsage = fileURLToPath(new URL('report-usage.cjs', import.meta.url));
 
 /** Runs the built `mpcal-ts check`. Throws if its count of states is not TLC's. */
 export function runCheck(
   { spec, config, depth, tlc }: Search,
   workers: number,
-  nodeArguments: readonly string[] = [],
+  { root = '.', nodeArguments = [] }: RunOptions = {},
 ): Run {
   const limit = depth === undefined ? [] : ['--depth', String(depth)];
   const command = [
-    'dist/cli/main.js',
+    join(root, 'dist/cli/main.js'),
     'check',
     spec,
     '-c',
@@ -36,14 +43,15 @@ export function runCheck(
   const begin = performance.now();
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    ['--require', reportMemory, ...nodeArguments, ...command],
+    ['--require', reportUsage, ...nodeArguments, ...command],
     { encoding: 'utf8' },
   );
   const seconds = (performance.now() - begin) / 1000;
   const { distinct } = JSON.parse(stdout || '{}') as Partial<JsonReport>;
   if (distinct === undefined || (depth === undefined && distinct !== (tlc?.distinct ?? distinct)))
     throw new Error(`${config}: unexpected result\n${stdout}${stderr}`);
-  return { distinct, seconds, megabytes: Number(/kilobytes (\d+)\s*$/u.exec(stderr)?.[1]) / 1024 };
+  const [, microseconds, kilobytes] = /microseconds (\d+) kilobytes (\d+)\s*$/u.exec(stderr) ?? [];
+  return { distinct, seconds, userSeconds: Number(microseconds) / 1e6, megabytes: Number(kilobytes) / 1024 };
 }
 
 /** The wall seconds of TLC with one worker, without the translation of an algorithm. */

@@ -10,6 +10,11 @@ export interface Search {
   readonly tlc?: { readonly distinct: number };
 }
 
+export function titleOf({ spec, config, depth }: Search): string {
+  const system = config.startsWith('specs/') ? `${basename(spec, '.tla')} ` : '';
+  return `${system}${basename(config, '.cfg')}${depth === undefined ? '' : `, depth ${depth}`}`;
+}
+
 interface OracleEntry {
   readonly spec: string;
   readonly cfg: string;
@@ -32,6 +37,12 @@ export const searches: readonly Search[] = [
   ...largeIn('test/oracle'),
   { spec: raftkvs, config: 'specs/raftkvs/models/MC_small.cfg' },
 ];
+
+/** Models in which a cache of expressions does not pay. Only a comparison with an earlier commit runs them. */
+export const hardSearches: readonly Search[] = ['Beacons', 'Couriers'].map((name) => ({
+  spec: `bench/checker/${name}.tla`,
+  config: `bench/checker/${name}.cfg`,
+}));
 
 /** About five seconds or more with one worker: models of the oracle with larger constants, and raftkvs. */
 export const longSearches: readonly Search[] = [

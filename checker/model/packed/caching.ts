@@ -1,7 +1,8 @@
 /** Caches the values of costly expressions by their inputs, across states. */
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { anyCore, operatorUsedBy } from '../../../compiler/internals.ts';
-import { DIRECT_KEYS, ExpressionCache } from '../words/expression-cache.ts';
+import { DIRECT_KEYS, DirectCache } from '../words/direct-cache.ts';
+import { StackedCache } from '../words/stacked-cache.ts';
 import { ABSENT, LOW, MEMO } from '../words/word.ts';
 import { LOOP_COST, inputsOf, numberOf } from './inputs.ts';
 import { namesOf, wordsOf } from './keys.ts';
@@ -35,26 +36,44 @@ export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, 
   const isKey = (name: string): boolean => !isLiteral(name) && !code.isPersistent(name);
   const names = inputs.keys.flatMap(namesOf);
   const positions = names.flatMap((name, at) => (isKey(name) && names.indexOf(name) === at ? [at] : []));
-  const lookup =
-    positions.length <= DIRECT_KEYS ? DIRECT_COST : STACKED_COST + COST_PER_KEY * positions.length;
+  const isDirect = positions.length <= DIRECT_KEYS;
+  const lookup = isDirect ? DIRECT_COST : STACKED_COST + COST_PER_KEY * positions.length;
   // An expression that reads all that varies never sees the same inputs again.
   const isCovered = (text: string): boolean =>
     names.some((name) => text === name || text.startsWith(`${name}[`));
   if (inputs.cost < 2 * lookup || code.varying.every(isCovered)) return compile();
   const key = identity ?? inputs;
   const gain = Math.min(inputs.cost / lookup - 1, MOST_GAIN);
+  const { heap } = subject.rows;
   if (!subject.caches.has(key))
-    subject.caches.set(key, new ExpressionCache(subject.rows.heap, positions.length, gain));
+    subject.caches.set(key, isDirect ? new DirectCache(heap, gain) : new StackedCache(heap, positions.length, gain));
   const cache = code.external(subject.caches.get(key));
   const all = inputs.keys.flatMap((each) => wordsOf(each, scope));
   const keys = positions.map((at) => all[at] as string);
-  const isDirect = keys.length <= DIRECT_KEYS;
-  const args = isDirect
-    ? [...keys, 0, 0, 0].slice(0, DIRECT_KEYS).join(', ')
-    : `heap, ${pushAll(keys, scope)}`;
-  const result = code.declare(`${cache}.${isDirect ? 'get' : 'find'}(${args})`);
-  const store = `${cache}.${isDirect ? 'set' : 'store'}(${args}, ${result});`;
+  const { result, store } = (isDirect ? directLookup : stackedLookup)(cache, keys, scope);
   return unlessKnown(result, names.filter(isKey), scope, compile, store);
+}
+
+/** The variable that has the cached value or ABSENT, and the statement that stores it after a miss. */
+interface Lookup {
+  readonly result: string;
+  readonly store: string;
+}
+
+function directLookup(cache: string, keys: readonly string[], { code }: Scope): Lookup {
+  const args = [...keys, 0, 0, 0].slice(0, DIRECT_KEYS).join(', ');
+  const result = code.declare(`${cache}.get(${args})`);
+  return { result, store: `${cache}.set(${args}, ${result});` };
+}
+
+function stackedLookup(cache: string, keys: readonly string[], scope: Scope): Lookup {
+  const { code } = scope;
+  const result = code.declare(String(ABSENT));
+  const start = code.declare('-1');
+  code.block(`if (!${cache}.skips())`, () => {
+    code.add(`${start} = ${pushAll(keys, scope)}; ${result} = ${cache}.find(heap, ${start});`);
+  });
+  return { result, store: `if (${start} >= 0) ${cache}.store(heap, ${start}, ${result});` };
 }
 
 /** Evaluates an expression when it is first reached, and keeps its value. A literal stays one. */

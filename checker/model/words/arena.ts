@@ -56,6 +56,12 @@ export class Arena {
     return word < BASE || this.marks[(word - BASE) >> 2] !== 0;
   }
 
+  /** True if all words from `from` up to `to`, exclusive, are kept. */
+  keepsAll(words: Int32Array, from: number, to: number): boolean {
+    for (let at = from; at < to; at += 1) if (!this.isKept(words[at] as Word)) return false;
+    return true;
+  }
+
   /** Frees all objects that are not kept. Returns the number of cells still in use. */
   protected sweep(): number {
     const { cells, marks } = this;

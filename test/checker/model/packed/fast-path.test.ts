@@ -3,7 +3,8 @@ import type { ExecutableModel } from '../../../../checker/model/executable-model
 import { StepOracle } from '../../../../checker/model/machine/step-oracle.ts';
 import { PackedCompiler } from '../../../../checker/model/packed/index.ts';
 import { Speculation } from '../../../../checker/model/rows/index.ts';
-import { ExpressionCache } from '../../../../checker/model/words/expression-cache.ts';
+import { DirectCache } from '../../../../checker/model/words/direct-cache.ts';
+import { StackedCache } from '../../../../checker/model/words/stacked-cache.ts';
 import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
 import { Shapes } from '../../../../checker/model/words/shapes.ts';
 import { itInBulk } from '../../../bulk.ts';
@@ -247,7 +248,7 @@ Next == x' = (x + 1) % 3 /\ \E v \in 0..2 : z' = [z EXCEPT ![x] = v]
 Costly(k) == \A i \in 0..9 : \E j \in 0..9 : i + j > k - 9
 Act == Costly(${part})
 ====`;
-    const spies = (['set', 'store'] as const).map((method) => vi.spyOn(ExpressionCache.prototype, method));
+    const spies = [vi.spyOn(DirectCache.prototype, 'set'), vi.spyOn(StackedCache.prototype, 'store')];
     expect(explore(modelOf({ spec, config: 'INIT Init NEXT Next ACTION_CONSTRAINT Act' })).distinct).toBe(81);
     const outer = spies.flatMap(({ mock }) => mock.contexts).filter((each, _, all) => each === all.at(-1));
     expect(outer.length).toBeGreaterThan(0);
