@@ -21,9 +21,6 @@ import type {
 import { Search, safetyChecksOf, saveAtEnd, supervise, describingOutOfMemory } from './search/index.ts';
 import { TemporalCheck } from './temporal-check.ts';
 
-/** A second search has one thread and cannot be saved, so it should end within seconds. */
-const MOST_STATES_WITHOUT_SYMMETRY = 1_000_000;
-
 export interface ExploreOptions {
   readonly order: 'breadth-first' | 'depth-first';
   readonly maximumDepth: number | undefined;
@@ -69,8 +66,8 @@ export interface Exploration {
 }
 
 /**
- * Explores the states, and checks the temporal properties on the state graph. If a SYMMETRY leaves them undecided, a
- * search without it decides them, unless that may be large. The statistics remain those of the first search.
+ * Explores the states, and checks the temporal properties on the state graph. If a VIEW or a SYMMETRY leaves them
+ * undecided, a search without it may decide them. The statistics remain those of the first search.
  */
 export async function explore(model: Model, options: ExploreOptions): Promise<Exploration> {
   const { temporal } = safetyChecksOf(model);
@@ -104,13 +101,9 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     () => check.conclude(outcome),
   );
   // A second search would invalidate the states of the graph, and would write the registers twice.
-  const isPossible = checked.finding.isUndecided === true && !options.keepGraph && !setsRegisters(model);
-  const mayBeLarge = outcome.statistics.distinct * (model.symmetrySize ?? 1) > MOST_STATES_WITHOUT_SYMMETRY;
-  // A cycle that may be a violation has no such conclusion, and is worth a search of any size.
-  const trusting = mayBeLarge ? checked.trusting : undefined;
-  const unreduced = isPossible && trusting === undefined ? model.withoutSymmetry?.() : undefined;
+  const unreduced = options.keepGraph || setsRegisters(model) ? undefined : checked.secondSearch;
   if (unreduced === undefined) {
-    const { finding, notes, hasSeenCycles } = trusting ?? checked;
+    const { finding, notes, hasSeenCycles } = checked;
     const { graph } = checked.outcome;
     return {
       finding,
@@ -121,9 +114,13 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
       notes: [...ownNotes, ...notes],
     };
   }
-  // Other threads would build the model with its symmetry, and a checkpoint belongs to the first search.
+  // Other threads would build the model with its VIEW and SYMMETRY, and a checkpoint belongs to the first search.
   const second = await explore(unreduced, { ...options, workers: 1, checkpoint: undefined });
-  const text = `Liveness could not be decided with SYMMETRY, so a second search without it visited ${grouped(second.outcome.statistics.distinct)} states`;
+  const dropped = [
+    ...(model.hasSymmetry === unreduced.hasSymmetry ? [] : ['SYMMETRY']),
+    ...(model.hasView === unreduced.hasView ? [] : ['VIEW']),
+  ];
+  const text = `Liveness could not be decided with ${dropped.join(' and ')}, so a second search without ${dropped.length === 1 ? 'it' : 'them'} visited ${grouped(second.outcome.statistics.distinct)} states`;
   return {
     ...second,
     outcome: { verdict: second.outcome.verdict, statistics: outcome.statistics, graph: undefined },

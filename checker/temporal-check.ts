@@ -7,19 +7,19 @@
  */
 import { grouped } from '../compiler/internals.ts';
 import {
+  MergingJudge,
   RealSteps,
   checkProperties,
-  doubtAboutSymmetry,
-  doubtAboutView,
   newKnowledge,
 } from './liveness/index.ts';
 import type {
   CheckedModel,
   Counterexample,
+  Doubt,
+  Judgement,
   Knowledge,
   LivenessOptions,
   LivenessResult,
-  LivenessWarning,
   Work,
 } from './liveness/index.ts';
 import { Phase, during } from './model/index.ts';
@@ -40,6 +40,7 @@ import type {
 } from './search/index.ts';
 import { stateAfter } from './search/state-graph.ts';
 import { realBehaviour, realPrefix } from './trace/index.ts';
+import type { Path } from './trace/index.ts';
 
 /** A smaller search ends within moments, so it may as well report complete counts. */
 const FIRST_SIZE = 30_000;
@@ -68,21 +69,16 @@ export interface Conclusion {
   readonly notes: readonly Note[];
   /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
   readonly hasSeenCycles: boolean;
-  /** If only the SYMMETRY leaves the properties undecided: the `ok` that trusts it, with a note. */
-  readonly trusting?: Conclusion;
+  /** If a VIEW or a SYMMETRY has left the properties undecided: the model whose search can decide them. */
+  readonly secondSearch?: Model | undefined;
 }
 
 /** A check of one graph. The counterexamples of `result` refer to the edges of `graph`. */
 interface Checked {
   readonly graph: StateGraph;
   readonly result: LivenessResult;
-  /** Set if all properties hold on the graph, but may not hold for the spec. */
-  readonly doubt: Doubt | undefined;
-}
-
-interface Doubt {
-  readonly cause: 'symmetry' | 'other';
-  readonly text: string;
+  /** Undefined if no state was merged, or if the graph is incomplete and has no violation. */
+  readonly judgement: Judgement | undefined;
 }
 
 export class TemporalCheck implements GraphMonitor {
@@ -95,6 +91,7 @@ export class TemporalCheck implements GraphMonitor {
   readonly #knowledge: Knowledge;
   /** Present if the model merges states. */
   readonly #realSteps: RealSteps | undefined;
+  readonly #judge: MergingJudge;
   readonly #begin: number;
   /** The snapshots that have not been checked, oldest first. */
   readonly #waiting: Snapshot[] = [];
@@ -120,6 +117,7 @@ export class TemporalCheck implements GraphMonitor {
     this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
     this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
     this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model, properties) : undefined;
+    this.#judge = new MergingJudge(model, this.#checked);
     this.#begin = supervision.now() - START_MILLISECONDS;
   }
 
@@ -259,9 +257,17 @@ export class TemporalCheck implements GraphMonitor {
         knowledge: this.#knowledge,
         watchMemory,
       });
-      const wouldPass =
-        options.isIncomplete !== true && result.verdicts.every(({ kind }) => kind === 'holds');
-      return { graph, result, doubt: wouldPass ? yield* this.#doubtAbout(graph, watchMemory) : undefined };
+      if (realSteps === undefined) return { graph, result, judgement: undefined };
+      if (result.verdicts.some(({ kind }) => kind !== 'holds'))
+        return { graph, result, judgement: yield* this.#judgeFailure(searched, graph, result) };
+      if (options.isIncomplete === true) return { graph, result, judgement: undefined };
+      const judgement = realSteps.isFaithful
+        ? yield* this.#judge.ofPass(searched, graph, watchMemory)
+        : undefined;
+      // Judging evaluates further steps, so it may find that they are not repeatable.
+      const text = 'A step gave other successors when it was evaluated again';
+      const doubt = { text, secondSearch: this.#model.withoutSymmetry?.() };
+      return { graph, result, judgement: realSteps.isFaithful ? judgement : { doubt } };
     } catch (error) {
       const isShort = error instanceof OutOfMemory && this.#shortage !== undefined;
       if (isShort || (options.isIncomplete === true && isAllocationFailure(error))) return undefined;
@@ -269,78 +275,76 @@ export class TemporalCheck implements GraphMonitor {
     }
   }
 
-  /** The reason why properties that hold on a complete graph of merged states may not hold for the spec. */
-  *#doubtAbout(graph: StateGraph, watchMemory: (growthBytes: number) => void): Work<Doubt | undefined> {
-    const model = this.#model;
-    const { properties } = this.#checked;
-    if (this.#realSteps?.isFaithful === false)
-      return { cause: 'other', text: 'A step gave other successors when it was evaluated again' };
-    const ofSymmetry = yield* doubtAboutSymmetry(model, this.#checked, graph, watchMemory);
-    if (ofSymmetry !== undefined) return { cause: 'symmetry', text: ofSymmetry };
-    const ofView = yield* doubtAboutView(model, properties, graph);
-    return ofView === undefined ? undefined : { cause: 'other', text: ofView };
+  /** Judges a violation or an error in a graph of merged states. */
+  *#judgeFailure(searched: StateGraph, graph: StateGraph, result: LivenessResult): Work<Judgement> {
+    const path = this.#pathOf(graph, result);
+    if (path !== undefined) return isOpenLoop(path) ? yield* this.#judge.ofOpenLoop(searched) : { assumed: [] };
+    const name = result.verdicts.at(-1)?.property.name;
+    const text = `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`;
+    return { doubt: yield* this.#judge.ofUnmatchedCycle(text, searched) };
   }
 
-  #conclusionOf(outcome: SearchOutcome, { graph, result, doubt }: Checked): Conclusion {
+  /** The behaviour that shows a violation or an error. Undefined if there is none, or if none follows its merged states. */
+  #pathOf(graph: StateGraph, result: LivenessResult): Path | undefined {
+    const model = this.#model;
+    const merged = livenessFinding(graph, result)?.path;
+    const verdict = result.verdicts.at(-1);
+    if (merged === undefined || verdict === undefined || verdict.kind === 'holds') return undefined;
+    if (this.#realSteps === undefined) return merged;
+    return verdict.kind === 'error'
+      ? (realPrefix(model, merged, successorsAlong(graph, verdict.behaviour)) ?? merged)
+      : realBehaviour(model, merged, successorsAlong(graph, verdict.counterexample), verdict.property.formula);
+  }
+
+  #conclusionOf(outcome: SearchOutcome, { graph, result, judgement }: Checked): Conclusion {
     const model = this.#model;
     const finding = findingOf(model, outcome.verdict);
-    const undecided = (reason: string): Conclusion => {
-      const merging = [...(model.hasSymmetry ? ['SYMMETRY'] : []), ...(model.hasView ? ['VIEW'] : [])];
-      const text = `${reason}. Check liveness without ${merging.join(' and ')}`;
-      const notes = livenessNotes({
-        ...result,
-        warnings: result.warnings.filter((each) => !isAboutMerging(each)),
-      });
-      if (finding.result !== 'ok')
-        return { finding, outcome, notes: [...notes, note('merging', text)], hasSeenCycles: false };
-      const message = `Liveness was not decided\n  ${text}.`;
-      return {
-        finding: { ...finding, result: 'incomplete', message, isUndecided: true },
-        outcome,
-        notes,
-        hasSeenCycles: false,
-      };
-    };
-    if (doubt?.cause === 'other') return undecided(doubt.text);
-    if (doubt !== undefined) {
-      const trusting = this.#conclusionOf(outcome, { graph, result, doubt: undefined });
-      const text = `The verdict on liveness may be wrong. ${doubt.text}. Check liveness in a smaller model without SYMMETRY`;
-      return {
-        ...undecided(doubt.text),
-        trusting: { ...trusting, notes: [note('merging', text), ...trusting.notes] },
-      };
-    }
+    if (judgement !== undefined && 'doubt' in judgement) return undecided(model, outcome, result, judgement.doubt);
     const violation = livenessFinding(graph, result);
-    const verdict = result.verdicts.at(-1);
-    if (violation?.path === undefined || verdict === undefined || verdict.kind === 'holds') {
+    const path = this.#pathOf(graph, result);
+    if (violation === undefined || path === undefined) {
       const hasSeenCycles = !result.warnings.includes('no-behaviour');
       const told = hasSeenCycles ? finding : withoutBehaviour(finding);
-      return { finding: told, outcome, notes: livenessNotes(result), hasSeenCycles };
-    }
-    const { name, formula } = verdict.property;
-    // A path through merged states may not be a behaviour.
-    const path =
-      this.#realSteps === undefined
-        ? violation.path
-        : verdict.kind === 'error'
-          ? (realPrefix(model, violation.path, successorsAlong(graph, verdict.behaviour)) ?? violation.path)
-          : realBehaviour(model, violation.path, successorsAlong(graph, verdict.counterexample), formula);
-    if (path === undefined)
-      return undecided(
-        `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`,
+      const warnings = result.warnings.filter(
+        (each) => (each !== 'symmetry' && each !== 'view') || (judgement?.assumed.includes(each) ?? true),
       );
-    const warnings = result.warnings.filter((each) => each !== 'incomplete' && !isAboutMerging(each));
-    const explanations = [
-      ...(path.end?.kind === 'lasso' && path.end.reached !== undefined
-        ? [
-            `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. The violation assumes that they never end the loop`,
-          ]
-        : []),
-      ...starvationNotes(model, path),
-    ];
+      return { finding: told, outcome, notes: livenessNotes({ ...result, warnings }), hasSeenCycles };
+    }
+    const isAssumed = judgement !== undefined && judgement.assumed.length > 0;
+    const explanations = [...openLoopNotes(path, isAssumed), ...starvationNotes(model, path)];
+    const warnings = result.warnings.filter((each) => each === 'constraint');
     const notes = [...livenessNotes({ ...result, warnings }), ...notesOfKind('counterexample', explanations)];
     return { finding: { ...violation, path }, outcome, notes, hasSeenCycles: true };
   }
+}
+
+function undecided(model: Model, outcome: SearchOutcome, result: LivenessResult, doubt: Doubt): Conclusion {
+  const finding = findingOf(model, outcome.verdict);
+  const merging = [...(model.hasSymmetry ? ['SYMMETRY'] : []), ...(model.hasView ? ['VIEW'] : [])];
+  const text = `${doubt.text}. Check liveness without ${merging.join(' and ')}`;
+  const warnings = result.warnings.filter((each) => each !== 'symmetry' && each !== 'view');
+  const notes = livenessNotes({ ...result, warnings });
+  if (finding.result !== 'ok')
+    return { finding, outcome, notes: [...notes, note('merging', text)], hasSeenCycles: false };
+  const message = `Liveness was not decided\n  ${text}.`;
+  return {
+    finding: { ...finding, result: 'incomplete', message, isUndecided: true },
+    outcome,
+    notes,
+    hasSeenCycles: false,
+    secondSearch: doubt.secondSearch,
+  };
+}
+
+/** True if a loop returns only to the view of its first state. */
+function isOpenLoop({ end }: Path): boolean {
+  return end?.kind === 'lasso' && end.reached !== undefined;
+}
+
+function openLoopNotes(path: Path, isAssumed: boolean): readonly string[] {
+  if (path.end?.kind !== 'lasso' || !isOpenLoop(path)) return [];
+  const ending = isAssumed ? 'The violation assumes that they never end the loop' : 'They cannot end the loop';
+  return [`The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. ${ending}`];
 }
 
 /** Every property holds if no behaviour is fair, so that is no `ok`. */
@@ -349,10 +353,6 @@ function withoutBehaviour(finding: Finding): Finding {
   const message =
     'Liveness was not checked, because no behaviour is fair\n  Look for a constraint that ends every behaviour, or for fairness conditions that contradict each other.';
   return { ...finding, result: 'incomplete', message };
-}
-
-function isAboutMerging(warning: LivenessWarning): boolean {
-  return warning === 'symmetry' || warning === 'view';
 }
 
 /** The real successor of each step of a path through merged states, including the step that closes its loop. */

@@ -5,7 +5,7 @@
  * the product of the graph and an automaton, finds a fair component and extracts a lasso. Add a temporal operator to
  * term-of.ts, a rewrite rule to terms.ts, and a kind of fairness to conditions.ts. fair-choices.ts has that of
  * `\* @fair`. Under SYMMETRY and VIEW, real-steps.ts restores the successors that the search has merged, and
- * merging.ts decides whether a property that holds on that graph holds for the spec.
+ * doubts.ts decides whether a verdict on that graph is the verdict for the spec.
  */
 export { checkProperties } from './check-properties.ts';
 export type {
@@ -17,9 +17,10 @@ export type {
 export type { CheckedModel } from './checked-model.ts';
 export type { Counterexample } from './counterexample.ts';
 export { describeFormula } from './describe.ts';
+export { MergingJudge } from './doubts.ts';
+export type { Doubt, Judgement } from './doubts.ts';
 export { newKnowledge } from './emptiness.ts';
 export type { Knowledge } from './emptiness.ts';
-export { doubtAboutSymmetry, doubtAboutView } from './merging.ts';
 export { RealSteps } from './real-steps.ts';
 export { safetyPartOf } from './term-of.ts';
 export type { Work } from './work.ts';

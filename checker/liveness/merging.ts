@@ -3,7 +3,7 @@
  * distinguishes states that the search has merged. Each function here returns the reason for such a doubt, or undefined.
  */
 import type { Value } from '../../runtime/tla/index.ts';
-import { TlaEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
+import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Formula, Model, State, StepFairness, TemporalProperty } from '../model/index.ts';
 import { classKeyOf, leavesOf, partsOfFormula, retracing, sameState } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
@@ -12,6 +12,7 @@ import { checkProperties } from './check-properties.ts';
 import { isEnabled } from './checked-model.ts';
 import type { CheckedModel } from './checked-model.ts';
 import type { MemoryWatch } from './product.ts';
+import { truthOf } from './view-probe.ts';
 import { YIELD_INTERVAL } from './work.ts';
 import type { Work } from './work.ts';
 
@@ -42,7 +43,6 @@ export function* doubtAboutSymmetry(
   graph: StateGraph,
   watchMemory: MemoryWatch,
 ): Work<string | undefined> {
-  if (!model.hasSymmetry) return undefined;
   const isPermuted = (value: Value | undefined): boolean =>
     value !== undefined && model.isPermuted?.(value) === true;
   const permutedIn = (formula: Formula): Value | undefined =>
@@ -89,12 +89,11 @@ function ignoresPrefixes(formula: Formula): boolean {
  * Compares each initial state and each successor with the stored state of its class. The state predicates of the
  * formulas must agree on the two. The states beyond those were never generated, so this cannot prove the VIEW right.
  */
-export function* doubtAboutView(
+export function* differenceUnderView(
   model: Model,
   properties: readonly TemporalProperty[],
   graph: StateGraph,
 ): Work<string | undefined> {
-  if (!model.hasView) return undefined;
   const predicates = [
     ...leavesOf([...properties.map(({ formula }) => formula), ...model.assumedFormulas], 'state'),
     ...model.fairness.map((fairness) => ({
@@ -106,7 +105,7 @@ export function* doubtAboutView(
     const stored = graph.stateAt(id);
     if (sameState(real, stored)) return undefined;
     const differing = retracing(model, 0, () =>
-      predicates.find((each) => truthOf(each, real) !== truthOf(each, stored)),
+      predicates.find((each) => truthOf(() => each.holds(real)) !== truthOf(() => each.holds(stored))),
     );
     return differing && `VIEW merges states that differ in ${differing.text}`;
   };
@@ -117,7 +116,7 @@ export function* doubtAboutView(
   for (const [index, state] of initialStates.entries()) {
     if (index % YIELD_INTERVAL === 0) yield;
     const id = initial.get(classKeyOf(model, state));
-    const isInside = model.constraints.every((constraint) => truthOf(constraint, state) === true);
+    const isInside = model.constraints.every((constraint) => truthOf(() => constraint.holds(state)) === 'T');
     const doubt = id === undefined || !isInside ? undefined : doubtAbout(state, id);
     if (doubt !== undefined) return doubt;
   }
@@ -131,14 +130,4 @@ export function* doubtAboutView(
     }
   }
   return undefined;
-}
-
-/** Undefined if the predicate fails to evaluate, which it may in a state where no formula needs it. */
-function truthOf(predicate: { holds(state: State): boolean }, state: State): boolean | undefined {
-  try {
-    return predicate.holds(state);
-  } catch (error) {
-    if (error instanceof TlaEvaluationError) return undefined;
-    throw error;
-  }
 }

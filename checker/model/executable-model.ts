@@ -17,9 +17,12 @@ import { TERMINATED, sameStates } from './machine/step-oracle.ts';
 import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
+import { asymmetryOf } from './merging/symmetry.ts';
+import { analyseView } from './merging/view.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
 import type {
   ActionPredicate,
+  Asymmetry,
   ChoiceTaken,
   Fingerprint,
   LiveStates,
@@ -39,6 +42,7 @@ import type {
   StepFairness,
   SuccessorSink,
   TemporalProperty,
+  ViewAnalysis,
   ViolatedAssumption,
 } from './model.ts';
 import { StepFailure, awaitsCrash } from './model.ts';
@@ -418,6 +422,22 @@ export class ExecutableModel implements Model {
   withoutSymmetry(): Model | undefined {
     const changes = { hasSymmetry: false, symmetry: undefined, images: [] };
     return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;
+  }
+
+  asymmetry(): Asymmetry | undefined {
+    return asymmetryOf(this.parts, (value) => this.isPermuted(value));
+  }
+
+  withoutView(): Model | undefined {
+    const changes = { hasView: false, projection: undefined, view: undefined };
+    return this.hasView ? Object.assign(Object.create(this) as Model, changes) : undefined;
+  }
+
+  analyseView(): ViewAnalysis | undefined {
+    const { plan, expressions } = this.parts;
+    if (!this.hasView || plan.view === undefined) return undefined;
+    const { core } = expressions[plan.view.index] as ModelExpression;
+    return analyseView(this.parts, core, this.steps, (each) => this.predicates.binder.isFairnessOfSteps(each));
   }
 
   falseGuard(state: State, steps: readonly number[]): Span | undefined {

@@ -10,6 +10,8 @@ export {
 } from './model.ts';
 export type {
   ActionPredicate,
+  SlotValues,
+  ViewAnalysis,
   Alternative,
   Fault,
   Fingerprint,

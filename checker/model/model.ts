@@ -198,6 +198,23 @@ export interface StepAlternatives {
   readonly taken: readonly Alternative[];
 }
 
+/** A constant or an operator that may tell the values of a SYMMETRY apart, for example by their order. */
+export interface Asymmetry {
+  readonly kind: 'constant' | 'order in formula' | 'order in step';
+  readonly name: string;
+}
+
+/** The uses of the variables that a VIEW hides, according to the text of the spec. */
+export interface ViewAnalysis {
+  /** A hidden variable that a guard or a temporal property reads, or from which a step computes a variable of the view. */
+  readonly influential: string | undefined;
+  /** True if the VIEW only lists variables, and steps and temporal formulas use the others only to update each other. */
+  readonly isConfined: boolean;
+  readonly isConstrainedByHidden: boolean;
+  /** The steps for which the hidden values decide whether they change, as with `h' = 0`. */
+  readonly unsteadySteps: ReadonlySet<number>;
+}
+
 /**
  * A spec together with a configuration, ready to be explored. Not shared between threads: every worker builds its own from the same text, and
  * equal texts give equal slots, steps and fingerprints.
@@ -227,7 +244,13 @@ export interface Model {
   readonly symmetrySize?: number;
   /** The same model without its SYMMETRY, or undefined if it has none. The two accept each other's states. */
   withoutSymmetry?(): Model | undefined;
+  /** Undefined if the text of the spec shows that its steps and temporal formulas respect the SYMMETRY. */
+  asymmetry?(): Asymmetry | undefined;
   readonly hasView: boolean;
+  /** Like `withoutSymmetry`, for the VIEW. */
+  withoutView?(): Model | undefined;
+  /** Undefined without a VIEW. */
+  analyseView?(): ViewAnalysis | undefined;
   readonly checksDeadlock: boolean;
   /** The most crashes in one behaviour, if restarts are explored. */
   readonly mostRestarts?: number | undefined;

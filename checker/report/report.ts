@@ -348,7 +348,7 @@ const warnings: Readonly<Record<LivenessWarning, Note>> = {
   ),
   symmetry: note(
     'merging',
-    'With SYMMETRY, the verdict on liveness assumes that each predicate of the properties and of fairness is symmetric',
+    'With SYMMETRY, the verdict on liveness assumes that the steps and the properties treat the symmetric values alike. A CHOOSE among them may not',
   ),
   view: note(
     'merging',

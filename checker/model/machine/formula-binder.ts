@@ -156,7 +156,7 @@ export class FormulaBinder {
       else if (part.kind === 'algorithmFairness' && this.steps.showsEnabled)
         fairness.push(...this.steps.algorithmFairness());
       else if (part.kind !== 'constant' || !part.value) {
-        const fair = this.stepFairness(part, bound);
+        const fair = this.steps.showsEnabled ? this.stepFairness(part, bound) : undefined;
         if (fair === undefined) formulas.push({ ...this.compiled(part, bound), bound: named });
         else fairness.push(fair);
       }
@@ -165,8 +165,18 @@ export class FormulaBinder {
     return { fairness, formulas };
   }
 
+  /** True if each WF and SF among the conjuncts of a formula is about steps of the model. */
+  isFairnessOfSteps(plan: FormulaPlan, bound: readonly Value[] = []): boolean {
+    const part = this.folded(plan, bound);
+    if (part.kind === 'and') return part.operands.every((each) => this.isFairnessOfSteps(each, bound));
+    if (part.kind !== 'forAll') return part.kind !== 'fairness' || this.stepFairness(part, bound) !== undefined;
+    // The instances were counted when the formula was compiled.
+    this.instanceCount = 0;
+    return this.instances(part.range, bound).every((inner) => this.isFairnessOfSteps(part.body, inner));
+  }
+
   private stepFairness(plan: FormulaPlan, bound: readonly Value[]): StepFairness | undefined {
-    if (plan.kind !== 'fairness' || plan.steps === undefined || !this.steps.showsEnabled) return undefined;
+    if (plan.kind !== 'fairness' || plan.steps === undefined) return undefined;
     const { instanceCount } = this;
     try {
       const steps = this.stepSet(plan.steps, bound);

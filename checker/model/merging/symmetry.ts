@@ -1,0 +1,118 @@
+/**
+ * TLA+ can tell two model values apart in only two ways: by a constant that singles one out, or by their order, as
+ * `CHOOSE p \in Ids : TRUE` does. Code with neither is symmetric. The initial states need not be, since a behaviour from a
+ * permuted initial state satisfies the same symmetric formulas.
+ */
+import type {
+  Core,
+  CoreArgument,
+  DefinitionSymbol,
+  LoweredArchetype,
+  ModelExpression,
+} from '../../../compiler/internals.ts';
+import {
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  operatorUsedBy,
+  stepExpressions,
+  stepsWithin,
+} from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { ModelParts } from '../model-parts.ts';
+import type { Asymmetry } from '../model.ts';
+import { leafIndices, livenessParts } from './temporal-parts.ts';
+
+/** No operator of these modules depends on the order of a set's elements, apart from `ToString`. */
+const orderlessModules: ReadonlySet<string> = new Set([
+  'Naturals',
+  'Integers',
+  'Reals',
+  'Sequences',
+  'FiniteSets',
+  'Bags',
+  'TLC',
+]);
+
+/** Undefined if the steps, the constraints, fairness and the temporal properties are all symmetric. */
+export function asymmetryOf(parts: ModelParts, isPermuted: (value: Value) => boolean): Asymmetry | undefined {
+  const { plan, expressions, spec } = parts;
+  const leaves = leafIndices([...livenessParts(plan), ...plan.specification.assumptions]);
+  const formulas = nodesIn(
+    parts,
+    leaves.map((index) => (expressions[index] as ModelExpression).core),
+  );
+  const steps = nodesIn(parts, codeOfSteps(parts));
+  for (const node of [...formulas, ...steps]) {
+    const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
+    const value = symbol?.kind === 'constant' ? spec.bound.values.get(symbol) : undefined;
+    if (symbol !== undefined && value !== undefined && isPermuted(value))
+      return { kind: 'constant', name: symbol.name };
+  }
+  const inFormula = formulas.map(orderedBy).find((name) => name !== undefined);
+  if (inFormula !== undefined) return { kind: 'order in formula', name: inFormula };
+  const inStep = steps.map(orderedBy).find((name) => name !== undefined);
+  return inStep === undefined ? undefined : { kind: 'order in step', name: inStep };
+}
+
+/** The name of a construct whose result may depend on the order of model values. */
+function orderedBy(node: CoreArgument): string | undefined {
+  if (node.kind === 'choose') return operatorUsedBy(node.set)?.name === '..' ? undefined : 'CHOOSE';
+  const operator = operatorUsedBy(node);
+  if (operator?.kind !== 'standard') return undefined;
+  return orderlessModules.has(operator.module) && operator.name !== 'ToString' ? undefined : operator.name;
+}
+
+/** All expressions that decide which steps a state has. */
+function codeOfSteps({ plan, expressions, transitions, layout, restarts }: ModelParts): readonly Core[] {
+  const others = new Set([
+    ...[...plan.invariants, ...plan.symmetry, ...plan.possible].map(({ index }) => index),
+    ...leafIndices(plan.properties.map(({ formula }) => formula)),
+    ...plan.specification.initialFilters,
+  ]);
+  const bodies = [...layout.declarations.map(({ body }) => body), ...layout.procedures];
+  const blocks = [
+    ...bodies.flatMap(({ sections }) => sections.map(({ body }) => body)),
+    ...layout.mappingMacros.flatMap(({ read, write, commit, restart, validate, fair, unsent, bound, refused }) =>
+      [read, write, commit, restart, validate, fair, unsent, bound, refused].map((steps = []) => steps),
+    ),
+  ];
+  // A call evaluates the initial values of its procedure, and a restart evaluates all of them.
+  const initials = (restarts === undefined ? layout.procedures : bodies).flatMap(initialValuesOf);
+  const restarted =
+    restarts === undefined
+      ? []
+      : [
+          ...layout.globals.flatMap(({ initial }) => initial?.value ?? []),
+          ...layout.declarations
+            .flatMap(({ instance }) => instance?.args ?? [])
+            .flatMap((argument) => (argument.kind === 'value' ? [argument.value] : [])),
+        ];
+  return [
+    ...expressions.flatMap(({ core, isOnce }, index) => (isOnce === true || others.has(index) ? [] : [core])),
+    ...transitions.flatMap(({ core, isInitial }) => (isInitial === true ? [] : [core])),
+    ...blocks.flatMap((steps) => stepsWithin(steps).flatMap(stepExpressions)),
+    ...initials,
+    ...restarted,
+  ];
+}
+
+function initialValuesOf({ variables }: LoweredArchetype): readonly Core[] {
+  return variables.flatMap(({ initial }) => initial?.value ?? []);
+}
+
+/** The nodes of some expressions, and of the definitions that they use. */
+function nodesIn({ analysis }: ModelParts, cores: readonly Core[]): readonly CoreArgument[] {
+  const nodes: CoreArgument[] = [...cores];
+  const seen = new Set<DefinitionSymbol>();
+  // The loop also visits the nodes that it adds.
+  for (const node of nodes) {
+    for (const child of coreChildren(node)) nodes.push(child);
+    const used = definitionUsedBy(node);
+    if (used === undefined || seen.has(used)) continue;
+    seen.add(used);
+    const definition = analysis.definitions.get(used);
+    if (definition !== undefined) nodes.push(...definitionChildren(definition));
+  }
+  return nodes;
+}
