@@ -161,6 +161,10 @@ oracle: $(DIST)
 oracle-ci: $(DIST)
 	npx vitest run --project oracle -t 'with optimisations' $(VITEST_FLAGS)
 
+# Check all models of the systems and of the manual twice, once with a clock that is 100 times too fast (ONLY=system).
+fast-clock: $(DIST)
+	MODELS=all npx vitest run --project bulk test/checker/fast-clock.test.ts --testTimeout 3600000 $(if $(ONLY),-t '$(ONLY)')
+
 # Compare depth-first and parallel searches with TLC on every algorithm of the oracle.
 oracle-orders: $(MODULES)
 	ORACLE=all npx vitest run --project bulk test/checker/oracle.test.ts --testTimeout 900000

@@ -2,8 +2,8 @@
  * Checks temporal properties during a search and after it.
  *
  * The search leaves a snapshot of its graph whenever it has doubled in size. The result is that of the first snapshot
- * with a violation, figures included, so it does not depend on the clock. The clock only decides how far the search runs
- * ahead of these checks. They share their evaluations with the check at the end, and their other work is rationed.
+ * with a violation, figures included. These checks share their evaluations with the check at the end. Their other work is
+ * rationed by counts, so the search may run ahead of them.
  */
 import { grouped } from '../compiler/internals.ts';
 import {
@@ -46,16 +46,21 @@ import type { Path } from './trace/index.ts';
 const FIRST_SIZE = 30_000;
 
 /**
- * The share of the time that early checks may spend on work which the last check repeats. Snapshots and garbage
- * collection cost about as much again.
+ * An invariant that fails within this many times the first size is reported instead of an earlier violation of liveness.
+ * Its counterexample is simpler, and often the cause. By default, that is a search of a few seconds.
  */
-const REPEATED_SHARE = 0.03;
+const SIZES_FOR_INVARIANTS = 32;
+
+/**
+ * A *turn* is the work of a check between two of its yields. Early checks get a ration of turns that the last check will
+ * repeat: a few at the start, and one whenever the search has generated so many states. That takes a few percent of the time.
+ * Smaller rations would spend their time on refilling the processor's caches.
+ */
+const TURNS_PER_RATION = 25;
+const FIRST_RATIONS = 4;
+const STATES_PER_RATION = 100_000;
 /** The search waits once it is this many times as large as an unchecked snapshot. Those add up to a tenth of its graph. */
 const MOST_LEAD = 20;
-/** The time that a command takes before its search begins. */
-const START_MILLISECONDS = 200;
-/** The length of a turn. Shorter ones would spend their time on refilling the processor's caches. */
-const TURN_MILLISECONDS = 4;
 
 export interface TemporalOptions {
   readonly firstLivenessCheck?: number | undefined;
@@ -92,12 +97,15 @@ export class TemporalCheck implements GraphMonitor {
   /** Present if the model merges states. */
   readonly #realSteps: RealSteps | undefined;
   readonly #judge: MergingJudge;
-  readonly #begin: number;
+  /** The search goes on up to this many generated states, even after a check has found a violation. */
+  readonly #sizeForInvariants: number;
   /** The snapshots that have not been checked, oldest first. */
   readonly #waiting: Snapshot[] = [];
   /** The check of the first of them. */
   #work: Work<Checked | undefined> | undefined;
-  #repeatedMilliseconds = 0;
+  #repeatedTurns = 0;
+  /** The number of states that the search has generated. */
+  #generated = 0;
   #found: Conclusion | undefined;
   /** The number of expanded states in the last snapshot that passed. */
   #passedStates = 0;
@@ -115,14 +123,14 @@ export class TemporalCheck implements GraphMonitor {
     this.#supervision = supervision;
     this.#spill = spill;
     this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
-    this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
+    this.#knowledge = newKnowledge(this.#checked);
     this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model, properties) : undefined;
     this.#judge = new MergingJudge(model, this.#checked);
-    this.#begin = supervision.now() - START_MILLISECONDS;
+    this.#sizeForInvariants = model.invariants.length === 0 ? 0 : SIZES_FOR_INVARIANTS * this.#firstSize;
   }
 
   get hasFound(): boolean {
-    return this.#found !== undefined;
+    return this.#found !== undefined && this.#generated >= this.#sizeForInvariants;
   }
 
   add(snapshot: Snapshot): void {
@@ -133,21 +141,16 @@ export class TemporalCheck implements GraphMonitor {
   }
 
   advance(generated: number, collecting: StateCollector): boolean {
+    this.#generated = generated;
     const [oldest] = this.#waiting;
-    if (oldest === undefined) return false;
-    const supervision = this.#supervision;
-    const start = supervision.now();
-    const isUrgent = generated >= MOST_LEAD * oldest.statistics.generated || this.#knowledge.hasBehaviour;
-    if (!isUrgent && this.#repeatedMilliseconds > (start - this.#begin) * REPEATED_SHARE) return false;
-    const { evaluations } = this.#knowledge;
-    const before = evaluations.milliseconds;
-    during(this.#model.profiler, Phase.liveness, () => {
-      this.#checkOldest(collecting, () => supervision.now() - start < TURN_MILLISECONDS);
-    });
-    this.#repeatedMilliseconds += Math.max(
-      0,
-      supervision.now() - start - (evaluations.milliseconds - before),
-    );
+    if (oldest === undefined) return this.hasFound;
+    const { evaluations, hasBehaviour } = this.#knowledge;
+    const isUrgent = generated >= MOST_LEAD * oldest.statistics.generated || hasBehaviour;
+    const rations = FIRST_RATIONS + Math.floor(generated / STATES_PER_RATION);
+    if (!isUrgent && this.#repeatedTurns >= rations * TURNS_PER_RATION) return false;
+    const before = evaluations.count;
+    during(this.#model.profiler, Phase.liveness, () => this.#checkOldest(collecting));
+    if (evaluations.count === before) this.#repeatedTurns += 1;
     return true;
   }
 
@@ -155,12 +158,14 @@ export class TemporalCheck implements GraphMonitor {
   async conclude(outcome: SearchOutcome): Promise<Conclusion> {
     const model = this.#model;
     model.profiler?.enter(Phase.liveness);
+    const finding = findingOf(model, outcome.verdict);
+    if (!hasPassed(finding) && outcome.statistics.generated < this.#sizeForInvariants)
+      return { finding, outcome, notes: [], hasSeenCycles: false };
     this.#realSteps?.forgetStates();
     const concluded = this.#found ?? (await supervised(this.#concluding(outcome), this.#supervision));
     // The time may have run out just after a violation was found.
     const known = concluded ?? this.#found;
     if (known !== undefined) return known;
-    const finding = findingOf(model, outcome.verdict);
     if (!hasPassed(finding) || outcome.statistics.distinct === 0)
       return { finding, outcome, notes: [], hasSeenCycles: false };
     const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage: this.#shortage });
@@ -198,23 +203,18 @@ export class TemporalCheck implements GraphMonitor {
 
   *#checkWaiting(givesUp = (): boolean => false): Work<void> {
     while (this.#waiting.length > 0 && !givesUp()) {
-      this.#checkOldest(
-        (slice) => slice(),
-        () => false,
-      );
+      this.#checkOldest((slice) => slice());
       yield;
     }
   }
 
-  /** Works on the oldest snapshot, at least for a moment. */
-  #checkOldest(collecting: StateCollector, mayGoOn: () => boolean): void {
+  /** Takes one turn on the oldest snapshot. */
+  #checkOldest(collecting: StateCollector): void {
     const { graph, statistics } = this.#waiting[0] as Snapshot;
     const work = (this.#work ??= this.#check(graph, { isIncomplete: true, skipsUnexpanded: true }));
     const step = collecting(() => {
       this.#realSteps?.forgetStates();
-      let next = work.next();
-      while (next.done !== true && mayGoOn()) next = work.next();
-      return next;
+      return work.next();
     });
     if (step.done !== true) return;
     this.#work = undefined;

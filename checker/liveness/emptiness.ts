@@ -50,9 +50,8 @@ export interface Knowledge {
   hasBehaviour: boolean;
 }
 
-/** `now` is a clock in milliseconds, which times the evaluations. */
-export function newKnowledge(model: CheckedModel, now?: () => number): Knowledge {
-  const evaluations = new Evaluations(now);
+export function newKnowledge(model: CheckedModel): Knowledge {
+  const evaluations = new Evaluations();
   return {
     evaluations,
     hasBehaviour: false,

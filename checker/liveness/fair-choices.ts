@@ -54,9 +54,7 @@ export class FairChoices {
         for (let edge = edgeStart[node] ?? 0; edge < (edgeStart[node + 1] ?? 0); edge += 1)
           if (components.isInside(edge, label) && edgeSteps[edge] !== STUTTER)
             edges.push(edgeSteps[edge] ?? 0);
-        const begin = this.evaluations.begin();
         this.learn(graph, states[node] ?? 0, edges);
-        this.evaluations.end(begin);
         for (const edge of edges) met.add(this.kindOfEdge[edge] as number);
         if (node % YIELD_INTERVAL === 0) yield;
       }
@@ -78,6 +76,7 @@ export class FairChoices {
     const byStep = new Map<number, ((after: State) => StepAlternatives) | undefined>();
     for (const edge of edges) {
       if (kindOfEdge[edge] !== 0) continue;
+      this.evaluations.count += 1;
       const step = graph.edgeSteps[edge] ?? 0;
       if (!byStep.has(step)) byStep.set(step, model.alternativesOf?.(graph.stateAt(state), step));
       const alternatives = byStep.get(step)?.(stateAfter(graph, state, edge));

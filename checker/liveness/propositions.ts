@@ -55,37 +55,16 @@ class Verdicts {
   }
 }
 
-/** The clock is read for one evaluation in so many. */
-const TIMED_ONE_IN = 31;
-/** Reading the clock can make an evaluation seem this much longer, which is more than a simple one takes. */
-const CLOCK_MILLISECONDS = 0.0005;
-
 /** The results of running the spec on a graph. They stay valid while that graph grows, so later checks share them. */
 export class Evaluations {
-  /** An estimate of the time that they took. */
-  milliseconds = 0;
-  private readonly now: () => number;
+  /** The number of times that a check has run the spec. */
+  count = 0;
   private readonly verdicts = { states: new Map<Leaf, Verdicts>(), edges: new Map<Leaf, Verdicts>() };
-  private count = 0;
-
-  constructor(now = (): number => 0) {
-    this.now = now;
-  }
 
   of(leaf: Leaf, where: 'states' | 'edges'): Verdicts {
     const verdicts = this.verdicts[where].get(leaf) ?? new Verdicts();
     this.verdicts[where].set(leaf, verdicts);
     return verdicts;
-  }
-
-  /** Pass the result to `end` after the evaluation. */
-  begin(): number | undefined {
-    return ++this.count % TIMED_ONE_IN === 0 ? this.now() : undefined;
-  }
-
-  end(begin: number | undefined): void {
-    if (begin !== undefined)
-      this.milliseconds += Math.max(0, this.now() - begin - CLOCK_MILLISECONDS) * TIMED_ONE_IN;
   }
 }
 
@@ -147,7 +126,7 @@ export class Propositions {
       verdicts.set(at, leaf.onStuttering);
     // An earlier check may know it.
     if (verdicts.get(at) !== UNKNOWN) return verdicts.get(at) === YES;
-    const begin = evaluations.begin();
+    evaluations.count += 1;
     const before = this.stateAt(id);
     const after = edge === STUTTER ? before : stateAfter(graph, id, edge, this.after);
     let value: boolean;
@@ -157,7 +136,6 @@ export class Propositions {
       throw failure(leaf, id, leaf.kind === 'state' ? undefined : edge, error);
     }
     verdicts.set(at, value);
-    evaluations.end(begin);
     return value;
   }
 

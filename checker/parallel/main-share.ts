@@ -46,7 +46,7 @@ export class MainShare implements Supervised<Members> {
   }
 
   growing(): readonly GrowingVariable[] {
-    return this.#searcher.growth.growing();
+    return this.#searcher.growth?.growing() ?? [];
   }
 
   advance(states: number, generated: number): boolean {

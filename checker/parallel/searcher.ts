@@ -36,8 +36,8 @@ export class Searcher {
   /** Empty unless the task records the graph. */
   readonly graph: GraphShare;
   readonly collecting: StateCollector;
-  /** Only that of the main thread is asked. Its states are a fair sample of all. */
-  readonly growth: GrowthWatch;
+  /** Only the main thread has one. Its states are a fair sample of all. */
+  readonly growth: GrowthWatch | undefined;
   readonly #model: Model;
   readonly #task: WorkerTask;
   readonly #spill: Spill | undefined;
@@ -67,7 +67,7 @@ export class Searcher {
       numbered: task.recordsGraph,
     });
     this.graph = new GraphShare(model);
-    this.growth = new GrowthWatch(model);
+    this.growth = task.worker === 0 ? new GrowthWatch(model) : undefined;
     this.#level = new StateDeque(model, spill);
     this.#nextLevel = new StateDeque(model, spill);
     this.collecting = collectorOf(model, (visit) => {
@@ -219,7 +219,7 @@ export class Searcher {
     let expanded = 0;
     do {
       const state = this.#level.shift() as State;
-      this.growth.see(state);
+      this.growth?.see(state);
       explorer.expand(state, this.#level.id);
     } while (
       ++expanded < count &&

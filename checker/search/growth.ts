@@ -42,7 +42,8 @@ export class GrowthWatch {
   constructor(model: Model) {
     this.model = model;
     // A VIEW may hide a growing variable, which then does no harm.
-    this.sizes = new Map(model.hasView ? [] : model.variables.map((name) => [name, []]));
+    if (model.hasView) this.nextSample = Infinity;
+    this.sizes = new Map(model.variables.map((name) => [name, []]));
   }
 
   /** Gets each state that is expanded. */

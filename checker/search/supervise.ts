@@ -55,7 +55,7 @@ export interface PeriodicSaving {
 export interface GraphMonitor {
   /** It wants a snapshot once the search has generated this many states. */
   readonly nextSize: number;
-  /** True once it has found a violation. The search then ends, and is not saved. */
+  /** True once it has found a violation and needs no further states. The search then ends, and is not saved. */
   readonly hasFound: boolean;
   add(snapshot: Snapshot): void;
   /** Works for a moment, inside `collecting`. Returns false if it is the search's turn instead. */

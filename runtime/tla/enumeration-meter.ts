@@ -1,6 +1,6 @@
 /**
  * Most of a step's cost lies in walking through sets, as `\A t \in 0..clock` does. A caller that must bound its work, and
- * come to the same result on every machine, counts their elements instead of the time.
+ * come to the same result on every machine, counts their elements instead of the time. A recursive call counts as one.
  */
 
 /** Gets the number of elements that are about to be visited or copied. It may throw, which ends the evaluation. */

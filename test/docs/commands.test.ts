@@ -3,7 +3,7 @@
  * notation of the blocks. Here, `npx mpcal-ts` runs in this process, and whitespace in the output is ignored.
  */
 import { execSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAssumptions } from '../../checker/config/assumptions.ts';
@@ -15,18 +15,7 @@ import { runIn } from '../cli/harness.ts';
 import { folderWithRecording, recording } from '../cli/tlc/fake-java.ts';
 import { applyDiff, blocksOf } from '../package/tutorial.ts';
 import { captures, countdown, firstBlock, pages, read, root, savedFiles, wordsOf } from './pages.ts';
-
-function projectFor(page: string): string {
-  const folder = folderWith({
-    'package.json': '{ "type": "module" }',
-    ...countdown,
-    ...savedFiles(page),
-  });
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(root, join(folder, 'node_modules/mpcal-ts'));
-  for (const name of ['specs', 'systems']) symlinkSync(join(root, name), join(folder, name));
-  return folder;
-}
+import { projectFor } from './project.ts';
 
 const shell = (folder: string, command: string): string =>
   execSync(command, { cwd: folder, encoding: 'utf8' });

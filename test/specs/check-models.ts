@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../../cli/program.ts';
-import { moduleFolder, specText } from './compiled-spec.ts';
+import { specText } from './compiled-spec.ts';
+import { argumentsOf, restartOptions, specArguments } from './model-arguments.ts';
 import { checkedModels, walkedModels } from './models.ts';
 import { systems } from './mutants/files.ts';
 
@@ -31,44 +32,19 @@ interface Report {
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
-function walkOptions(walks: {
-  readonly num: number;
-  readonly depth: number;
-  readonly seed: number;
-}): string[] {
-  return ['--num', String(walks.num), '--depth', String(walks.depth), '--seed', String(walks.seed)];
-}
-
-function restartOptions(mayRestart = false): string[] {
-  return mayRestart ? ['--restarts', '1'] : [];
-}
-
-function specArguments(system: string): string[] {
-  return [`specs/${system}/${system}.tla`, '--module-path', `specs/${moduleFolder(system)}`];
-}
-
 function isDocumented(system: string, config: string, distinct: number): boolean {
   const rows = specText(`${system}/README.md`).split('\n');
   return rows.some((row) => row.startsWith(`| \`${config}\` |`) && row.includes(`| ${distinct} |`));
 }
 
 function modelRows(models: typeof checkedModels): readonly Row[] {
-  return models.map(({ system, config, result, violated, walks, hasSettings, mayRestart, isReduced }) => ({
-    what: `${system} ${config}`,
-    args: [
-      walks === undefined ? 'check' : 'simulate',
-      ...specArguments(system),
-      '-c',
-      `specs/${system}/models/${config}`,
-      ...(walks === undefined ? [] : walkOptions(walks)),
-      ...(hasSettings === true ? ['--settings', `specs/${system}/settings.yaml`] : []),
-      ...restartOptions(mayRestart),
-      ...(isReduced === true ? ['--reduce'] : []),
-    ],
+  return models.map((model) => ({
+    what: `${model.system} ${model.config}`,
+    args: argumentsOf(model),
     isExpected: (report) =>
-      report.result === result &&
-      report.violated === (violated ?? null) &&
-      (walks !== undefined || isDocumented(system, config, report.distinct)),
+      report.result === model.result &&
+      report.violated === (model.violated ?? null) &&
+      (model.walks !== undefined || isDocumented(model.system, model.config, report.distinct)),
   }));
 }
 

@@ -1,4 +1,5 @@
 import type { ModelProgram } from '../../../compiler/internals.ts';
+import { noteEnumeration } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
@@ -54,7 +55,7 @@ type Entry = (...args: readonly unknown[]) => unknown;
  * compiler, which writes spec texts into it as quoted strings only.
  */
 export function loadProgram(program: ModelProgram, runtime: Runtime): Program {
-  const shared = {};
+  const shared = { $countCall: () => noteEnumeration(1) };
   const load = (source: string): unknown =>
     new Function('runtime', '$shared', `'use strict';\n${source}`)(runtime, shared);
   const loaded = load(program.source) as Program;

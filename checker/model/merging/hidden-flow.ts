@@ -8,6 +8,7 @@ import type {
 } from '../../../compiler/internals.ts';
 import {
   anyCore,
+  boundSymbols,
   definitionChildren,
   levelOf,
   levelOfTranslated,
@@ -80,7 +81,10 @@ export class HiddenFlow {
         return this.action(core.body);
       case 'quantifier':
         if (core.quantifier !== '\\E' || !this.parts.analysis.determination.determines(core)) break;
-        for (const { set } of core.bounds) this.forbid(set);
+        for (const bound of core.bounds) {
+          this.forbid(bound.set);
+          for (const symbol of boundSymbols([bound])) this.name(symbol, bound.set, undefined);
+        }
         return this.action(core.body);
       case 'if':
         return this.conditional([core.condition], [core.then, core.else]);
@@ -100,6 +104,12 @@ export class HiddenFlow {
   private primitive(core: Extract<Core, { kind: 'primitive' }>): Variables {
     const { operator, args } = core;
     if (operator === '\\/') return args.flatMap((part) => this.action(part));
+    if (operator === '=>') {
+      this.decides(args[0] as Core, undefined);
+      // The right side is often a test of a variable that another conjunct has determined.
+      if (this.action(args[1] as Core).length > 0) this.isConfined = false;
+      return [];
+    }
     if (operator === 'UNCHANGED') return this.unchanged(args[0] as Core);
     if (operator === '/\\') {
       const determined = args.flatMap((part) => [...new Set(this.action(part))]);
@@ -110,7 +120,7 @@ export class HiddenFlow {
     const target = this.targetOf(core);
     if (target === undefined) return this.other(core);
     const value = args[1] as Core;
-    if (operator === '=') this.update(target, value, undefined);
+    if (operator === '=' || this.listed.has(target)) this.update(target, value, undefined);
     else if (!this.hidden.has(target) || !isNonEmptyLiteral(value)) this.forbid(value);
     if (!this.hidden.has(target)) return [];
     if (operator !== '=') this.isSteady = false;
@@ -195,8 +205,8 @@ export class HiddenFlow {
         this.name(step.symbol, step.value, body);
         return this.statements(step.body, body);
       case 'choose':
-        if (isNonEmptyLiteral(step.set)) this.name(step.symbol, step.set, body);
-        else this.forbid(step.set, body);
+        if (!isNonEmptyLiteral(step.set)) this.forbid(step.set, body);
+        this.name(step.symbol, step.set, body);
         return this.statements(step.body, body);
       case 'if':
         if (this.onlySetsHidden(step)) this.isSteady &&= this.readBy(step.condition, body) === undefined;

@@ -21,6 +21,7 @@ import {
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ModelParts } from '../model-parts.ts';
 import type { Asymmetry } from '../model.ts';
+import type { FormulaPlan } from '../plan/formula-plan.ts';
 import { leafIndices, livenessParts } from './temporal-parts.ts';
 
 /** No operator of these modules depends on the order of a set's elements, apart from `ToString`. */
@@ -37,12 +38,16 @@ const orderlessModules: ReadonlySet<string> = new Set([
 /** Undefined if the steps, the constraints, fairness and the temporal properties are all symmetric. */
 export function asymmetryOf(parts: ModelParts, isPermuted: (value: Value) => boolean): Asymmetry | undefined {
   const { plan, expressions, spec } = parts;
-  const leaves = leafIndices([...livenessParts(plan), ...plan.specification.assumptions]);
-  const formulas = nodesIn(
-    parts,
-    leaves.map((index) => (expressions[index] as ModelExpression).core),
-  );
+  const nodesOf = (formulas: readonly FormulaPlan[]): readonly CoreArgument[] =>
+    nodesIn(
+      parts,
+      leafIndices(formulas).map((index) => (expressions[index] as ModelExpression).core),
+    );
   const steps = nodesIn(parts, codeOfSteps(parts));
+  // Fairness usually repeats the code of the steps.
+  const inSteps = new Set(steps.map(({ span }) => span));
+  const fairness = nodesOf(plan.specification.assumptions).filter(({ span }) => !inSteps.has(span));
+  const formulas = [...nodesOf(livenessParts(plan)), ...fairness];
   for (const node of [...formulas, ...steps]) {
     const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
     const value = symbol?.kind === 'constant' ? spec.bound.values.get(symbol) : undefined;
@@ -68,6 +73,7 @@ function codeOfSteps({ plan, expressions, transitions, layout, restarts }: Model
   const others = new Set([
     ...[...plan.invariants, ...plan.symmetry, ...plan.possible].map(({ index }) => index),
     ...leafIndices(plan.properties.map(({ formula }) => formula)),
+    ...leafIndices(plan.specification.assumptions),
     ...plan.specification.initialFilters,
   ]);
   const bodies = [...layout.declarations.map(({ body }) => body), ...layout.procedures];

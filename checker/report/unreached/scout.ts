@@ -2,8 +2,8 @@
  * Makes short random depth-first searches that may pass the bounds of a model, and shows their steps to a lookout. The
  * seed is fixed, and nothing depends on how the real search went about it.
  *
- * Beyond its bounds, the steps of a spec may get ever more costly, as with `\A t \in 0..clock`. So the scout counts states
- * and the elements of the sets that it walks through, and gives the same result on every machine.
+ * Beyond its bounds, the steps of a spec may get ever more costly, as with `\A t \in 0..clock`. So the scout counts states,
+ * recursive calls and the elements of the sets that it walks through, and gives the same result on every machine.
  */
 import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Branches } from '../../model/branches.ts';
@@ -21,7 +21,7 @@ export interface Effort {
   readonly states: number;
   /** The depth of the real search. */
   readonly depth: number;
-  /** Ends an evaluation whose cost the counts do not show, such as a recursion that branches. */
+  /** Ends an evaluation whose cost the counts do not show, such as arithmetic on huge integers. */
   readonly endsWithin: (milliseconds: number, work: () => void) => boolean;
 }
 
@@ -55,8 +55,8 @@ const MOST_SUCCESSORS = 256;
 const MOST_ELEMENTS = 20_000_000;
 /** A step that would build a larger collection is left out, and the search goes on. */
 const MOST_ELEMENTS_OF_SET = 1_000_000;
-/** Ten times what the counts allow on a usual machine. */
-const HANG_MILLISECONDS = 15_000;
+/** A hundred times what the counts allow on a usual machine. */
+const HANG_MILLISECONDS = 120_000;
 const ENOUGH = new Error('model: enough states');
 const TOO_COSTLY = new Error('model: a costly step');
 

@@ -151,8 +151,12 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
             : callOf(`${block.use('iface')}.readNested`, args),
         );
       }
-      case 'apply':
-        return fusedApplication(core, this, block) ?? this.calls.apply(core, block);
+      case 'apply': {
+        const call = fusedApplication(core, this, block) ?? this.calls.apply(core, block);
+        const isRecursive = core.operator.kind === 'operator' && core.operator.recursive;
+        if (!isRecursive || module.recursionCounter === undefined) return call;
+        return atom(['(', module.recursionCounter, ', ', call.doc, ')'], call.type);
+      }
       case 'primitive':
         return this.primitive(core, block);
       case 'tuple':

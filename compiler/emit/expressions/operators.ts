@@ -226,7 +226,8 @@ export class OperatorEmitter {
       { structured: (core) => definesInside(core) || tailCallsOf(symbol, core).length > 0, leaves: true },
     );
     const constants = next.map(({ variable, text }) => `const ${text} = ${variable};`);
-    const statements = blockOf([...constants, ...round.statements]);
+    const counted = this.module.recursionCounter === undefined ? [] : [`${this.module.recursionCounter};`];
+    const statements = blockOf([...counted, ...constants, ...round.statements]);
     if (this.module.typed) {
       block.add(['for (;;) ', statements]);
       return;

@@ -86,7 +86,7 @@ export interface ModelProgram {
   /**
    * Emits an entry that `source` has left undefined, with the definitions that no earlier source has. The result lists
    * all supplements up to that one. Each returns its entry. They run in order after `source`, and all take the same
-   * object, at first empty, as a second parameter `$shared`.
+   * object as a second parameter `$shared`. At first it has only `$countCall`, which runs before each recursive call.
    */
   supplement(list: EntryList, index: number): readonly string[];
   readonly constants: readonly ConstantSymbol[];
@@ -172,6 +172,7 @@ class ProgramEmitter {
     this.operatorEmitter = new OperatorEmitter(this.emitter);
     this.state = new StateEmitter(request.layout, this.emitter);
     this.module.state = this.state;
+    if (request.defers !== undefined) this.module.recursionCounter = '$shared.$countCall()';
     if (request.types !== undefined) this.module.checked = checkedParameters(request.types, request.layout);
   }
 

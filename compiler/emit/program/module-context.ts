@@ -65,6 +65,8 @@ export class ModuleContext {
   readonly typeImports = new Map<string, string>();
   /** Emits variables, primes and the names of the translation. Without it they are unsupported. */
   state: StateEmitting | undefined;
+  /** In a model, the expression that runs before each call of a recursive operator. */
+  recursionCounter: string | undefined;
   /** In a model, the parameters and locals whose values are tested against annotations, with their names there. */
   checked: ReadonlyMap<object, string> = new Map();
   /** Hoisted values and record makers by key, in order of first use. */

@@ -85,8 +85,9 @@ export function makeFunction(
     for (let i = 1; i <= domainSet.high; i++) values.push(body(i));
     return TlaTuple.of(values);
   }
+  // Listing a set counts its elements too.
+  if (domainSet.listed !== null) noteEnumeration(domainSet.size);
   const keys = domainSet.toArray(at);
-  noteEnumeration(keys.length);
   const values: Value[] = [];
   for (const key of keys) values.push(body(key));
   return canonicalFunction(keys, values);

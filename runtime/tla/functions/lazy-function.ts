@@ -1,3 +1,4 @@
+import { noteEnumeration } from '../enumeration-meter.ts';
 import { fail } from '../errors.ts';
 import { TlaFunction, canonicalFunction } from './function.ts';
 import { TlaFunctionLike } from './function-like.ts';
@@ -59,6 +60,7 @@ export class LazyFunction extends TlaFunctionLike {
 
   /** The value at an argument known to be in the domain. */
   compute(key: Value): Value {
+    noteEnumeration(1);
     if (typeof key === 'object') {
       const known = lookUp(this.#knownAtObjects, key);
       if (known !== undefined) return known;

@@ -410,9 +410,10 @@ export function choose(set: Value, predicate: (x: Value) => Value, at?: Site): V
 
 /** All elements in canonical order. */
 export function elements(set: Value, at?: Site): readonly Value[] {
-  const all = operand(set, 'an enumeration', at).toArray(at);
-  noteEnumeration(all.length);
-  return all;
+  const base = operand(set, 'an enumeration', at);
+  // Listing a set counts its elements too.
+  if (base.listed !== null) noteEnumeration(base.size);
+  return base.toArray(at);
 }
 
 /** Number of elements to choose from. */

@@ -25,6 +25,8 @@ Fails == <>(1 \div (made - 1) = 7)
 Never == ~<>(made = 2)
 Neither == ~(<><<made' < made>>_made \/ <>(made = 2))
 Small == made < 40
+Medium == made < 150
+Grows == \A n \in 1..200 : made = 1 + (n % 9) ~> used >= n % 9
 Sets == TLCSet(1, made)
 Gets == <>(made >= 0 /\ TLCGet("distinct") > 1000)
 ====`;
@@ -84,9 +86,6 @@ describe('liveness during the search', () => {
   );
 
   it('the search waits for a check that it has left far behind', async () => {
-    // Each turn seems to take so long that the checks never earn another.
-    let now = 0;
-    vi.spyOn(performance, 'now').mockImplementation(() => now);
     const { advance } = TemporalCheck.prototype;
     let reached = 0;
     vi.spyOn(TemporalCheck.prototype, 'advance').mockImplementation(function (
@@ -95,15 +94,25 @@ describe('liveness during the search', () => {
       collecting,
     ) {
       reached = generated;
-      return advance.call(this, generated, (slice) => {
-        now += 10_000;
-        return collecting(slice);
-      });
+      return advance.call(this, generated, collecting);
     });
-    const report = await check(backlogOf(400, 'Lazy PROPERTY Drains'), { firstLivenessCheck: 1000 });
+    // Each instance of the property has its own product, so the checks soon use up their ration.
+    const report = await check(backlogOf(400, 'Lazy PROPERTY Grows Drains'), { firstLivenessCheck: 1000 });
     expect(reached / report.generated).toBeGreaterThan(10);
     expect(reached / report.generated).toBeLessThan(21);
   });
+
+  it.each([
+    [1, 1000, 'invariant'],
+    [2, 1000, 'invariant'],
+    [1, 10, 'property'],
+  ])(
+    'only a deep violation of an invariant is hidden by an early check: %i workers, first size %i',
+    async (workers, firstLivenessCheck, result) => {
+      const model = backlogOf(400, 'Lazy PROPERTY Drains INVARIANT Medium');
+      expect((await check(model, { firstLivenessCheck, workers })).result).toBe(result);
+    },
+  );
 
   it('a formula that fails is reported at the end', async () => {
     const report = await check(backlogOf(60, 'Eager PROPERTY Fails'), { firstLivenessCheck: 1 });

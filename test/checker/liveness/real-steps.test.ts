@@ -4,6 +4,7 @@ import { checkModel } from '../../../checker/index.ts';
 import type { CheckOptions, CheckReport } from '../../../checker/index.ts';
 import { Search } from '../../../checker/search/index.ts';
 import { exitCodeOf } from '../../../cli/checking/exit-codes.ts';
+import { itInBulk, oneIn } from '../../bulk.ts';
 import { expectReplay, prepared } from '../reduction/compare.ts';
 
 const tla = String.raw;
@@ -47,8 +48,9 @@ View == <<go, served, pc>>`);
 }
 
 /** A token goes from one process to another. */
-function token(fairness: string, claim: string): string {
+function token(fairness: string, claim: string, declarations = ''): string {
   return moduleOf(tla`CONSTANT Ids
+${declarations}
 VARIABLES holder, stopped
 vars == <<holder, stopped>>
 Pass(i) == ~stopped /\ holder = i /\ holder' \in Ids \ {i} /\ UNCHANGED stopped
@@ -112,20 +114,65 @@ process (noise = 2) { hum: while (TRUE) { tries := (tries + 2) % 5 } }`,
   ],
 ];
 
-/** Each has a part of the reason as its fourth element. */
+/** A hidden counter goes on with `count`. Once `isLate` holds, a send may fail. */
+function wear(count: string, isLate: string, hidden = 'View == phase'): string {
+  return moduleOf(tla`VARIABLES phase, age
+vars == <<phase, age>>
+Begin == phase = "idle" /\ phase' = "sending" /\ age' = ${count}
+Send == phase = "sending" /\ phase' = (IF ${isLate} THEN "failed" ELSE "idle") /\ UNCHANGED age
+Retry == phase = "failed" /\ phase' = "sending" /\ age' = ${count}
+Next == Begin \/ Send \/ Retry
+Spec == phase = "idle" /\ age = 0 /\ [][Next]_vars /\ WF_vars(Next)
+Claim == []<>(phase = "idle")
+${hidden}`);
+}
+
+/** Resetting a hidden variable satisfies the fairness of `Serve`, but only after another step has set it. */
+const resetting = moduleOf(tla`VARIABLES side, served, dirty
+vars == <<side, served, dirty>>
+Flip == side' = 1 - side /\ dirty' = side /\ UNCHANGED served
+Serve == (served' = TRUE /\ UNCHANGED <<side, dirty>>) \/ (dirty' = 0 /\ UNCHANGED <<side, served>>)
+Spec == side = 0 /\ served = FALSE /\ dirty = 0 /\ [][Flip \/ Serve]_vars /\ WF_vars(Serve)
+Claim == <>served
+View == <<side, served>>`);
+
+/** The fourth element is the verdict of a second search. */
+const misleading: readonly (readonly [...Case, result: string])[] = [
+  ['the property reads a hidden variable', retry(cyclic, 'WF_vars(Send)', tla`<>[](tries < 1 \/ phase = "done")`), view, 'property'],
+  ['a hidden counter ends the loop', retry('= IF tries < 3 THEN tries + 1 ELSE 3'), view, 'ok'],
+  ['a hidden counter ends the loop late', retry('= IF tries < 500 THEN tries + 1 ELSE 500'), view, 'ok'],
+  ['a hidden counter changes a step much later', wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200'), view, 'property'],
+  ['the VIEW rounds a counter that changes a step', wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200', 'View == <<phase, age % 2>>'), view, 'property'],
+  ['only some hidden values make a step count as fair', resetting, view, 'property'],
+  [
+    'a process waits for a hidden counter',
+    algorithm('fair process (waiter = 1) { wait: while (tries < 90) { tries := tries + 1 }; serve: served := TRUE }'),
+    view,
+    'ok',
+  ],
+];
+
+/** Each has a part of the reason as its fourth element. A search without the VIEW would never end. */
 const undecided: readonly (readonly [...Case, reason: string])[] = [
+  ['a step reads a hidden counter', wear('age + 1', 'age > 5000000'), view, 'VIEW hides age, on which a step'],
+  ['merged states have other steps', wear('age + 1', 'age > 200', 'View == <<phase, age % 2>>'), view, 'behave differently'],
+  ['a hidden counter may end the loop', retry(tla`= tries + 1 /\ (tries > 5000000 => phase' = "done")`), view, 'VIEW hides tries'],
+];
+
+/** An `ok` for these needs no note and no second search. */
+const sound: readonly Case[] = [
+  ['a step only counts in a hidden variable', wear('age + 1', 'FALSE'), view],
+  ['a step that changes the view also sets a hidden variable', wear('IF age > 3 THEN 2 * age ELSE age + 2', 'FALSE'), view],
+  ['a fair step only counts its tries', retry('= tries + 1', tla`WF_vars(Send)`, tla`<>[](phase = "done") \/ <>[](phase = "sending")`), view],
   [
-    'the property reads a hidden variable',
-    retry(cyclic, 'WF_vars(Send)', '<>[](tries < 1 \\/ phase = "done")'),
+    'a process only counts in a hidden variable',
+    algorithm(
+      `fair process (waiter = 1) { wait: while (~go) { tries := tries + 1 }; serve: served := TRUE } fair ${starter}`,
+    ),
     view,
-    'VIEW merges states that differ in',
   ],
-  [
-    'a hidden counter ends the loop',
-    retry('= IF tries < 3 THEN tries + 1 ELSE 3'),
-    view,
-    'no behaviour was found to match',
-  ],
+  ['all states of a view behave alike', wear('(age + 1) % 50', 'age > 60'), view],
+  ['no formula names a symmetric value', token(tla`SF_vars(\E i \in Ids : Stop(i))`, '<>stopped'), symmetry],
 ];
 
 /** Each has the verdict as its fourth element. */
@@ -147,6 +194,24 @@ const asymmetric: readonly (readonly [...Case, result: string])[] = [
     token(tla`\A i \in Ids : WF_vars(Pass(i)) /\ SF_vars(Stop(i))`, '<>stopped'),
     symmetry,
     'ok',
+  ],
+  [
+    'the property names a value',
+    token('WF_vars(Next)', '<>[](holder = First) \\/ <>[](holder # First)', 'CONSTANT First'),
+    `${symmetry} CONSTANT First = a`,
+    'property',
+  ],
+  [
+    'the property chooses a value',
+    token('WF_vars(Next)', '<>[](holder = First) \\/ <>[](holder # First)', tla`First == CHOOSE i \in Ids : TRUE`),
+    symmetry,
+    'property',
+  ],
+  [
+    'fairness names the values one by one',
+    token(tla`WF_vars(Pass(First)) /\ WF_vars(Pass(Second)) /\ WF_vars(Stop(First)) /\ WF_vars(Stop(Second))`, '<>stopped', 'CONSTANTS First, Second'),
+    `${symmetry} CONSTANTS First = a Second = b`,
+    'property',
   ],
 ];
 
@@ -188,11 +253,30 @@ describe.each<[string, Mode]>([
     expect(report.notes.join()).toContain('a second search without it visited');
   });
 
-  it.each(undecided)('liveness is not decided if %s', async (_, spec, config, reason) => {
+  it.each(misleading)('a search without VIEW decides if %s', async (_, spec, config, result) => {
     const report = await check(spec, config, mode);
-    expect(report).toMatchObject({ result: 'incomplete', checked: { skippedProperties: ['Claim'] } });
-    expect(report.message).toContain(reason);
+    expect(report.result).toBe(result);
+    expect(report.notes.join()).toContain('with VIEW, so a second search without it visited');
   });
+
+  it.each(sound)('merging needs no note if %s', async (_, spec, config) => {
+    const { result, notes } = await check(spec, config, mode);
+    expect(result).toBe('ok');
+    expect(notes.join()).not.toMatch(/VIEW|SYMMETRY/);
+  });
+});
+
+it.each(oneIn(3, undecided))('liveness is not decided if %s', async (_, spec, config, reason) => {
+  const report = await check(spec, config);
+  expect(report).toMatchObject({ result: 'incomplete', checked: { skippedProperties: ['Claim'] } });
+  expect(report.message).toContain(reason);
+  expect(report.message).toContain('Check liveness without VIEW');
+});
+
+it('a VIEW that no test can clear keeps its verdict, with a doubt', async () => {
+  const { result, noteDetails } = await check(wear('age + 1', 'age < 0', 'View == <<phase, age % 2>>'), view);
+  expect(result).toBe('ok');
+  expect(noteDetails).toContainEqual(expect.objectContaining({ kind: 'merging' }));
 });
 
 it('a loop is unrolled until the hidden variables repeat', async () => {
@@ -204,17 +288,28 @@ it('a loop is unrolled until the hidden variables repeat', async () => {
 it('a note says if a loop returns only to the same view', async () => {
   const { trace, notes } = await check(retry('= tries + 1'), view);
   expect(trace).toMatchObject({ states: { length: 1 }, end: { kind: 'lasso', backTo: 0 } });
-  expect(notes).toEqual([expect.stringContaining('returns to the VIEW of state 1')]);
+  expect(notes).toEqual([expect.stringMatching(/returns to the VIEW of state 1.*They cannot end the loop$/)]);
 });
 
-it('a SYMMETRY whose second search could be large is trusted, and a note says so', async () => {
-  const spec = moduleOf(tla`CONSTANT Ids VARIABLE n
-Step(p) == n[p] < 5 /\ n' = [n EXCEPT ![p] = @ + 1]
+describe('a SYMMETRY of many values', () => {
+  const counters = (next: string, claim: string): string =>
+    moduleOf(tla`CONSTANT Ids VARIABLE n
+Step(p) == n[p] < 2 /\ n' = [n EXCEPT ![p] = ${next}]
 Spec == n = [p \in Ids |-> 0] /\ [][\E p \in Ids : Step(p)]_n /\ WF_n(\E p \in Ids : Step(p))
-Claim == \A p \in Ids : <>(n[p] = 5)
+Claim == ${claim}
 Orders == Permutations(Ids)`);
-  const { result, notes } = await check(spec, 'CONSTANT Ids = {a, b, c, d, e, f, g} SYMMETRY Orders');
-  expect([result, notes[0]]).toEqual(['ok', expect.stringMatching(/^The verdict on liveness may be wrong/)]);
+  const config = 'CONSTANT Ids = {a, b, c, d, e, f, g, h} SYMMETRY Orders';
+
+  itInBulk('gets a second search, however large that could be', async () => {
+    const { result, notes } = await check(counters('@ + 1', tla`\A p \in Ids : <>(n[p] = 2)`), config);
+    expect([result, notes]).toEqual(['ok', [expect.stringContaining('without it visited 6,561 states')]]);
+  });
+
+  itInBulk('is trusted with a doubt if only a step uses CHOOSE', async () => {
+    const spec = counters(tla`CHOOSE k \in {1, 2} : k = @ + 1`, tla`<>(\A p \in Ids : n[p] = 2)`);
+    const { result, noteDetails } = await check(spec, config);
+    expect([result, noteDetails.map(({ kind }) => kind)]).toEqual(['ok', ['merging']]);
+  });
 });
 
 it('liveness stays undecided under SYMMETRY if the caller keeps the graph', async () => {

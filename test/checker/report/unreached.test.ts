@@ -326,6 +326,19 @@ describe('a search past a clock', () => {
     expect((await reportOf(given, { requireCoverage: true })).result).toBe('ok');
   });
 
+  it.each([
+    ['that branches', 'RECURSIVE F(_) F(k) == IF k < 2 THEN 1 ELSE F(k - 1) + F(k - 2)'],
+    ['in a LET', 'F(k) == LET RECURSIVE G(_) G(j) == IF j < 2 THEN 1 ELSE G(j - 1) + G(j - 2) IN G(k)'],
+    ['in tail position', 'RECURSIVE G(_) G(j) == IF j < 2 THEN 1 ELSE G(j - 1) F(k) == G(k * 10000)'],
+  ])('counts the calls of a costly recursion %s', async (_, definition) => {
+    const units = tla`VARIABLE x ${definition}
+Init == x = 0
+Next == (x = 0 /\ x' \in 100..999) \/ (x > 0 /\ F(x) < 0 /\ x' = 0) \/ (x > 0 /\ x' = x + 1)
+Few == x = 0`;
+    const { noteDetails } = await reportOf({ units, config: 'INIT Init NEXT Next CONSTRAINT Few' });
+    expect(noteDetails.map(({ kind }) => kind)).toContain('cut-short');
+  });
+
   it('says that it has left out steps that are too costly, which fails a check that requires coverage', async () => {
     const given = using(
       'Clock',

@@ -1,0 +1,81 @@
+/**
+ * The same command gives the same report on every machine. Here a clock that is 100 times too fast stands for a slow one.
+ * `make fast-clock` runs all models of the systems and of the manual, and `make test-bulk` runs a few.
+ */
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { sized } from '../bulk.ts';
+import { folderWith } from '../cli/check-spec.ts';
+import { runIn } from '../cli/harness.ts';
+import { captures, pages, read, root, wordsOf } from '../docs/pages.ts';
+import { projectFor } from '../docs/project.ts';
+import { applyDiff, blocksOf } from '../package/tutorial.ts';
+import { argumentsOf } from '../specs/model-arguments.ts';
+import { checkedModels } from '../specs/models.ts';
+
+const HASTE = 100;
+const wantsAll = process.env['MODELS'] === 'all';
+
+/** The exit code, and the report without its times. */
+async function outcomeOf(folder: string, args: readonly string[]): Promise<Record<string, unknown>> {
+  const { code, out } = await runIn(folder, ...args, '--json');
+  const withoutTimes = (key: string, value: unknown): unknown => (key === 'seconds' ? undefined : value);
+  return { code, ...(JSON.parse(out, withoutTimes) as object) };
+}
+
+async function compareClocks(folder: string, args: readonly string[]): Promise<Record<string, unknown>> {
+  const usual = await outcomeOf(folder, args);
+  const restorers = [performance, Date].map((clock) => {
+    const now = clock.now.bind(clock);
+    const start = now();
+    const real = clock.now;
+    // A spy would record each of the many calls.
+    clock.now = () => start + HASTE * (now() - start);
+    return () => (clock.now = real);
+  });
+  try {
+    expect(await outcomeOf(folder, args), args.join(' ')).toEqual(usual);
+  } finally {
+    for (const restore of restorers) restore();
+  }
+  return usual;
+}
+
+it('an early check of liveness gives the same report with a fast clock', async () => {
+  const spec = String.raw`---- MODULE backlog ----
+EXTENDS Naturals
+VARIABLES made, used
+Make == made' = made + 1 /\ UNCHANGED used
+Use == made > used + 1 /\ used' = made /\ UNCHANGED made
+Spec == made = 0 /\ used = 0 /\ [][Make \/ Use]_<<made, used>> /\ WF_used(Use)
+====`;
+  const args = ['check', 'backlog.tla', '--prop', 'made = 200 ~> used >= 200'];
+  expect(await compareClocks(folderWith({ 'backlog.tla': spec }), args)).toMatchObject({ result: 'property' });
+});
+
+const fewSystems = sized<readonly string[]>([], ['locksvc', 'dqueue']);
+const models = checkedModels.filter(({ system }) => wantsAll || fewSystems.includes(system));
+
+it.each(models)('$system $config gets the same report with a fast clock', async (model) => {
+  expect(await compareClocks(root, argumentsOf(model))).toMatchObject({ result: model.result });
+});
+
+/** A profile consists of times. The other options need files that earlier commands of their page write. */
+const checksIn = (text: string): readonly string[] =>
+  captures(text, /^\$ npx mpcal-ts (check .*)$/gmu).filter((command) => !/--profile|--replay|--module /u.test(command));
+
+/** Their commands run in other folders, on the specs of the systems and of the template. */
+const elsewhere = ['docs/tutorial.md', 'docs/job-queue.md', 'docs/orders.md'];
+const fewPages = sized<readonly string[]>([], ['docs/checking/doubts.md', 'docs/checking/checking.md']);
+const chosenPages = pages.filter(
+  (page) => (wantsAll || fewPages.includes(page)) && !elsewhere.includes(page) && checksIn(read(page)).length > 0,
+);
+
+it.each(chosenPages)('the checks of the manual in %s get the same reports with a fast clock', async (page) => {
+  const folder = projectFor(page);
+  for (const { language, argument, text } of blocksOf(read(page))) {
+    if (language === 'diff') applyDiff(join(folder, argument), text);
+    for (const command of language === 'console' ? checksIn(text) : [])
+      expect(await compareClocks(folder, wordsOf(command)), command).toHaveProperty('result');
+  }
+});
