@@ -57,49 +57,51 @@ function print(line: string): void {
 }
 
 function measureAll(chosen: readonly Search[]): void {
-const heads = [
-  'model',
-  'states',
-  'MB',
-  'start',
-  ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
-  ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
-];
-tableHead(heads).forEach(print);
-const ratios: number[] = [];
-for (const search of chosen) {
-  const { config, tlc } = search;
-  // The first run of a command line writes the code cache.
-  const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
-  const runs = Array.from({ length: rounds }, () => workerCounts.map((workers) => measure(search, workers)));
-  const seconds = workerCounts.map((_, column) =>
-    median(runs.map((round) => (round[column] as Run).seconds)),
-  );
-  const { distinct, megabytes } = runs[0]?.[0] as Run;
-  if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
-  const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
-  const ratio = peer && peer / (seconds[0] as number);
-  if (ratio !== undefined) ratios.push(ratio);
-  print(
-    tableRow([
-      titleOf(search),
-      distinct.toLocaleString('en'),
-      megabytes.toFixed(0),
-      ...[start, ...seconds].map((time) => time.toFixed(2)),
-      ...(hasPeer
-        ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
-        : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
-    ]),
-  );
-}
-if (ratios.length > 0) {
-  print(
-    `\nThe median ratio is ${median(ratios).toFixed(1)}, and the lowest is ${Math.min(...ratios).toFixed(1)}.`,
-  );
-}
+  const heads = [
+    'model',
+    'states',
+    'MB',
+    'start',
+    ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
+    ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
+  ];
+  tableHead(heads).forEach(print);
+  const ratios: number[] = [];
+  for (const search of chosen) {
+    const { config, tlc } = search;
+    // The first run of a command line writes the code cache.
+    const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
+    const runs = Array.from({ length: rounds }, () =>
+      workerCounts.map((workers) => measure(search, workers)),
+    );
+    const seconds = workerCounts.map((_, column) =>
+      median(runs.map((round) => (round[column] as Run).seconds)),
+    );
+    const { distinct, megabytes } = runs[0]?.[0] as Run;
+    if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
+    const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
+    const ratio = peer && peer / (seconds[0] as number);
+    if (ratio !== undefined) ratios.push(ratio);
+    print(
+      tableRow([
+        titleOf(search),
+        distinct.toLocaleString('en'),
+        megabytes.toFixed(0),
+        ...[start, ...seconds].map((time) => time.toFixed(2)),
+        ...(hasPeer
+          ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
+          : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
+      ]),
+    );
+  }
+  if (ratios.length > 0) {
+    print(
+      `\nThe median ratio is ${median(ratios).toFixed(1)}, and the lowest is ${Math.min(...ratios).toFixed(1)}.`,
+    );
+  }
 
-if (hasPeer && process.argv.length === 2) publish('checker', lines);
-if (values.long && process.argv.length === 3) publish('workers', lines);
+  if (hasPeer && process.argv.length === 2) publish('checker', lines);
+  if (values.long && process.argv.length === 3) publish('workers', lines);
 }
 
 const usual = values.base === undefined ? searches : [...hardSearches, ...searches];

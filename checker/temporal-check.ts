@@ -6,12 +6,7 @@
  * rationed by counts, so the search may run ahead of them.
  */
 import { grouped } from '../compiler/internals.ts';
-import {
-  MergingJudge,
-  RealSteps,
-  checkProperties,
-  newKnowledge,
-} from './liveness/index.ts';
+import { MergingJudge, RealSteps, checkProperties, newKnowledge } from './liveness/index.ts';
 import type {
   CheckedModel,
   Counterexample,
@@ -278,7 +273,8 @@ export class TemporalCheck implements GraphMonitor {
   /** Judges a violation or an error in a graph of merged states. */
   *#judgeFailure(searched: StateGraph, graph: StateGraph, result: LivenessResult): Work<Judgement> {
     const path = this.#pathOf(graph, result);
-    if (path !== undefined) return isOpenLoop(path) ? yield* this.#judge.ofOpenLoop(searched) : { assumed: [] };
+    if (path !== undefined)
+      return isOpenLoop(path) ? yield* this.#judge.ofOpenLoop(searched) : { assumed: [] };
     const name = result.verdicts.at(-1)?.property.name;
     const text = `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`;
     return { doubt: yield* this.#judge.ofUnmatchedCycle(text, searched) };
@@ -293,13 +289,19 @@ export class TemporalCheck implements GraphMonitor {
     if (this.#realSteps === undefined) return merged;
     return verdict.kind === 'error'
       ? (realPrefix(model, merged, successorsAlong(graph, verdict.behaviour)) ?? merged)
-      : realBehaviour(model, merged, successorsAlong(graph, verdict.counterexample), verdict.property.formula);
+      : realBehaviour(
+          model,
+          merged,
+          successorsAlong(graph, verdict.counterexample),
+          verdict.property.formula,
+        );
   }
 
   #conclusionOf(outcome: SearchOutcome, { graph, result, judgement }: Checked): Conclusion {
     const model = this.#model;
     const finding = findingOf(model, outcome.verdict);
-    if (judgement !== undefined && 'doubt' in judgement) return undecided(model, outcome, result, judgement.doubt);
+    if (judgement !== undefined && 'doubt' in judgement)
+      return undecided(model, outcome, result, judgement.doubt);
     const violation = livenessFinding(graph, result);
     const path = this.#pathOf(graph, result);
     if (violation === undefined || path === undefined) {
@@ -343,8 +345,12 @@ function isOpenLoop({ end }: Path): boolean {
 
 function openLoopNotes(path: Path, isAssumed: boolean): readonly string[] {
   if (path.end?.kind !== 'lasso' || !isOpenLoop(path)) return [];
-  const ending = isAssumed ? 'The violation assumes that they never end the loop' : 'They cannot end the loop';
-  return [`The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. ${ending}`];
+  const ending = isAssumed
+    ? 'The violation assumes that they never end the loop'
+    : 'They cannot end the loop';
+  return [
+    `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. ${ending}`,
+  ];
 }
 
 /** Every property holds if no behaviour is fair, so that is no `ok`. */
@@ -376,6 +382,7 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     hasView,
     hasFairChoices,
     context,
+    assumesOnlyFairSteps: () => model.assumesOnlyFairSteps?.() === true,
     alternativesOf: (before, step) => model.alternativesOf?.(before, step),
     successorsOf: (state, step, sink) => {
       model.successorsOf(state, step, sink);

@@ -17,7 +17,9 @@ export function compareWith(commit: string, searches: readonly Search[], rounds:
     console.log(tableHead(['model', 'states', commit, 'now', 'ratio']).join('\n'));
     const ratios = searches.map((search) => compareOn(search, earlier, rounds));
     const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
-    console.log(`\nThe geometric mean is ${mean.toFixed(2)}, and the highest ratio is ${Math.max(...ratios).toFixed(2)}.`);
+    console.log(
+      `\nThe geometric mean is ${mean.toFixed(2)}, and the highest ratio is ${Math.max(...ratios).toFixed(2)}.`,
+    );
   });
 }
 
@@ -38,7 +40,8 @@ function compareOn(search: Search, earlier: string, rounds: number): number {
     now: runCheck(search, 1),
   }));
   const counts = new Set(runs.flatMap(({ before, now }) => [before.distinct, now.distinct]));
-  if (counts.size > 1) throw new Error(`${search.config}: the runs count ${[...counts].join(' and ')} states`);
+  if (counts.size > 1)
+    throw new Error(`${search.config}: the runs count ${[...counts].join(' and ')} states`);
   const before = Math.min(...runs.map((round) => round.before.userSeconds));
   const now = Math.min(...runs.map((round) => round.now.userSeconds));
   const figures = [before, now, now / before].map((figure) => figure.toFixed(2));

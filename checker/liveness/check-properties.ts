@@ -112,7 +112,10 @@ function* checkProperty(
   options: LivenessOptions,
 ): Work<PropertyVerdict> {
   try {
-    const counterexample = yield* counterexampleTo(emptiness, termOf(emptiness.table, property.formula));
+    const term = termOf(emptiness.table, property.formula);
+    const counterexample =
+      (yield* counterexampleTo(emptiness, term)) ??
+      (options.isIncomplete === true ? undefined : yield* badPrefixOf(emptiness, term, options));
     if (counterexample !== undefined) return { kind: 'violated', property, counterexample };
     // An unexplored state may trigger an implication.
     if (options.skipVacuity === true || options.isIncomplete === true)
@@ -144,6 +147,36 @@ function* counterexampleTo(emptiness: Emptiness, formula: Term): Work<Counterexa
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+/**
+ * A finite behaviour decides a conjunct without `<>`, such as `[](decided => []decided)`. With only the fairness of steps, it
+ * has a fair continuation. A constraint may have cut that off, so this looks for the finite behaviour itself.
+ */
+function* badPrefixOf(
+  { graph, table, model }: Emptiness,
+  formula: Term,
+  { watchMemory }: LivenessOptions,
+): Work<Counterexample | undefined> {
+  const conjuncts = (formula.kind === 'and' ? formula.operands : [formula]).filter(
+    (conjunct) => !isSafety(conjunct) && !asksForFuture(conjunct),
+  );
+  if (conjuncts.length === 0 || !graph.edgeTargets.includes(OUTSIDE)) return undefined;
+  if (model.assumedFormulas.length > 0 && model.assumesOnlyFairSteps?.() !== true) return undefined;
+  const unfair: CheckedModel = { ...model, fairness: [], assumedFormulas: [], hasFairChoices: false };
+  const emptiness = new Emptiness(graph, table, unfair, false, watchMemory);
+  for (const conjunct of conjuncts) {
+    const found = yield* emptiness.finiteBehaviourOf(table.not(conjunct));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** True if a term contains `<>`. */
+function asksForFuture(term: Term): boolean {
+  if (term.isPropositional) return false;
+  if (term.kind === 'always') return asksForFuture(term.operand);
+  return term.kind === 'and' || term.kind === 'or' ? term.operands.some(asksForFuture) : true;
 }
 
 /** `[]P`, `[][A]_v`, or P of the initial state. */

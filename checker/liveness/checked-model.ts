@@ -8,6 +8,7 @@ export type CheckedModel = Pick<
   | 'properties'
   | 'fairness'
   | 'assumedFormulas'
+  | 'assumesOnlyFairSteps'
   | 'hasSymmetry'
   | 'hasView'
   | 'context'

@@ -80,14 +80,17 @@ export class MergingJudge {
 
   private *ofSymmetry(graph: StateGraph, watchMemory: MemoryWatch): Work<Judgement> {
     const { model } = this;
-    const inDoubt = (text: string): Judgement => ({ doubt: { text, secondSearch: model.withoutSymmetry?.() } });
+    const inDoubt = (text: string): Judgement => ({
+      doubt: { text, secondSearch: model.withoutSymmetry?.() },
+    });
     const ofInstances = yield* doubtAboutSymmetry(model, this.checked, graph, watchMemory);
     if (ofInstances !== undefined) return inDoubt(ofInstances);
     if (model.asymmetry === undefined) return { assumed: ['symmetry'] };
     const asymmetry = model.asymmetry();
     if (asymmetry === undefined) return certain;
     const { kind, name } = asymmetry;
-    if (kind === 'constant') return inDoubt(`The constant ${name} singles out values that SYMMETRY exchanges`);
+    if (kind === 'constant')
+      return inDoubt(`The constant ${name} singles out values that SYMMETRY exchanges`);
     const isLarge = graph.stateCount * (model.symmetrySize ?? 1) > MOST_STATES_FOR_CHOOSE;
     if (kind === 'order in step' && isLarge) return { assumed: ['symmetry'] };
     return inDoubt(`${name} may single out a value that SYMMETRY exchanges`);
@@ -126,11 +129,15 @@ export class MergingJudge {
   ): Work<{ readonly probe: ViewProbe | undefined; readonly doubt: Doubt | undefined }> {
     const probe = (this.probe ??= this.newProbe());
     if (probe === undefined)
-      return { probe, doubt: suspicion === undefined ? undefined : { text: suspicion, secondSearch: undefined } };
+      return {
+        probe,
+        doubt: suspicion === undefined ? undefined : { text: suspicion, secondSearch: undefined },
+      };
     yield* probe.walk(SHORT_PROBE);
     if (isLong || suspicion !== undefined || probe.hasFoundDifference)
       yield* probe.walk(Math.min(LONG_PROBE + 2 * stateCount, LONGEST_PROBE));
-    const text = suspicion ?? (probe.hasFoundDifference ? 'VIEW merges states that behave differently' : undefined);
+    const text =
+      suspicion ?? (probe.hasFoundDifference ? 'VIEW merges states that behave differently' : undefined);
     if (text === undefined) return { probe, doubt: undefined };
     if (probe.hasEnded) return { probe, doubt: { text, secondSearch: this.unmerged() } };
     const size = `Without VIEW there are more than ${grouped(probe.expanded)} states, so a hidden variable may need a bound`;

@@ -10,12 +10,12 @@ import type { FairComponent } from './components.ts';
 import { conditionsOfAutomaton, conditionsOfLimits, FairnessTable } from './conditions.ts';
 import type { Condition } from './conditions.ts';
 import type { Counterexample } from './counterexample.ts';
-import { infiniteBehaviour } from './counterexample.ts';
+import { finiteBehaviour, infiniteBehaviour } from './counterexample.ts';
 import { FairChoices } from './fair-choices.ts';
 import { shortLasso } from './lasso.ts';
 import { ProductBuilder } from './product.ts';
 import type { MemoryWatch, Product } from './product.ts';
-import { Evaluations, LeafFailure, Propositions } from './propositions.ts';
+import { Evaluations, LeafFailure, Propositions, STUTTER } from './propositions.ts';
 import { ShortestPaths } from './shortest-paths.ts';
 import { termOf } from './term-of.ts';
 import type { Term, TermTable } from './terms.ts';
@@ -122,6 +122,18 @@ export class Emptiness {
     return best;
   }
 
+  /** For a formula without `[]`: a finite behaviour that satisfies it, whatever follows. */
+  *finiteBehaviourOf(formula: Term): Work<Counterexample | undefined> {
+    for (const branch of this.branchesOf(formula)) {
+      const found = yield* this.find(branch, Infinity);
+      if (found.fair.length === 0) continue;
+      const { start, prefix } = this.lassoIn(found);
+      const steps = prefix.filter((edge) => edge !== STUTTER);
+      return finiteBehaviour(this.graph, start, steps);
+    }
+    return undefined;
+  }
+
   /** Like `behaviourOf`, but ends at the first fair component. */
   *isSatisfiable(formula: Term): Work<boolean> {
     for (const branch of this.branchesOf(formula))
@@ -143,18 +155,27 @@ export class Emptiness {
     return branchesOf(this.table, conjoined(this.table, formula, this.assumed), maxBranches);
   }
 
-  private behaviourIn({ product, conditions, components, fair }: Found): Counterexample {
-    const { graph, paths } = this;
+  private behaviourIn(found: Found): Counterexample {
     this.knowledge.hasBehaviour = true;
+    const { start, prefix, cycle } = this.lassoIn(found);
+    return infiniteBehaviour(this.graph, start, prefix, cycle);
+  }
+
+  /** A short way from an initial state into a fair component, and a cycle there, as edges of the graph. */
+  private lassoIn({ product, conditions, components, fair }: Found): {
+    readonly start: number;
+    readonly prefix: readonly number[];
+    readonly cycle: readonly number[];
+  } {
+    const { paths } = this;
     const lasso = shortLasso(product, conditions, components, fair, (state) => paths.depthOf(state));
     const before = paths.pathTo(product.states[lasso.start] ?? 0);
     const stepsOf = (edges: readonly number[]): number[] => edges.map((edge) => product.edgeSteps[edge] ?? 0);
-    return infiniteBehaviour(
-      graph,
-      before.start,
-      [...before.edges, ...stepsOf(lasso.prefix)],
-      stepsOf(lasso.cycle),
-    );
+    return {
+      start: before.start,
+      prefix: [...before.edges, ...stepsOf(lasso.prefix)],
+      cycle: stepsOf(lasso.cycle),
+    };
   }
 
   private *productOf({ obligations, startsAnywhere }: Branch): Work<Built> {

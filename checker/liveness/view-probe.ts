@@ -74,7 +74,11 @@ export class ViewProbe {
       retracing(unmerged, 0, () => {
         const initial: State[] = [];
         unmerged.initialStates((state) => initial.push(state.slice()));
-        for (const state of initial) this.visit(state, unmerged.constraints.every((each) => each.holds(state)));
+        for (const state of initial)
+          this.visit(
+            state,
+            unmerged.constraints.every((each) => each.holds(state)),
+          );
       });
     this.frontier = this.nextFrontier;
     this.nextFrontier = [];

@@ -18,6 +18,7 @@ import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
 import { asymmetryOf } from './merging/symmetry.ts';
+import { conjunctsOfPlan } from './merging/temporal-parts.ts';
 import { analyseView } from './merging/view.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
 import type {
@@ -424,6 +425,15 @@ export class ExecutableModel implements Model {
     return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;
   }
 
+  assumesOnlyFairSteps(): boolean {
+    const { assumptions } = this.parts.plan.specification;
+    return (
+      this.engine.instances !== undefined &&
+      assumptions.flatMap(conjunctsOfPlan).every(({ kind }) => kind === 'fairness') &&
+      assumptions.every((each) => this.predicates.binder.isFairnessOfSteps(each))
+    );
+  }
+
   asymmetry(): Asymmetry | undefined {
     return asymmetryOf(this.parts, (value) => this.isPermuted(value));
   }
@@ -437,7 +447,9 @@ export class ExecutableModel implements Model {
     const { plan, expressions } = this.parts;
     if (!this.hasView || plan.view === undefined) return undefined;
     const { core } = expressions[plan.view.index] as ModelExpression;
-    return analyseView(this.parts, core, this.steps, (each) => this.predicates.binder.isFairnessOfSteps(each));
+    return analyseView(this.parts, core, this.steps, (each) =>
+      this.predicates.binder.isFairnessOfSteps(each),
+    );
   }
 
   falseGuard(state: State, steps: readonly number[]): Span | undefined {

@@ -235,6 +235,8 @@ export interface Model {
   readonly fairness: readonly StepFairness[];
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
+  /** True if `assumedFormulas` are only WF and SF of the model's own steps, so that every state has a fair future. */
+  assumesOnlyFairSteps?(): boolean;
   readonly postconditions?: readonly Postcondition[];
   readonly possible?: readonly Possibility[];
   readonly hasSymmetry: boolean;

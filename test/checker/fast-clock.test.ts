@@ -2,6 +2,7 @@
  * The same command gives the same report on every machine. Here a clock that is 100 times too fast stands for a slow one.
  * `make fast-clock` runs all models of the systems and of the manual, and `make test-bulk` runs a few.
  */
+import { execSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { sized } from '../bulk.ts';
@@ -50,7 +51,9 @@ Use == made > used + 1 /\ used' = made /\ UNCHANGED made
 Spec == made = 0 /\ used = 0 /\ [][Make \/ Use]_<<made, used>> /\ WF_used(Use)
 ====`;
   const args = ['check', 'backlog.tla', '--prop', 'made = 200 ~> used >= 200'];
-  expect(await compareClocks(folderWith({ 'backlog.tla': spec }), args)).toMatchObject({ result: 'property' });
+  expect(await compareClocks(folderWith({ 'backlog.tla': spec }), args)).toMatchObject({
+    result: 'property',
+  });
 });
 
 const fewSystems = sized<readonly string[]>([], ['locksvc', 'dqueue']);
@@ -60,22 +63,29 @@ it.each(models)('$system $config gets the same report with a fast clock', async 
   expect(await compareClocks(root, argumentsOf(model))).toMatchObject({ result: model.result });
 });
 
-/** A profile consists of times. The other options need files that earlier commands of their page write. */
+/** A profile consists of times, and a replay is no search. */
 const checksIn = (text: string): readonly string[] =>
-  captures(text, /^\$ npx mpcal-ts (check .*)$/gmu).filter((command) => !/--profile|--replay|--module /u.test(command));
+  captures(text, /^\$ npx mpcal-ts (check .*)$/gmu).filter((command) => !/--profile|--replay/u.test(command));
 
 /** Their commands run in other folders, on the specs of the systems and of the template. */
 const elsewhere = ['docs/tutorial.md', 'docs/job-queue.md', 'docs/orders.md'];
 const fewPages = sized<readonly string[]>([], ['docs/checking/doubts.md', 'docs/checking/checking.md']);
 const chosenPages = pages.filter(
-  (page) => (wantsAll || fewPages.includes(page)) && !elsewhere.includes(page) && checksIn(read(page)).length > 0,
+  (page) =>
+    (wantsAll || fewPages.includes(page)) && !elsewhere.includes(page) && checksIn(read(page)).length > 0,
 );
 
-it.each(chosenPages)('the checks of the manual in %s get the same reports with a fast clock', async (page) => {
-  const folder = projectFor(page);
-  for (const { language, argument, text } of blocksOf(read(page))) {
-    if (language === 'diff') applyDiff(join(folder, argument), text);
-    for (const command of language === 'console' ? checksIn(text) : [])
-      expect(await compareClocks(folder, wordsOf(command)), command).toHaveProperty('result');
-  }
-});
+it.each(chosenPages)(
+  'the checks of the manual in %s get the same reports with a fast clock',
+  async (page) => {
+    const folder = projectFor(page);
+    for (const { language, argument, text } of blocksOf(read(page))) {
+      if (language === 'diff') applyDiff(join(folder, argument), text);
+      if (language !== 'console') continue;
+      for (const command of captures(text, /^\$ ((?:mkdir|cp|sed) .*)$/gmu))
+        execSync(command, { cwd: folder });
+      for (const command of checksIn(text))
+        expect(await compareClocks(folder, wordsOf(command)), command).toHaveProperty('result');
+    }
+  },
+);

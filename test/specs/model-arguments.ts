@@ -2,17 +2,24 @@
 import { moduleFolder } from './compiled-spec.ts';
 import type { CheckedModel } from './models.ts';
 
-export function argumentsOf({ system, config, walks, hasSettings, mayRestart, isReduced }: CheckedModel): string[] {
-return [
-      walks === undefined ? 'check' : 'simulate',
-      ...specArguments(system),
-      '-c',
-      `specs/${system}/models/${config}`,
-      ...(walks === undefined ? [] : walkOptions(walks)),
-      ...(hasSettings === true ? ['--settings', `specs/${system}/settings.yaml`] : []),
-      ...restartOptions(mayRestart),
-      ...(isReduced === true ? ['--reduce'] : []),
-    ];
+export function argumentsOf({
+  system,
+  config,
+  walks,
+  hasSettings,
+  mayRestart,
+  isReduced,
+}: CheckedModel): string[] {
+  return [
+    walks === undefined ? 'check' : 'simulate',
+    ...specArguments(system),
+    '-c',
+    `specs/${system}/models/${config}`,
+    ...(walks === undefined ? [] : walkOptions(walks)),
+    ...(hasSettings === true ? ['--settings', `specs/${system}/settings.yaml`] : []),
+    ...restartOptions(mayRestart),
+    ...(isReduced === true ? ['--reduce'] : []),
+  ];
 }
 
 function walkOptions(walks: {
@@ -30,4 +37,3 @@ export function restartOptions(mayRestart = false): string[] {
 export function specArguments(system: string): string[] {
   return [`specs/${system}/${system}.tla`, '--module-path', `specs/${moduleFolder(system)}`];
 }
-

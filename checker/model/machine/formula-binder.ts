@@ -169,7 +169,8 @@ export class FormulaBinder {
   isFairnessOfSteps(plan: FormulaPlan, bound: readonly Value[] = []): boolean {
     const part = this.folded(plan, bound);
     if (part.kind === 'and') return part.operands.every((each) => this.isFairnessOfSteps(each, bound));
-    if (part.kind !== 'forAll') return part.kind !== 'fairness' || this.stepFairness(part, bound) !== undefined;
+    if (part.kind !== 'forAll')
+      return part.kind !== 'fairness' || this.stepFairness(part, bound) !== undefined;
     // The instances were counted when the formula was compiled.
     this.instanceCount = 0;
     return this.instances(part.range, bound).every((inner) => this.isFairnessOfSteps(part.body, inner));

@@ -177,7 +177,7 @@ export class HiddenFlow {
 
   private define(definitions: readonly CoreDefinition[]): void {
     // A recursive definition may use later ones, so each pass can find a further one.
-    for (let known = -1; known !== this.sources.size; ) {
+    for (let known = -1; known !== this.sources.size;) {
       known = this.sources.size;
       for (const definition of definitions)
         for (const child of definitionChildren(definition)) this.name(definition.symbol, child, undefined);

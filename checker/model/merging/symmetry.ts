@@ -79,8 +79,9 @@ function codeOfSteps({ plan, expressions, transitions, layout, restarts }: Model
   const bodies = [...layout.declarations.map(({ body }) => body), ...layout.procedures];
   const blocks = [
     ...bodies.flatMap(({ sections }) => sections.map(({ body }) => body)),
-    ...layout.mappingMacros.flatMap(({ read, write, commit, restart, validate, fair, unsent, bound, refused }) =>
-      [read, write, commit, restart, validate, fair, unsent, bound, refused].map((steps = []) => steps),
+    ...layout.mappingMacros.flatMap(
+      ({ read, write, commit, restart, validate, fair, unsent, bound, refused }) =>
+        [read, write, commit, restart, validate, fair, unsent, bound, refused].map((steps = []) => steps),
     ),
   ];
   // A call evaluates the initial values of its procedure, and a restart evaluates all of them.

@@ -58,7 +58,9 @@ export function analyseView(
     isConstrainedByHidden: constraints.some(
       (index) => flow.readBy(coreAt(index)) !== undefined || !parts.purity.ofExpression(index),
     ),
-    unsteadySteps: new Set([...steps.entries()].flatMap(([step, { label }]) => (unsteady.includes(label) ? [step] : []))),
+    unsteadySteps: new Set(
+      [...steps.entries()].flatMap(([step, { label }]) => (unsteady.includes(label) ? [step] : [])),
+    ),
   };
 }
 
@@ -89,7 +91,8 @@ function followAlgorithm({ layout }: ModelParts, flow: HiddenFlow): readonly str
       if (argument.kind === 'variable') flow.forbidAlias(argument.variable);
   // A call saves the variables of its procedure on the stack.
   for (const { params, variables } of layout.procedures)
-    for (const symbol of [...params, ...variables.map((variable) => variable.symbol)]) flow.forbidAlias(symbol);
+    for (const symbol of [...params, ...variables.map((variable) => variable.symbol)])
+      flow.forbidAlias(symbol);
   return [...layout.declarations.map(({ body }) => body), ...layout.procedures].flatMap((body) =>
     body.sections
       .filter((section) => !flow.followLabel(section.body, body))

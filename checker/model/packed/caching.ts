@@ -46,7 +46,10 @@ export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, 
   const gain = Math.min(inputs.cost / lookup - 1, MOST_GAIN);
   const { heap } = subject.rows;
   if (!subject.caches.has(key))
-    subject.caches.set(key, isDirect ? new DirectCache(heap, gain) : new StackedCache(heap, positions.length, gain));
+    subject.caches.set(
+      key,
+      isDirect ? new DirectCache(heap, gain) : new StackedCache(heap, positions.length, gain),
+    );
   const cache = code.external(subject.caches.get(key));
   const all = inputs.keys.flatMap((each) => wordsOf(each, scope));
   const keys = positions.map((at) => all[at] as string);

@@ -1,29 +1,27 @@
 import { ExpressionCache, FIRST_SLOTS } from './expression-cache.ts';
 import type { Heap } from './heap.ts';
-import { ResultCache } from './result-cache.ts';
 import type { Word } from './word.ts';
 import { ABSENT } from './word.ts';
 
 /** A `DirectCache` takes this many keys. An expression with more needs a `StackedCache`. */
 export const DIRECT_KEYS = 3;
 
-const RECENT_BITS = 9;
-
-/** The cache of an expression with few keys, which are passed as arguments. It uses open addressing. */
+/**
+ * The cache of an expression with few keys, which are passed as arguments. It uses open addressing. During a rest, a new
+ * entry simply replaces the one in its slot, which costs almost nothing.
+ */
 export class DirectCache extends ExpressionCache {
   /** Each slot has the three keys and then the value, which is ABSENT in a free one. */
   private cells = new Int32Array(0);
   /** A hash without this many low bits is the number of a slot. */
   private shift = 0;
-  /** Stands in for a resting table whose near hits have paid. */
-  private recent: ResultCache | undefined;
 
   constructor(heap: Heap, gain: number) {
     super(gain);
     this.reset(FIRST_SLOTS);
     heap.markers.push(() => {
-      this.recent?.clear();
-      if (this.count > 0) this.refill(this.cells.slice(), this.slots, heap);
+      if (this.rest > 0) this.reset(this.slots);
+      else if (this.count > 0) this.refill(this.cells.slice(), this.slots, heap);
     });
   }
 
@@ -31,24 +29,24 @@ export class DirectCache extends ExpressionCache {
     return this.cells.byteLength;
   }
 
-  /** Returns ABSENT if the value is unknown. */
+  protected override get keepsRecent(): boolean {
+    return true;
+  }
+
+  /** Returns ABSENT if the value is unknown. V8 inlines this into packed code only while it stays short. */
   get(a: Word, b: Word, c: Word): Word {
-    if (this.rest > 0) {
-      this.rest -= 1;
-      return this.recent === undefined ? ABSENT : this.recent.get(a, b, c);
-    }
     const { cells } = this;
-    const hash = hashOf(a, b, c);
-    const at = (hash >>> this.shift) << 2;
-    const isFirst = cells[at] === a && cells[at + 1] === b && cells[at + 2] === c;
-    const value = cells[(isFirst ? at : this.probe(at, a, b, c)) + 3] as Word;
-    if (this.isWatched) this.watch(hash, value !== ABSENT);
-    return value;
+    const at = (hashOf(a, b, c) >>> this.shift) << 2;
+    if (cells[at] === a && cells[at + 1] === b && cells[at + 2] === c && !this.isWatched)
+      return cells[at + 3] as Word;
+    return this.rest > 0 ? ABSENT : this.search(at, a, b, c);
   }
 
   set(a: Word, b: Word, c: Word, value: Word): void {
-    if (this.rest > 0) this.recent?.set(a, b, c, value);
-    else {
+    if (this.rest > 0) {
+      this.write((hashOf(a, b, c) >>> this.shift) << 2, a, b, c, value);
+      this.passRest();
+    } else {
       this.makeRoom();
       this.insert(a, b, c, value);
     }
@@ -66,9 +64,10 @@ export class DirectCache extends ExpressionCache {
     this.refill(this.cells, slots, undefined);
   }
 
-  protected override prepareRest(haveNearHitsPaid: boolean): boolean {
-    this.recent = haveNearHitsPaid ? (this.recent ?? new ResultCache(RECENT_BITS)) : undefined;
-    return true;
+  private search(first: number, a: Word, b: Word, c: Word): Word {
+    const value = this.cells[this.probe(first, a, b, c) + 3] as Word;
+    if (this.isWatched) this.watch(hashOf(a, b, c), value !== ABSENT);
+    return value;
   }
 
   /** The first cell of the slot that has the keys, or is free for them. */
@@ -81,13 +80,16 @@ export class DirectCache extends ExpressionCache {
   }
 
   private insert(a: Word, b: Word, c: Word, value: Word): void {
+    this.write(this.probe((hashOf(a, b, c) >>> this.shift) << 2, a, b, c), a, b, c, value);
+    this.count += 1;
+  }
+
+  private write(at: number, a: Word, b: Word, c: Word, value: Word): void {
     const { cells } = this;
-    const at = this.probe((hashOf(a, b, c) >>> this.shift) << 2, a, b, c);
     cells[at] = a;
     cells[at + 1] = b;
     cells[at + 2] = c;
     cells[at + 3] = value;
-    this.count += 1;
   }
 
   /** With a heap, it drops the entries that have a word which is about to be freed. */
@@ -101,6 +103,5 @@ export class DirectCache extends ExpressionCache {
 }
 
 function hashOf(a: Word, b: Word, c: Word): number {
-  const sum = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b) ^ Math.imul(c, 0xc2b2ae35);
-  return Math.imul(sum ^ (sum >>> 15), 0x2c1b3c6d);
+  return Math.imul(a ^ Math.imul(b, 0x85ebca6b) ^ Math.imul(c, 0xc2b2ae35), 0x9e3779b1);
 }

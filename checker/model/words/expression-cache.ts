@@ -7,7 +7,8 @@ const GROWTH = 4;
 const FREE_SLOTS = 1 << 12;
 /** The bytes of the largest table that may still grow, for each look-up that a hit saves. */
 const BYTES_PER_GAIN = 1 << 18;
-/** The look-ups of a rest. It doubles with each trial that fails in a row. */
+const RESTING_SLOTS = 1 << 9;
+/** The misses of a rest. It doubles with each trial that fails in a row. */
 const SHORTEST_REST = 1 << 12;
 const LONGEST_REST = 1 << 18;
 
@@ -20,7 +21,7 @@ export abstract class ExpressionCache {
   protected count = 0;
   /** True while the trial needs to see each look-up. */
   protected isWatched = false;
-  /** The look-ups that are left until the table is used again. */
+  /** The misses that are left until the next trial. */
   protected rest = 0;
   private nextRest = SHORTEST_REST;
   private readonly gain: number;
@@ -41,8 +42,16 @@ export abstract class ExpressionCache {
   /** Gives the table this size, and keeps its entries. */
   protected abstract grow(slots: number): void;
 
-  /** Called after a failed trial. Returns true if the table should rest. */
-  protected abstract prepareRest(haveNearHitsPaid: boolean): boolean;
+  /** True if a resting table still finds recent results. */
+  protected abstract get keepsRecent(): boolean;
+
+  /** Counts a miss during a rest. */
+  protected passRest(): void {
+    this.rest -= 1;
+    if (this.rest > 0) return;
+    this.reset(FREE_SLOTS);
+    this.beginTrial();
+  }
 
   protected watch(hash: number, isHit: boolean): void {
     this.isWatched = (this.trial as CacheTrial).count(hash, isHit);
@@ -70,19 +79,23 @@ export abstract class ExpressionCache {
 
   private endTrial(worth: Worth): void {
     const { slots } = this;
-    if (worth === 'large') {
-      this.nextRest = SHORTEST_REST;
-      // A nearly full table would leave the next trial too short to be fair.
-      const isFull = 8 * this.count >= 3 * slots;
-      if (isFull && this.bytes < BYTES_PER_GAIN * this.gain) this.grow(slots * GROWTH);
-      else if (isFull) this.reset(slots);
-    } else {
-      this.reset(FREE_SLOTS);
-      if (this.prepareRest(worth === 'small')) {
-        this.rest = this.nextRest;
-        this.nextRest = Math.min(2 * this.nextRest, LONGEST_REST);
-      }
+    if (worth === 'none' || (worth === 'small' && this.keepsRecent)) {
+      this.beginRest();
+      return;
     }
+    this.nextRest = SHORTEST_REST;
+    // A nearly full table would leave the next trial too short to be fair.
+    const isFull = 8 * this.count >= 3 * slots;
+    if (worth === 'small') this.reset(FREE_SLOTS);
+    else if (isFull && this.bytes < BYTES_PER_GAIN * this.gain) this.grow(slots * GROWTH);
+    else if (isFull) this.reset(slots);
     this.beginTrial();
+  }
+
+  private beginRest(): void {
+    this.reset(RESTING_SLOTS);
+    this.isWatched = false;
+    this.rest = this.nextRest;
+    this.nextRest = Math.min(2 * this.nextRest, LONGEST_REST);
   }
 }

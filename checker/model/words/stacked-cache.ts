@@ -29,10 +29,15 @@ export class StackedCache extends ExpressionCache {
     return this.table.byteLength + this.entries.byteLength;
   }
 
+  /** Pushing and hashing the keys is most of the cost, so a rest skips even that. */
+  protected override get keepsRecent(): boolean {
+    return false;
+  }
+
   /** True if the table rests during this look-up. The caller then uses neither `find` nor `store`. */
   skips(): boolean {
     if (this.rest === 0) return false;
-    this.rest -= 1;
+    this.passRest();
     return true;
   }
 
@@ -59,8 +64,11 @@ export class StackedCache extends ExpressionCache {
 
   /** Adds the value for the keys from `start` on, and pops them. */
   store(heap: Heap, start: number, value: Word): void {
-    this.makeRoom();
-    this.append(heap.stack, start, value);
+    // In a recursion, a rest may have begun since the look-up.
+    if (this.rest === 0) {
+      this.makeRoom();
+      this.append(heap.stack, start, value);
+    }
     heap.top = start;
   }
 
@@ -81,11 +89,6 @@ export class StackedCache extends ExpressionCache {
     this.count = count;
     for (let at = 0; at < table.length; at += 2)
       if (table[at + 1] !== FREE) this.link(table[at] as number, table[at + 1] as number);
-  }
-
-  /** No smaller cache takes so many keys, so the table stays in use for its near hits. */
-  protected override prepareRest(haveNearHitsPaid: boolean): boolean {
-    return !haveNearHitsPaid;
   }
 
   private append(keys: Int32Array, start: number, value: Word): void {

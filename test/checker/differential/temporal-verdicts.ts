@@ -1,7 +1,7 @@
 /** Judges the checker's verdicts on a random temporal model by those of TLC. */
 import { expect } from 'vitest';
 import { checkModel } from '../../../checker/index.ts';
-import type { CheckOptions, CheckReport, SpecTexts } from '../../../checker/index.ts';
+import type { CheckOptions, SpecTexts } from '../../../checker/index.ts';
 import { outcomeOf } from '../model-files.ts';
 import { drawFrom } from '../model/rows/random-algorithms.ts';
 import { expectReplay, prepared } from '../reduction/compare.ts';
@@ -25,14 +25,12 @@ export interface TlcVerdicts {
 /**
  * - `agrees`: all three verdicts are the same.
  * - `TLC is wrong`: the checker has the verdict that TLC gives only when it merges no states.
- * - `undecided`: the checker says that the VIEW, which hides something that matters, prevents a verdict.
- * - `both trust the view`: the VIEW hides something that matters, and misleads both in the same way.
  */
-export type Agreement = 'agrees' | 'TLC is wrong' | 'undecided' | 'both trust the view';
+export type Agreement = 'agrees' | 'TLC is wrong';
 
 const verdictIn = (answer: string): string => answer.replace(/ \d+$/, '');
 
-/** Fails unless the checker agrees with TLC, or has one of the excuses of `Agreement`. Each trace must replay. */
+/** Fails unless the checker has the verdict of TLC without VIEW and SYMMETRY. Each trace must replay. */
 export async function judge(
   model: TemporalModel,
   tlc: TlcVerdicts,
@@ -46,20 +44,10 @@ export async function judge(
     '\n',
   );
   if (report.result === 'property') expectReplay(own, report);
-  if (isUndecided(report)) {
-    expect(model.hidesTooMuch, context).toBe(true);
-    return 'undecided';
-  }
   const answer = answerOf(outcomeOf(report), '');
   // With both, TLC may count a class more than once.
   const hasSameClasses = !model.hidesTooMuch && !(model.hasView && model.hasSymmetry);
   if (verdictIn(answer) === verdictIn(tlc.merged) && hasSameClasses) expect(answer, context).toBe(tlc.merged);
-  if (verdictIn(answer) === verdictIn(tlc.unmerged))
-    return verdictIn(answer) === verdictIn(tlc.merged) ? 'agrees' : 'TLC is wrong';
-  expect(verdictIn(answer), context).toBe(verdictIn(model.hidesTooMuch ? tlc.merged : tlc.unmerged));
-  return 'both trust the view';
-}
-
-function isUndecided({ result, message }: CheckReport): boolean {
-  return result === 'incomplete' && message.startsWith('Liveness was not decided');
+  expect(verdictIn(answer), context).toBe(verdictIn(tlc.unmerged));
+  return verdictIn(answer) === verdictIn(tlc.merged) ? 'agrees' : 'TLC is wrong';
 }

@@ -138,15 +138,32 @@ View == <<side, served>>`);
 
 /** The fourth element is the verdict of a second search. */
 const misleading: readonly (readonly [...Case, result: string])[] = [
-  ['the property reads a hidden variable', retry(cyclic, 'WF_vars(Send)', tla`<>[](tries < 1 \/ phase = "done")`), view, 'property'],
+  [
+    'the property reads a hidden variable',
+    retry(cyclic, 'WF_vars(Send)', tla`<>[](tries < 1 \/ phase = "done")`),
+    view,
+    'property',
+  ],
   ['a hidden counter ends the loop', retry('= IF tries < 3 THEN tries + 1 ELSE 3'), view, 'ok'],
   ['a hidden counter ends the loop late', retry('= IF tries < 500 THEN tries + 1 ELSE 500'), view, 'ok'],
-  ['a hidden counter changes a step much later', wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200'), view, 'property'],
-  ['the VIEW rounds a counter that changes a step', wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200', 'View == <<phase, age % 2>>'), view, 'property'],
+  [
+    'a hidden counter changes a step much later',
+    wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200'),
+    view,
+    'property',
+  ],
+  [
+    'the VIEW rounds a counter that changes a step',
+    wear('IF age < 200 THEN age + 1 ELSE age', 'age = 200', 'View == <<phase, age % 2>>'),
+    view,
+    'property',
+  ],
   ['only some hidden values make a step count as fair', resetting, view, 'property'],
   [
     'a process waits for a hidden counter',
-    algorithm('fair process (waiter = 1) { wait: while (tries < 90) { tries := tries + 1 }; serve: served := TRUE }'),
+    algorithm(
+      'fair process (waiter = 1) { wait: while (tries < 90) { tries := tries + 1 }; serve: served := TRUE }',
+    ),
     view,
     'ok',
   ],
@@ -154,16 +171,39 @@ const misleading: readonly (readonly [...Case, result: string])[] = [
 
 /** Each has a part of the reason as its fourth element. A search without the VIEW would never end. */
 const undecided: readonly (readonly [...Case, reason: string])[] = [
-  ['a step reads a hidden counter', wear('age + 1', 'age > 5000000'), view, 'VIEW hides age, on which a step'],
-  ['merged states have other steps', wear('age + 1', 'age > 200', 'View == <<phase, age % 2>>'), view, 'behave differently'],
-  ['a hidden counter may end the loop', retry(tla`= tries + 1 /\ (tries > 5000000 => phase' = "done")`), view, 'VIEW hides tries'],
+  [
+    'a step reads a hidden counter',
+    wear('age + 1', 'age > 5000000'),
+    view,
+    'VIEW hides age, on which a step',
+  ],
+  [
+    'merged states have other steps',
+    wear('age + 1', 'age > 200', 'View == <<phase, age % 2>>'),
+    view,
+    'behave differently',
+  ],
+  [
+    'a hidden counter may end the loop',
+    retry(tla`= tries + 1 /\ (tries > 5000000 => phase' = "done")`),
+    view,
+    'VIEW hides tries',
+  ],
 ];
 
 /** An `ok` for these needs no note and no second search. */
 const sound: readonly Case[] = [
   ['a step only counts in a hidden variable', wear('age + 1', 'FALSE'), view],
-  ['a step that changes the view also sets a hidden variable', wear('IF age > 3 THEN 2 * age ELSE age + 2', 'FALSE'), view],
-  ['a fair step only counts its tries', retry('= tries + 1', tla`WF_vars(Send)`, tla`<>[](phase = "done") \/ <>[](phase = "sending")`), view],
+  [
+    'a step that changes the view also sets a hidden variable',
+    wear('IF age > 3 THEN 2 * age ELSE age + 2', 'FALSE'),
+    view,
+  ],
+  [
+    'a fair step only counts its tries',
+    retry('= tries + 1', tla`WF_vars(Send)`, tla`<>[](phase = "done") \/ <>[](phase = "sending")`),
+    view,
+  ],
   [
     'a process only counts in a hidden variable',
     algorithm(
@@ -203,13 +243,21 @@ const asymmetric: readonly (readonly [...Case, result: string])[] = [
   ],
   [
     'the property chooses a value',
-    token('WF_vars(Next)', '<>[](holder = First) \\/ <>[](holder # First)', tla`First == CHOOSE i \in Ids : TRUE`),
+    token(
+      'WF_vars(Next)',
+      '<>[](holder = First) \\/ <>[](holder # First)',
+      tla`First == CHOOSE i \in Ids : TRUE`,
+    ),
     symmetry,
     'property',
   ],
   [
     'fairness names the values one by one',
-    token(tla`WF_vars(Pass(First)) /\ WF_vars(Pass(Second)) /\ WF_vars(Stop(First)) /\ WF_vars(Stop(Second))`, '<>stopped', 'CONSTANTS First, Second'),
+    token(
+      tla`WF_vars(Pass(First)) /\ WF_vars(Pass(Second)) /\ WF_vars(Stop(First)) /\ WF_vars(Stop(Second))`,
+      '<>stopped',
+      'CONSTANTS First, Second',
+    ),
     `${symmetry} CONSTANTS First = a Second = b`,
     'property',
   ],
@@ -239,6 +287,20 @@ describe.each<[string, Mode]>([
 ])('%s', (_, mode) => {
   it.each(violated)('a violation is found if %s', async (_, spec, config) => {
     expect(await check(spec, config, mode)).toMatchObject({ result: 'property', violated: 'Claim' });
+  });
+
+  it.each([
+    ['WF_vars(Next)', 'property'],
+    [tla`WF_vars(Next) /\ []<>(n = 0)`, 'ok'],
+  ])('a bad prefix before a constraint counts if any future can be fair: %s', async (fairness, result) => {
+    const spec = moduleOf(tla`VARIABLES decided, n
+vars == <<decided, n>>
+Next == n' \in {n + 1, IF n = 1 THEN 0 ELSE n + 1} /\ decided' = (n = 2)
+Spec == decided = FALSE /\ n = 0 /\ [][Next]_vars /\ ${fairness}
+Claim == [](decided => []decided)
+Few == n < 7`);
+    const report = await check(spec, 'CONSTRAINT Few', mode);
+    expect([report.result, report.trace?.states.length]).toEqual([result, result === 'ok' ? undefined : 5]);
   });
 
   it.each(holding)('a property holds if %s', async (_, spec, config) => {
@@ -294,19 +356,19 @@ it('a note says if a loop returns only to the same view', async () => {
 describe('a SYMMETRY of many values', () => {
   const counters = (next: string, claim: string): string =>
     moduleOf(tla`CONSTANT Ids VARIABLE n
-Step(p) == n[p] < 2 /\ n' = [n EXCEPT ![p] = ${next}]
+Step(p) == n[p] < 3 /\ n' = [n EXCEPT ![p] = ${next}]
 Spec == n = [p \in Ids |-> 0] /\ [][\E p \in Ids : Step(p)]_n /\ WF_n(\E p \in Ids : Step(p))
 Claim == ${claim}
 Orders == Permutations(Ids)`);
-  const config = 'CONSTANT Ids = {a, b, c, d, e, f, g, h} SYMMETRY Orders';
+  const config = 'CONSTANT Ids = {a, b, c, d, e, f, g} SYMMETRY Orders';
 
   itInBulk('gets a second search, however large that could be', async () => {
-    const { result, notes } = await check(counters('@ + 1', tla`\A p \in Ids : <>(n[p] = 2)`), config);
-    expect([result, notes]).toEqual(['ok', [expect.stringContaining('without it visited 6,561 states')]]);
+    const { result, notes } = await check(counters('@ + 1', tla`\A p \in Ids : <>(n[p] = 3)`), config);
+    expect([result, notes]).toEqual(['ok', [expect.stringContaining('without it visited 16,384 states')]]);
   });
 
-  itInBulk('is trusted with a doubt if only a step uses CHOOSE', async () => {
-    const spec = counters(tla`CHOOSE k \in {1, 2} : k = @ + 1`, tla`<>(\A p \in Ids : n[p] = 2)`);
+  it('is trusted with a doubt if only a step uses CHOOSE', async () => {
+    const spec = counters(tla`CHOOSE k \in {1, 2, 3} : k = @ + 1`, tla`<>(\A p \in Ids : n[p] = 3)`);
     const { result, noteDetails } = await check(spec, config);
     expect([result, noteDetails.map(({ kind }) => kind)]).toEqual(['ok', ['merging']]);
   });

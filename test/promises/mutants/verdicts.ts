@@ -43,10 +43,24 @@ export const verdictMutants: readonly CodeMutant[] = [
   },
   {
     name: 'view-always-trusted',
-    promise: 'A VIEW that hides what a property reads leaves liveness undecided.',
-    file: 'checker/liveness/merging.ts',
-    edit: ['if (!model.hasView) return undefined', 'if (model.hasView) return undefined'],
-    caughtBy: [['checker/liveness/real-steps.test.ts', 'liveness is not decided if %s']],
+    promise: 'A VIEW that hides what a step or a property reads does not give a false ok.',
+    file: 'checker/liveness/doubts.ts',
+    edit: ['view.isConfined && ', ''],
+    caughtBy: [['checker/liveness/real-steps.test.ts', 'a search without VIEW decides if %s']],
+  },
+  {
+    name: 'hidden-reset-ignored',
+    promise: 'A fair step that may or may not change a hidden variable does not give a false ok.',
+    file: 'checker/liveness/doubts.ts',
+    edit: ['if (asked.size === 0) return false', 'if (asked.size >= 0) return false'],
+    caughtBy: [['checker/liveness/real-steps.test.ts', 'a search without VIEW decides if %s']],
+  },
+  {
+    name: 'named-value-ignored',
+    promise: 'A formula that names a value of the SYMMETRY does not give a false ok.',
+    file: 'checker/model/merging/symmetry.ts',
+    edit: ['&& isPermuted(value)', '&& false'],
+    caughtBy: [['checker/liveness/real-steps.test.ts', 'a search without SYMMETRY decides if %s']],
   },
   {
     name: 'symmetry-always-trusted',
