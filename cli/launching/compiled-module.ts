@@ -10,13 +10,15 @@ import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { loadSettings } from '../../runtime/launch/planning/sources.ts';
 import type { Sources } from '../../runtime/launch/planning/sources.ts';
 import { adoptStandIns } from '../../runtime/launch/planning/stand-ins.ts';
+import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
 
-/** What the supervisor sends to each node. */
+/** The supervisor sends this to each node. */
 export interface Inputs extends Sources {
   readonly spec: string;
   readonly commonJs: string;
@@ -25,7 +27,7 @@ export interface Inputs extends Sources {
   readonly folder: DataFolder;
   readonly keepsModelValues: boolean;
   /** The model values of the configuration that have become strings. */
-  readonly standIns: readonly string[];
+  readonly standIns: StandInNames;
 }
 
 export function entryPath(name: 'node' | 'hooks'): string {
@@ -51,11 +53,14 @@ export function settingsFrom(sources: Sources): Promise<Settings> {
 
 export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {
   const { spec, commonJs, constants, standIns } = inputs;
-  const values = decoded(constants);
+  const values = withMixedKinds(() => decoded(constants));
   adoptStandIns(standIns, values);
   const operators = settings
     .entries('constants')
     .flatMap(([name, { value }]) => (typeof value === 'function' ? [[name, value]] : []));
   const all = { ...(Object.fromEntries(operators) as Constants), ...values };
-  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, inputs);
+  return planDeployment(archetypesIn(exportsOf(commonJs), spec), settings, all, {
+    ...inputs,
+    standIns: standIns.names,
+  });
 }

@@ -16,6 +16,8 @@ import { checkNetworkOptions, NetworkError, requireOption } from './errors.ts';
 import { gated } from './relaxed/gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './wire/introduction.ts';
+import { KnownLives } from './lives/known-lives.ts';
+import { LatestLives } from './lives/latest-lives.ts';
 import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
 import type { Admits, Inbox, Letter, OutgoingChannel } from './mail.ts';
 import { Peers } from './peers.ts';
@@ -152,6 +154,7 @@ export class Hub {
     requireOption('backoffMilliseconds', options.backoffMilliseconds ?? 0, 0, false);
     checkFeatures(features);
     const counters = newCounters();
+    const life = randomId(environment);
     this.directory = new Directory(counters, environment);
     this.context = {
       environment,
@@ -163,6 +166,8 @@ export class Hub {
       directory: this.directory,
       warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
+      lives: new KnownLives(life, environment),
+      latestLives: new LatestLives(),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
       successions: new Successions(),
@@ -180,7 +185,8 @@ export class Hub {
     );
     this.relaxedLinks = new RelaxedLinks(this.context);
     this.messageLimitBytes = frameLimitBytes - dataOverheadBytes;
-    this.name = options.name ?? randomId(environment);
+    this.name = options.name ?? life;
+    this.context.lives.name = options.name;
   }
 
   get counters(): NetworkCounters {
@@ -199,6 +205,11 @@ export class Hub {
   /** The address at which peers reach this process. Undefined if it does not listen, or only knows a wildcard. */
   get advertisedAddress(): string | undefined {
     return this.context.peers.own.address || undefined;
+  }
+
+  /** Node only: a random id, which a restart changes. */
+  get life(): string {
+    return this.context.lives.own;
   }
 
   get transport(): Transport {
@@ -235,11 +246,19 @@ export class Hub {
     if (listenAddress === undefined) return;
     const accept = this.acceptor.accept.bind(this.acceptor);
     this.listener = await listenOn(this.context, listenAddress, accept, handshakeTimeoutMilliseconds);
+    this.context.lives.start();
     const { host, port } = advertised ?? this.listener.address;
     if (isWildcard({ host, port })) return;
     const ownAddress = formatAddress({ host, port: port || this.listener.address.port });
     this.context.peers.own = { ...this.context.peers.own, address: ownAddress };
     if (this.options.name === undefined) this.name = ownAddress;
+    this.context.lives.name = this.name;
+  }
+
+  /** Node only: names the process by its id, so that peers recognise its next life even if it has no fixed address. */
+  nameAfter(id: string): void {
+    const { name, listenAddress = '', advertisedAddress = listenAddress } = this.options;
+    this.context.lives.name = name ?? `${advertisedAddress} ${id}`;
   }
 
   /**

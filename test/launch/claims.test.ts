@@ -33,6 +33,18 @@ itInBulk('validation rejects a claim that the macro contradicts', async () => {
   expect((await start(counter, claims).ends(12)).error).toContain('count');
 });
 
+itInBulk('only an ordinary process that changes a claimed Crdt leaves its reads untested', async () => {
+  const beside = (statement: string): Run =>
+    start(
+      { 's.tla': counter['s.tla'].replace('} *)', `process (E = 3) { e: ${statement} } } *)`) },
+      `${claims}\nleaveOut: [E]`,
+    );
+  expect((await beside('skip').ends(12)).error).not.toContain('not tested');
+  expect((await beside('counts[1] := counts[2]').ends(0)).error).toContain(
+    'the reads of A.count were not tested',
+  );
+});
+
 itInBulk('processes that share a variable form one node, and the others stay apart', async () => {
   const pairs =
     specOf(`archetype A(ref x[_], ref out, slot) { a: x[slot] := x[slot] + 1; b: await x[slot] = 2; out := slot }
@@ -54,7 +66,7 @@ itInBulk(
     const macros = 'macros: { Queue: InputChannel, Plain: Persistent, A.out: OutputChannel }';
     const folder = folderWith({ ...store, 's.yaml': `${macros}\narchetypes: { A: { durable: true } }` });
     const run = (): Run => new Run(folder, 's.tla --settings s.yaml --validate');
-    expect((await run().ends(1, '{"input":{"amuont":2}}\n{"input":{"amount":2}}')).values).toEqual([2]);
+    expect((await run().ends(75, '{"input":{"amuont":2}}\n{"input":{"amount":2}}')).values).toEqual([2]);
     const { values, error } = await run().ends(0, '{"input":{"amount":3}}');
     expect([values, error.includes('Unchecked')]).toEqual([[5], false]);
   },

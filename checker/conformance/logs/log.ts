@@ -3,6 +3,7 @@ import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf, fullDigestOf } from '../../../runtime/tracing/index.ts';
+import type { LoggedFailure } from '../../../runtime/tracing/index.ts';
 import type { LogPlace } from '../../config/json-fields.ts';
 import type { Decimal } from './decimals.ts';
 
@@ -112,6 +113,8 @@ export interface LoggedStart {
   readonly constants: ReadonlyMap<string, string>;
   /** The strings of the program that its configuration has as model values. Only a launched program names them. Empty if its settings have replaced them all. */
   readonly standIns?: readonly string[] | undefined;
+  /** The spec's records in which a field has one of those names, such as `from,s1`. */
+  readonly standInRecords?: readonly string[] | undefined;
   /** The value parameters, by names such as `ADesk.seats`. Older programs do not log them. */
   readonly params?: ReadonlyMap<string, string>;
   /** The spec that the code was compiled from. Older programs do not name it. */
@@ -185,6 +188,8 @@ export interface LoggedStop {
   readonly place: LogPlace;
   readonly reason: 'end' | 'failure' | 'limit';
   readonly message: string;
+  /** Present if the reason is `failure`. */
+  readonly failure?: LoggedFailure | undefined;
   /** The limit was the recorder's default, so the user did not ask for it. */
   readonly isDefault?: boolean;
 }

@@ -1,6 +1,7 @@
 /** What the formulas and steps of a spec say about time and calls, which come without a step's doing. */
 import type {
   Core,
+  CoreApply,
   CoreArgument,
   ModelExpression,
   ModelLayout,
@@ -45,7 +46,7 @@ export function watchesTime(spec: Spec, plan: Plan, expressions: readonly ModelE
 export function watchesCalls(spec: Spec, plan: Plan, expressions: readonly ModelExpression[]): boolean {
   if (spec.layout.declarations.every(({ instance }) => !instance?.mappings.includes('Endpoint')))
     return false;
-  const indices = plan.properties.flatMap(({ formula }) => livenessIn(formula));
+  const indices = plan.properties.flatMap(({ formula }) => livenessIn(formula)).flatMap(leavesIn);
   const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
   return nodesBehind(spec, cores).some((node) =>
     node.kind === 'field'
@@ -58,11 +59,13 @@ export function checksLiveness({ properties }: Plan): boolean {
   return properties.some(({ formula }) => livenessIn(formula).length > 0);
 }
 
-function livenessIn(plan: FormulaPlan): readonly number[] {
+/** The parts of a property that only an infinite behaviour can violate. */
+function livenessIn(plan: FormulaPlan): readonly FormulaPlan[] {
   if (plan.kind === 'and') return plan.operands.flatMap(livenessIn);
   if (plan.kind === 'forAll') return livenessIn(plan.body);
   if (plan.kind === 'always') return livenessIn(plan.operand);
-  return 'index' in plan ? [] : leavesIn(plan);
+  const isAboutEnd = partsOfPlan(plan).some(({ kind }) => kind === 'terminated');
+  return 'index' in plan || (leavesIn(plan).length === 0 && !isAboutEnd) ? [] : [plan];
 }
 
 function leavesIn(plan: FormulaPlan): readonly number[] {
@@ -78,18 +81,22 @@ export function hasExcuse(spec: Spec, roles: readonly NamedRole[]): boolean {
   return nodesBehind(spec, cores).some((node) => definitionUsedBy(node)?.name === 'TimeIsUp');
 }
 
-/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
-export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+/** The uses of an operator such as NewClock in the initial values of the global variables and of the instances' arguments. */
+export function callsInInitialValues(spec: Spec, operator: string): readonly CoreApply[] {
   const { globals, declarations } = spec.layout;
+  const args = declarations.flatMap(({ instance }) => instance?.args ?? []);
   const initialValues = [
     ...globals.flatMap(({ initial }) => initial?.value ?? []),
-    ...declarations
-      .flatMap(({ instance }) => instance?.args ?? [])
-      .flatMap((one) => (one.kind === 'value' ? one.value : [])),
+    ...args.flatMap((one) => (one.kind === 'value' ? one.value : [])),
   ];
-  const ends = nodesBehind(spec, initialValues).flatMap((node) =>
-    node.kind === 'apply' && node.operator.name === 'NewClock' ? node.args.filter(isExpression) : [],
+  return nodesBehind(spec, initialValues).flatMap((node) =>
+    node.kind === 'apply' && node.operator.name === operator ? [node] : [],
   );
+}
+
+/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
+export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+  const ends = callsInInitialValues(spec, 'NewClock').flatMap(({ args }) => args.filter(isExpression));
   const namesIn = (cores: readonly Core[]): readonly object[] =>
     nodesBehind(spec, cores).flatMap((node): object[] => {
       if (node.kind === 'name' && node.symbol.kind === 'constant') return [node.symbol];

@@ -5,8 +5,9 @@ import { TlaEvaluationError, makeSet, makeTuple } from '../../../../runtime/tla/
 import { traceFormat } from '../../../../runtime/tracing/index.ts';
 import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStay, LoggedStop } from '../log.ts';
 import { Digest, LogProblem } from '../log.ts';
+import { failureIn } from './failures.ts';
 import type { Fields, Interner } from './fields.ts';
-import { badField, isCount, isFields, listIn, textIn, valueIn } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 
 /** Reads the lines that follow one header of our own recorder. */
 export class RecordedLines {
@@ -43,6 +44,7 @@ export class RecordedLines {
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
     this.origin = origin;
     this.interner = interner;
+    interner.allowsMixedKinds ||= 'standIns' in header;
     this.key = textIn(context, 'context', place);
     this.start = {
       context: interner.namedContext(this.key, place),
@@ -57,6 +59,8 @@ export class RecordedLines {
       isDurable: durable === true,
       isResumed: resumed === true,
       standIns: 'standIns' in header ? namesIn(header['standIns'], 'standIns', place) : undefined,
+      standInRecords:
+        'standInRecords' in header ? namesIn(header['standInRecords'], 'standInRecords', place) : undefined,
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
@@ -142,7 +146,7 @@ export class RecordedLines {
     if (resumes === null) return;
     let state: StoredState<Value>;
     try {
-      state = storedStateOf(valueIn(resumes, 'resumes', place), (value) => value);
+      state = storedStateOf(this.interner.value(resumes, 'resumes', place), (value) => value);
     } catch (error) {
       if (error instanceof TlaEvaluationError) throw badField('resumes', 'the state of an archetype', place);
       throw error;
@@ -192,14 +196,16 @@ export class RecordedLines {
     (this.start[stage] ??= []).push([count, position]);
   }
 
-  stop({ stopped: reason, message = '', default: isDefault }: Fields, place: LogPlace): LoggedStop {
+  stop({ stopped: reason, message = '', failure, default: isDefault }: Fields, place: LogPlace): LoggedStop {
     if (reason !== 'end' && reason !== 'failure' && reason !== 'limit')
       throw badField('stopped', '"end", "failure" or "limit"', place);
+    const text = textIn(message, 'message', place);
     return {
       context: this.start.context,
       place,
       reason,
-      message: textIn(message, 'message', place),
+      message: text,
+      failure: reason === 'failure' ? failureIn(failure, text, place) : undefined,
       isDefault: isDefault === true,
     };
   }
