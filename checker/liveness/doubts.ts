@@ -1,5 +1,4 @@
 /** Decides whether a verdict on a graph of merged states is also the verdict for the spec. */
-import { grouped } from '../../compiler/internals.ts';
 import type { Model, ViewAnalysis } from '../model/index.ts';
 import { setsRegisters } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
@@ -140,7 +139,7 @@ export class MergingJudge {
       suspicion ?? (probe.hasFoundDifference ? 'VIEW merges states that behave differently' : undefined);
     if (text === undefined) return { probe, doubt: undefined };
     if (probe.hasEnded) return { probe, doubt: { text, secondSearch: this.unmerged() } };
-    const size = `Without VIEW there are more than ${grouped(probe.expanded)} states, so a hidden variable may need a bound`;
+    const size = `Without VIEW there are more than ${probe.expanded.toLocaleString('en')} states, so a hidden variable may need a bound`;
     return { probe, doubt: { text: `${text}. ${size}`, secondSearch: undefined } };
   }
 
