@@ -161,6 +161,10 @@ oracle: $(DIST)
 oracle-ci: $(DIST)
 	npx vitest run --project oracle -t 'with optimisations' $(VITEST_FLAGS)
 
+# Check all models of the systems and of the manual twice, once with a clock that is 100 times too fast (ONLY=system).
+fast-clock: $(DIST)
+	MODELS=all npx vitest run --project bulk test/checker/fast-clock.test.ts --testTimeout 3600000 $(if $(ONLY),-t '$(ONLY)')
+
 # Compare depth-first and parallel searches with TLC on every algorithm of the oracle.
 oracle-orders: $(MODULES)
 	ORACLE=all npx vitest run --project bulk test/checker/oracle.test.ts --testTimeout 900000
@@ -309,9 +313,9 @@ bench-crdt: $(DIST)
 bench-ycsb: $(DIST)
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
-# Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (ARGS='--profile --only Bakery').
+# Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (BASE=commit compares with that).
 bench-checker: $(DIST)
-	npx tsx bench/checker.ts $(ARGS)
+	npx tsx bench/checker.ts $(if $(BASE),--base $(BASE)) $(ARGS)
 
 # Measure a trace specification on Raft logs.
 bench-tla: $(DIST)

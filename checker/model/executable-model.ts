@@ -17,9 +17,13 @@ import { TERMINATED, sameStates } from './machine/step-oracle.ts';
 import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
+import { asymmetryOf } from './merging/symmetry.ts';
+import { conjunctsOfPlan } from './merging/temporal-parts.ts';
+import { analyseView } from './merging/view.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
 import type {
   ActionPredicate,
+  Asymmetry,
   ChoiceTaken,
   Fingerprint,
   LiveStates,
@@ -39,6 +43,7 @@ import type {
   StepFairness,
   SuccessorSink,
   TemporalProperty,
+  ViewAnalysis,
   ViolatedAssumption,
 } from './model.ts';
 import { StepFailure, awaitsCrash } from './model.ts';
@@ -418,6 +423,33 @@ export class ExecutableModel implements Model {
   withoutSymmetry(): Model | undefined {
     const changes = { hasSymmetry: false, symmetry: undefined, images: [] };
     return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;
+  }
+
+  assumesOnlyFairSteps(): boolean {
+    const { assumptions } = this.parts.plan.specification;
+    return (
+      this.engine.instances !== undefined &&
+      assumptions.flatMap(conjunctsOfPlan).every(({ kind }) => kind === 'fairness') &&
+      assumptions.every((each) => this.predicates.binder.isFairnessOfSteps(each))
+    );
+  }
+
+  asymmetry(): Asymmetry | undefined {
+    return asymmetryOf(this.parts, (value) => this.isPermuted(value));
+  }
+
+  withoutView(): Model | undefined {
+    const changes = { hasView: false, projection: undefined, view: undefined };
+    return this.hasView ? Object.assign(Object.create(this) as Model, changes) : undefined;
+  }
+
+  analyseView(): ViewAnalysis | undefined {
+    const { plan, expressions } = this.parts;
+    if (!this.hasView || plan.view === undefined) return undefined;
+    const { core } = expressions[plan.view.index] as ModelExpression;
+    return analyseView(this.parts, core, this.steps, (each) =>
+      this.predicates.binder.isFairnessOfSteps(each),
+    );
   }
 
   falseGuard(state: State, steps: readonly number[]): Span | undefined {
