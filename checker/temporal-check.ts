@@ -2,24 +2,19 @@
  * Checks temporal properties during a search and after it.
  *
  * The search leaves a snapshot of its graph whenever it has doubled in size. The result is that of the first snapshot
- * with a violation, figures included, so it does not depend on the clock. The clock only decides how far the search runs
- * ahead of these checks. They share their evaluations with the check at the end, and their other work is rationed.
+ * with a violation, figures included. These checks share their evaluations with the check at the end. Their other work is
+ * rationed by counts, so the search may run ahead of them.
  */
 import { grouped } from '../compiler/internals.ts';
-import {
-  RealSteps,
-  checkProperties,
-  doubtAboutSymmetry,
-  doubtAboutView,
-  newKnowledge,
-} from './liveness/index.ts';
+import { MergingJudge, RealSteps, checkProperties, newKnowledge } from './liveness/index.ts';
 import type {
   CheckedModel,
   Counterexample,
+  Doubt,
+  Judgement,
   Knowledge,
   LivenessOptions,
   LivenessResult,
-  LivenessWarning,
   Work,
 } from './liveness/index.ts';
 import { Phase, during } from './model/index.ts';
@@ -40,21 +35,27 @@ import type {
 } from './search/index.ts';
 import { stateAfter } from './search/state-graph.ts';
 import { realBehaviour, realPrefix } from './trace/index.ts';
+import type { Path } from './trace/index.ts';
 
 /** A smaller search ends within moments, so it may as well report complete counts. */
 const FIRST_SIZE = 30_000;
 
 /**
- * The share of the time that early checks may spend on work which the last check repeats. Snapshots and garbage
- * collection cost about as much again.
+ * An invariant that fails within this many times the first size is reported instead of an earlier violation of liveness.
+ * Its counterexample is simpler, and often the cause. By default, that is a search of a few seconds.
  */
-const REPEATED_SHARE = 0.03;
+const SIZES_FOR_INVARIANTS = 32;
+
+/**
+ * A *turn* is the work of a check between two of its yields. Early checks get a ration of turns that the last check will
+ * repeat: a few at the start, and one whenever the search has generated so many states. That takes a few percent of the time.
+ * Smaller rations would spend their time on refilling the processor's caches.
+ */
+const TURNS_PER_RATION = 25;
+const FIRST_RATIONS = 4;
+const STATES_PER_RATION = 100_000;
 /** The search waits once it is this many times as large as an unchecked snapshot. Those add up to a tenth of its graph. */
 const MOST_LEAD = 20;
-/** The time that a command takes before its search begins. */
-const START_MILLISECONDS = 200;
-/** The length of a turn. Shorter ones would spend their time on refilling the processor's caches. */
-const TURN_MILLISECONDS = 4;
 
 export interface TemporalOptions {
   readonly firstLivenessCheck?: number | undefined;
@@ -68,21 +69,16 @@ export interface Conclusion {
   readonly notes: readonly Note[];
   /** True if the temporal properties were tested on the whole graph, and on at least one behaviour. */
   readonly hasSeenCycles: boolean;
-  /** If only the SYMMETRY leaves the properties undecided: the `ok` that trusts it, with a note. */
-  readonly trusting?: Conclusion;
+  /** If a VIEW or a SYMMETRY has left the properties undecided: the model whose search can decide them. */
+  readonly secondSearch?: Model | undefined;
 }
 
 /** A check of one graph. The counterexamples of `result` refer to the edges of `graph`. */
 interface Checked {
   readonly graph: StateGraph;
   readonly result: LivenessResult;
-  /** Set if all properties hold on the graph, but may not hold for the spec. */
-  readonly doubt: Doubt | undefined;
-}
-
-interface Doubt {
-  readonly cause: 'symmetry' | 'other';
-  readonly text: string;
+  /** Undefined if no state was merged, or if the graph is incomplete and has no violation. */
+  readonly judgement: Judgement | undefined;
 }
 
 export class TemporalCheck implements GraphMonitor {
@@ -95,12 +91,16 @@ export class TemporalCheck implements GraphMonitor {
   readonly #knowledge: Knowledge;
   /** Present if the model merges states. */
   readonly #realSteps: RealSteps | undefined;
-  readonly #begin: number;
+  readonly #judge: MergingJudge;
+  /** The search goes on up to this many generated states, even after a check has found a violation. */
+  readonly #sizeForInvariants: number;
   /** The snapshots that have not been checked, oldest first. */
   readonly #waiting: Snapshot[] = [];
   /** The check of the first of them. */
   #work: Work<Checked | undefined> | undefined;
-  #repeatedMilliseconds = 0;
+  #repeatedTurns = 0;
+  /** The number of states that the search has generated. */
+  #generated = 0;
   #found: Conclusion | undefined;
   /** The number of expanded states in the last snapshot that passed. */
   #passedStates = 0;
@@ -118,13 +118,14 @@ export class TemporalCheck implements GraphMonitor {
     this.#supervision = supervision;
     this.#spill = spill;
     this.nextSize = this.#firstSize = Math.max(1, firstLivenessCheck);
-    this.#knowledge = newKnowledge(this.#checked, () => supervision.now());
+    this.#knowledge = newKnowledge(this.#checked);
     this.#realSteps = model.hasSymmetry || model.hasView ? new RealSteps(model, properties) : undefined;
-    this.#begin = supervision.now() - START_MILLISECONDS;
+    this.#judge = new MergingJudge(model, this.#checked);
+    this.#sizeForInvariants = model.invariants.length === 0 ? 0 : SIZES_FOR_INVARIANTS * this.#firstSize;
   }
 
   get hasFound(): boolean {
-    return this.#found !== undefined;
+    return this.#found !== undefined && this.#generated >= this.#sizeForInvariants;
   }
 
   add(snapshot: Snapshot): void {
@@ -135,21 +136,16 @@ export class TemporalCheck implements GraphMonitor {
   }
 
   advance(generated: number, collecting: StateCollector): boolean {
+    this.#generated = generated;
     const [oldest] = this.#waiting;
-    if (oldest === undefined) return false;
-    const supervision = this.#supervision;
-    const start = supervision.now();
-    const isUrgent = generated >= MOST_LEAD * oldest.statistics.generated || this.#knowledge.hasBehaviour;
-    if (!isUrgent && this.#repeatedMilliseconds > (start - this.#begin) * REPEATED_SHARE) return false;
-    const { evaluations } = this.#knowledge;
-    const before = evaluations.milliseconds;
-    during(this.#model.profiler, Phase.liveness, () => {
-      this.#checkOldest(collecting, () => supervision.now() - start < TURN_MILLISECONDS);
-    });
-    this.#repeatedMilliseconds += Math.max(
-      0,
-      supervision.now() - start - (evaluations.milliseconds - before),
-    );
+    if (oldest === undefined) return this.hasFound;
+    const { evaluations, hasBehaviour } = this.#knowledge;
+    const isUrgent = generated >= MOST_LEAD * oldest.statistics.generated || hasBehaviour;
+    const rations = FIRST_RATIONS + Math.floor(generated / STATES_PER_RATION);
+    if (!isUrgent && this.#repeatedTurns >= rations * TURNS_PER_RATION) return false;
+    const before = evaluations.count;
+    during(this.#model.profiler, Phase.liveness, () => this.#checkOldest(collecting));
+    if (evaluations.count === before) this.#repeatedTurns += 1;
     return true;
   }
 
@@ -157,12 +153,14 @@ export class TemporalCheck implements GraphMonitor {
   async conclude(outcome: SearchOutcome): Promise<Conclusion> {
     const model = this.#model;
     model.profiler?.enter(Phase.liveness);
+    const finding = findingOf(model, outcome.verdict);
+    if (!hasPassed(finding) && outcome.statistics.generated < this.#sizeForInvariants)
+      return { finding, outcome, notes: [], hasSeenCycles: false };
     this.#realSteps?.forgetStates();
     const concluded = this.#found ?? (await supervised(this.#concluding(outcome), this.#supervision));
     // The time may have run out just after a violation was found.
     const known = concluded ?? this.#found;
     if (known !== undefined) return known;
-    const finding = findingOf(model, outcome.verdict);
     if (!hasPassed(finding) || outcome.statistics.distinct === 0)
       return { finding, outcome, notes: [], hasSeenCycles: false };
     const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage: this.#shortage });
@@ -200,23 +198,18 @@ export class TemporalCheck implements GraphMonitor {
 
   *#checkWaiting(givesUp = (): boolean => false): Work<void> {
     while (this.#waiting.length > 0 && !givesUp()) {
-      this.#checkOldest(
-        (slice) => slice(),
-        () => false,
-      );
+      this.#checkOldest((slice) => slice());
       yield;
     }
   }
 
-  /** Works on the oldest snapshot, at least for a moment. */
-  #checkOldest(collecting: StateCollector, mayGoOn: () => boolean): void {
+  /** Takes one turn on the oldest snapshot. */
+  #checkOldest(collecting: StateCollector): void {
     const { graph, statistics } = this.#waiting[0] as Snapshot;
     const work = (this.#work ??= this.#check(graph, { isIncomplete: true, skipsUnexpanded: true }));
     const step = collecting(() => {
       this.#realSteps?.forgetStates();
-      let next = work.next();
-      while (next.done !== true && mayGoOn()) next = work.next();
-      return next;
+      return work.next();
     });
     if (step.done !== true) return;
     this.#work = undefined;
@@ -259,9 +252,17 @@ export class TemporalCheck implements GraphMonitor {
         knowledge: this.#knowledge,
         watchMemory,
       });
-      const wouldPass =
-        options.isIncomplete !== true && result.verdicts.every(({ kind }) => kind === 'holds');
-      return { graph, result, doubt: wouldPass ? yield* this.#doubtAbout(graph, watchMemory) : undefined };
+      if (realSteps === undefined) return { graph, result, judgement: undefined };
+      if (result.verdicts.some(({ kind }) => kind !== 'holds'))
+        return { graph, result, judgement: yield* this.#judgeFailure(searched, graph, result) };
+      if (options.isIncomplete === true) return { graph, result, judgement: undefined };
+      const judgement = realSteps.isFaithful
+        ? yield* this.#judge.ofPass(searched, graph, watchMemory)
+        : undefined;
+      // Judging evaluates further steps, so it may find that they are not repeatable.
+      const text = 'A step gave other successors when it was evaluated again';
+      const doubt = { text, secondSearch: this.#model.withoutSymmetry?.() };
+      return { graph, result, judgement: realSteps.isFaithful ? judgement : { doubt } };
     } catch (error) {
       const isShort = error instanceof OutOfMemory && this.#shortage !== undefined;
       if (isShort || (options.isIncomplete === true && isAllocationFailure(error))) return undefined;
@@ -269,78 +270,87 @@ export class TemporalCheck implements GraphMonitor {
     }
   }
 
-  /** The reason why properties that hold on a complete graph of merged states may not hold for the spec. */
-  *#doubtAbout(graph: StateGraph, watchMemory: (growthBytes: number) => void): Work<Doubt | undefined> {
-    const model = this.#model;
-    const { properties } = this.#checked;
-    if (this.#realSteps?.isFaithful === false)
-      return { cause: 'other', text: 'A step gave other successors when it was evaluated again' };
-    const ofSymmetry = yield* doubtAboutSymmetry(model, this.#checked, graph, watchMemory);
-    if (ofSymmetry !== undefined) return { cause: 'symmetry', text: ofSymmetry };
-    const ofView = yield* doubtAboutView(model, properties, graph);
-    return ofView === undefined ? undefined : { cause: 'other', text: ofView };
+  /** Judges a violation or an error in a graph of merged states. */
+  *#judgeFailure(searched: StateGraph, graph: StateGraph, result: LivenessResult): Work<Judgement> {
+    const path = this.#pathOf(graph, result);
+    if (path !== undefined)
+      return isOpenLoop(path) ? yield* this.#judge.ofOpenLoop(searched) : { assumed: [] };
+    const name = result.verdicts.at(-1)?.property.name;
+    const text = `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`;
+    return { doubt: yield* this.#judge.ofUnmatchedCycle(text, searched) };
   }
 
-  #conclusionOf(outcome: SearchOutcome, { graph, result, doubt }: Checked): Conclusion {
+  /** The behaviour that shows a violation or an error. Undefined if there is none, or if none follows its merged states. */
+  #pathOf(graph: StateGraph, result: LivenessResult): Path | undefined {
+    const model = this.#model;
+    const merged = livenessFinding(graph, result)?.path;
+    const verdict = result.verdicts.at(-1);
+    if (merged === undefined || verdict === undefined || verdict.kind === 'holds') return undefined;
+    if (this.#realSteps === undefined) return merged;
+    return verdict.kind === 'error'
+      ? (realPrefix(model, merged, successorsAlong(graph, verdict.behaviour)) ?? merged)
+      : realBehaviour(
+          model,
+          merged,
+          successorsAlong(graph, verdict.counterexample),
+          verdict.property.formula,
+        );
+  }
+
+  #conclusionOf(outcome: SearchOutcome, { graph, result, judgement }: Checked): Conclusion {
     const model = this.#model;
     const finding = findingOf(model, outcome.verdict);
-    const undecided = (reason: string): Conclusion => {
-      const merging = [...(model.hasSymmetry ? ['SYMMETRY'] : []), ...(model.hasView ? ['VIEW'] : [])];
-      const text = `${reason}. Check liveness without ${merging.join(' and ')}`;
-      const notes = livenessNotes({
-        ...result,
-        warnings: result.warnings.filter((each) => !isAboutMerging(each)),
-      });
-      if (finding.result !== 'ok')
-        return { finding, outcome, notes: [...notes, note('merging', text)], hasSeenCycles: false };
-      const message = `Liveness was not decided\n  ${text}.`;
-      return {
-        finding: { ...finding, result: 'incomplete', message, isUndecided: true },
-        outcome,
-        notes,
-        hasSeenCycles: false,
-      };
-    };
-    if (doubt?.cause === 'other') return undecided(doubt.text);
-    if (doubt !== undefined) {
-      const trusting = this.#conclusionOf(outcome, { graph, result, doubt: undefined });
-      const text = `The verdict on liveness may be wrong. ${doubt.text}. Check liveness in a smaller model without SYMMETRY`;
-      return {
-        ...undecided(doubt.text),
-        trusting: { ...trusting, notes: [note('merging', text), ...trusting.notes] },
-      };
-    }
+    if (judgement !== undefined && 'doubt' in judgement)
+      return undecided(model, outcome, result, judgement.doubt);
     const violation = livenessFinding(graph, result);
-    const verdict = result.verdicts.at(-1);
-    if (violation?.path === undefined || verdict === undefined || verdict.kind === 'holds') {
+    const path = this.#pathOf(graph, result);
+    if (violation === undefined || path === undefined) {
       const hasSeenCycles = !result.warnings.includes('no-behaviour');
       const told = hasSeenCycles ? finding : withoutBehaviour(finding);
-      return { finding: told, outcome, notes: livenessNotes(result), hasSeenCycles };
-    }
-    const { name, formula } = verdict.property;
-    // A path through merged states may not be a behaviour.
-    const path =
-      this.#realSteps === undefined
-        ? violation.path
-        : verdict.kind === 'error'
-          ? (realPrefix(model, violation.path, successorsAlong(graph, verdict.behaviour)) ?? violation.path)
-          : realBehaviour(model, violation.path, successorsAlong(graph, verdict.counterexample), formula);
-    if (path === undefined)
-      return undecided(
-        `Property ${name} fails on a cycle of merged states, but no behaviour was found to match it`,
+      const warnings = result.warnings.filter(
+        (each) => (each !== 'symmetry' && each !== 'view') || (judgement?.assumed.includes(each) ?? true),
       );
-    const warnings = result.warnings.filter((each) => each !== 'incomplete' && !isAboutMerging(each));
-    const explanations = [
-      ...(path.end?.kind === 'lasso' && path.end.reached !== undefined
-        ? [
-            `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. The violation assumes that they never end the loop`,
-          ]
-        : []),
-      ...starvationNotes(model, path),
-    ];
+      return { finding: told, outcome, notes: livenessNotes({ ...result, warnings }), hasSeenCycles };
+    }
+    const isAssumed = judgement !== undefined && judgement.assumed.length > 0;
+    const explanations = [...openLoopNotes(path, isAssumed), ...starvationNotes(model, path)];
+    const warnings = result.warnings.filter((each) => each === 'constraint');
     const notes = [...livenessNotes({ ...result, warnings }), ...notesOfKind('counterexample', explanations)];
     return { finding: { ...violation, path }, outcome, notes, hasSeenCycles: true };
   }
+}
+
+function undecided(model: Model, outcome: SearchOutcome, result: LivenessResult, doubt: Doubt): Conclusion {
+  const finding = findingOf(model, outcome.verdict);
+  const merging = [...(model.hasSymmetry ? ['SYMMETRY'] : []), ...(model.hasView ? ['VIEW'] : [])];
+  const text = `${doubt.text}. Check liveness without ${merging.join(' and ')}`;
+  const warnings = result.warnings.filter((each) => each !== 'symmetry' && each !== 'view');
+  const notes = livenessNotes({ ...result, warnings });
+  if (finding.result !== 'ok')
+    return { finding, outcome, notes: [...notes, note('merging', text)], hasSeenCycles: false };
+  const message = `Liveness was not decided\n  ${text}.`;
+  return {
+    finding: { ...finding, result: 'incomplete', message, isUndecided: true },
+    outcome,
+    notes,
+    hasSeenCycles: false,
+    secondSearch: doubt.secondSearch,
+  };
+}
+
+/** True if a loop returns only to the view of its first state. */
+function isOpenLoop({ end }: Path): boolean {
+  return end?.kind === 'lasso' && end.reached !== undefined;
+}
+
+function openLoopNotes(path: Path, isAssumed: boolean): readonly string[] {
+  if (path.end?.kind !== 'lasso' || !isOpenLoop(path)) return [];
+  const ending = isAssumed
+    ? 'The violation assumes that they never end the loop'
+    : 'They cannot end the loop';
+  return [
+    `The loop returns to the VIEW of state ${path.end.backTo + 1}, but the hidden parts keep changing. ${ending}`,
+  ];
 }
 
 /** Every property holds if no behaviour is fair, so that is no `ok`. */
@@ -349,10 +359,6 @@ function withoutBehaviour(finding: Finding): Finding {
   const message =
     'Liveness was not checked, because no behaviour is fair\n  Look for a constraint that ends every behaviour, or for fairness conditions that contradict each other.';
   return { ...finding, result: 'incomplete', message };
-}
-
-function isAboutMerging(warning: LivenessWarning): boolean {
-  return warning === 'symmetry' || warning === 'view';
 }
 
 /** The real successor of each step of a path through merged states, including the step that closes its loop. */
@@ -376,6 +382,7 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     hasView,
     hasFairChoices,
     context,
+    assumesOnlyFairSteps: () => model.assumesOnlyFairSteps?.() === true,
     alternativesOf: (before, step) => model.alternativesOf?.(before, step),
     successorsOf: (state, step, sink) => {
       model.successorsOf(state, step, sink);
