@@ -1,4 +1,7 @@
-/** Systems in which the checker and the program once disagreed. A change of the grammar would lose their seeds. */
+/**
+ * Systems in which the checker and the program once disagreed, or do with a planted defect. A change of the grammar would
+ * lose their seeds.
+ */
 import { expect, it } from 'vitest';
 import { LogReader } from '../../checker/index.ts';
 import { sized } from '../bulk.ts';
@@ -67,4 +70,25 @@ it('a recording names the replicated variable of a proposal, also after a read o
   const reader = new LogReader();
   const events = Object.entries(outcome.logs).flatMap(([file, text]) => reader.read(file, text).events);
   expect(events.flatMap(({ proposes }) => proposes ?? [])).toEqual(['A1.r0', 'A1.r0']);
+});
+
+it('no TCP message is lost when its connection breaks', async () => {
+  const loop = (id: number, body: string): Process => ({
+    id,
+    life: 'durable',
+    fairness: 'fair',
+    sections: [
+      {
+        label: `s${id}_0`,
+        body: [statement(`while (round${id} < Rounds) { round${id} := round${id} + 1; ${body} };`)],
+      },
+    ],
+  });
+  const system: System = {
+    ...systemWith('TcpMailbox', 'durable'),
+    processes: [loop(1, 'r0[2] := round1;'), loop(2, 'with (v = r0[self]) { assert v = round2; };')],
+    rounds: 20,
+  };
+  for (const seed of [1, 2])
+    expect(await compare(system, seed)).toMatchObject({ verdict: 'passed', difference: undefined });
 });

@@ -546,6 +546,6 @@ export const networkMutants: readonly CodeMutant[] = [
       'this.dialer.established();\n    this.acknowledge(delivered);',
       'this.dialer.established();\n    this.acknowledge(this.nextNumber - 1);',
     ],
-    caughtBy: [['agreement/agreement.test.ts', 'the checker and the program agree on random systems']],
+    caughtBy: [['agreement/found.test.ts', 'no TCP message is lost when its connection breaks']],
   },
 ];
