@@ -87,8 +87,8 @@ it('no TCP message is lost when its connection breaks', async () => {
   const system: System = {
     ...systemWith('TcpMailbox', 'durable'),
     processes: [loop(1, 'r0[2] := round1;'), loop(2, 'with (v = r0[self]) { assert v = round2; };')],
-    rounds: 20,
+    rounds: 6,
   };
-  for (const seed of [1, 2])
+  for (const seed of [1, 2, 3, 4])
     expect(await compare(system, seed)).toMatchObject({ verdict: 'passed', difference: undefined });
 });
