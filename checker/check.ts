@@ -40,6 +40,7 @@ import type {
 } from './search/index.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
+import { withoutNeedlessStrongFairness } from './weak-fairness.ts';
 
 export interface CheckOptions {
   /** Breadth-first, the default, finds shortest counterexamples. */
@@ -157,10 +158,11 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const order = options.order ?? 'breadth-first';
+  const exploring = exploreOptions(prepared, options, threads);
   const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced } = await explored(
     model,
     options.reduce === true,
-    exploreOptions(prepared, options, threads),
+    exploring,
   );
   model.profiler?.enter(Phase.report);
   const limited = qualifyVerdict(model, finding, outcome.statistics, isReduced);
@@ -173,6 +175,9 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
+  const ofProgram = hasPassed(shown)
+    ? await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, exploring)
+    : weakenedNotes(model);
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
@@ -184,9 +189,8 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...notes,
       ...limited.notes,
       ...(reached?.notes ?? []),
-      ...(hasPassed(shown)
-        ? [...assumedNotes(model), ...propertyNotes(model), ...archetypeNotes(model)]
-        : weakenedNotes(model)),
+      ...ofProgram,
+      ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
     ]),

@@ -3,7 +3,8 @@
  * fairness: a process that waits for a lock may find it taken each time that it looks.
  *
  * The two are the same for a step that stays enabled until it is taken, such as the read of a mailbox. So the rule looks
- * for a step that can wait for something which others, or the time, can take away again.
+ * for a step that can wait for something which others, or the time, can take away again. checker/weak-fairness.ts
+ * then drops the note if no property needs it.
  */
 import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Section } from '../../../compiler/internals.ts';

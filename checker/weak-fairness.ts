@@ -1,0 +1,36 @@
+/**
+ * A spec may say `fair+` where `fair` would do. So before a note doubts its strong fairness, the properties are checked once
+ * more on the same graph, with only the weak fairness that a program gets.
+ */
+import { supervisionOf } from './explore.ts';
+import type { ExploreOptions } from './explore.ts';
+import type { Model } from './model/index.ts';
+import type { Note } from './report/notes.ts';
+import { safetyChecksOf } from './search/index.ts';
+import type { SearchOutcome } from './search/index.ts';
+import { TemporalCheck } from './temporal-check.ts';
+
+export async function withoutNeedlessStrongFairness(
+  notes: readonly Note[],
+  model: Model,
+  outcome: SearchOutcome,
+  options: ExploreOptions,
+): Promise<readonly Note[]> {
+  const others = notes.filter(({ kind }) => kind !== 'strong-fairness');
+  // Other formulas of the specification may have strong fairness too, and cannot be weakened here.
+  if (others.length === notes.length || outcome.graph === undefined || model.assumedFormulas.length > 0)
+    return notes;
+  const fairness = model.fairness.map(({ strong, steps }) => ({
+    strong: strong && [...steps].every((step) => model.steps[step]?.isOfArchetype !== true),
+    steps,
+  }));
+  const weaker = Object.create(model, { fairness: { value: fairness } }) as Model;
+  const check = new TemporalCheck(
+    weaker,
+    safetyChecksOf(model).temporal,
+    supervisionOf(model, options),
+    options,
+  );
+  const { finding } = await check.conclude(outcome);
+  return finding.result === 'ok' ? others : notes;
+}
