@@ -20,7 +20,7 @@ export * from './model.ts';
 export { depthProblem as treeDepthProblem } from './depth.ts';
 export { builtInModules } from '../catalogue/index.ts';
 export * from '../catalogue/placement.ts';
-export { claimFor, deciderModels, twoDecidersRemedy } from '../catalogue/resource-models.ts';
+export { claimFor, deciderModels, isMailbox, twoDecidersRemedy } from '../catalogue/resource-models.ts';
 export type { Claim } from '../catalogue/resource-models.ts';
 export { isOfLibrary } from './resolve/index.ts';
 export { Bindings } from './emit/system/bindings.ts';

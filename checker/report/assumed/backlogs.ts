@@ -17,8 +17,9 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
+import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { ControlFlow } from './control-flow.ts';
 import { operatorOf } from './data-flow.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
@@ -69,7 +70,7 @@ function replyTo(
   // Iterating over a Set also visits the elements added on the way.
   for (const declaration of reached)
     for (const body of program.bodiesOf(declaration))
-      for (const section of body.sections.filter((one) => repeats(program, declaration, body, one)))
+      for (const section of body.sections.filter((one) => repeats(program, declaration, one)))
         for (const send of stepsWithin(section.body).filter((step) => step.kind === 'write'))
           for (const target of program
             .writtenBy([send], declaration)
@@ -82,17 +83,10 @@ function replyTo(
   return undefined;
 }
 
-/** True if the section lies in a loop that also reads a mailbox, or in a procedure, which such a loop may call. */
-function repeats(
-  program: CheckedProgram,
-  declaration: number,
-  body: LoweredArchetype,
-  section: Section,
-): boolean {
-  if (body.kind === 'procedure') return true;
-  return loopThrough(section, body, () => true).some((one) =>
-    program.readBy(one.body, declaration).some(isInput),
-  );
+/** True if the section lies in a loop that also takes messages. */
+function repeats(program: CheckedProgram, declaration: number, section: Section): boolean {
+  const loop = new ControlFlow(program.bodiesOf(declaration)).loopThrough(section);
+  return loop.some((one) => program.readBy(one.body, declaration).some(isInput));
 }
 
 /** A loop that sends to one mailbox without waiting for another process. */
@@ -114,15 +108,16 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
         program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })),
       );
   const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
+  const flow = new ControlFlow(program.bodiesOf(declaration));
   const bursts: Burst[] = [];
   for (const body of program.bodiesOf(declaration))
     for (const section of body.sections) {
-      const loop = loopThrough(section, body, isOwnPace);
+      const loop = flow.loopThrough(section, isOwnPace);
       const send = stepsWithin(section.body)
         .filter((step) => step.kind === 'write')
         .find((step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step));
       if (loop.length === 0 || send === undefined) continue;
-      const after = reachedFrom(section, body, () => true).filter((one) => !loop.includes(one));
+      const after = flow.reachedFrom(section.body).filter((one) => !loop.includes(one));
       const later = writtenIn(after);
       bursts.push({ body, section, send, later });
     }
@@ -132,18 +127,6 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
 /** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
 function pacesSender(argument: ProgramParameter): boolean {
   return isInput(argument) && argument.model !== 'Endpoint' && argument.model !== 'InputChannel';
-}
-
-/** The sections on a way from one back to itself, if only those count that are `isPassable`. */
-function loopThrough(
-  section: Section,
-  body: LoweredArchetype,
-  isPassable: (section: Section) => boolean,
-): readonly Section[] {
-  const reached = reachedFrom(section, body, isPassable);
-  return reached.includes(section)
-    ? reached.filter((one) => reachedFrom(one, body, isPassable).includes(section))
-    : [];
 }
 
 /** True if the loop sends to each mailbox in turn, as a broadcast does. An index such as `n % 2` comes again. */
@@ -169,6 +152,7 @@ function waitsInstead(
   { send, later }: Burst,
 ): readonly string[] {
   const { declaration } = reader;
+  const flow = new ControlFlow(program.bodiesOf(declaration));
   const readsIn = (section: Section): readonly ReadStep[] =>
     stepsWithin(section.body).filter((step) => step.kind === 'read');
   const takesMessages = (section: Section): boolean =>
@@ -191,10 +175,7 @@ function waitsInstead(
     .bodiesOf(declaration)
     .flatMap((body) =>
       body.sections
-        .filter(
-          (one) =>
-            waits(one) && !takesMessages(one) && reachedFrom(one, body, () => true).some(takesMessages),
-        )
+        .filter((one) => waits(one) && !takesMessages(one) && flow.reachedFrom(one.body).some(takesMessages))
         .map(({ label }) => `${body.name}.${label}`),
     );
 }
@@ -211,18 +192,4 @@ function constantIndexOf(
   { indices: [index] }: WriteStep | ReadStep,
 ): Value | undefined {
   return index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
-}
-
-/** The sections that follow one in one step or more, if only those count that are `isPassable`. */
-function reachedFrom(
-  start: Section,
-  { sections }: LoweredArchetype,
-  isPassable: (section: Section) => boolean,
-): readonly Section[] {
-  const after = ({ body }: Section): readonly Section[] =>
-    sections.filter((one) => labelsAfter(body).includes(one.label) && isPassable(one));
-  const reached = new Set(after(start));
-  // Iterating over a Set also visits the elements added on the way.
-  for (const section of reached) for (const next of after(section)) reached.add(next);
-  return [...reached];
 }

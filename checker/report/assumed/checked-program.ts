@@ -3,7 +3,6 @@ import { coreNodes, stepExpressions, stepsWithin } from '../../../compiler/inter
 import type {
   CoreArgument,
   CoreDefinition,
-  JumpTarget,
   LoweredArchetype,
   Span,
   Step,
@@ -176,16 +175,6 @@ export function accessesOf(step: Step): readonly Access[] {
   if (step.kind === 'read' || step.kind === 'write')
     accesses.push({ symbol: step.parameter, isWrite: step.kind === 'write', span: step.span });
   return accesses;
-}
-
-/** The labels at which the statements may go on. A call goes on where it returns. */
-export function labelsAfter(steps: readonly Step[]): readonly string[] {
-  return stepsWithin(steps).flatMap((step) => {
-    let target: JumpTarget | undefined;
-    if (step.kind === 'jump') target = step.target;
-    if (step.kind === 'call') target = step.returnTo;
-    return target?.kind === 'section' ? [target.label] : [];
-  });
 }
 
 /** True for a resource whose read takes a new input, and waits if there is none. */

@@ -16,6 +16,7 @@ const slow: readonly unknown[] = [
   'InputChannel',
   'Task',
   'Channel',
+  'IntervalChannel',
   'TcpMailbox',
   'RelaxedMailbox',
   'FileSystem',

@@ -7,39 +7,42 @@
  *     late:  result := work; goto start;
  *
  * The rule looks for a branch that depends on a deadline, and from which a way leads back to the same choice. That way must
- * start a task again and renew the deadline. It does not count if it may end by itself, because it takes a new input or tests
- * something that it changes. Neither does a choice whose branches all lead back, as in a periodic probe.
+ * renew the deadline and give up the earlier attempt: it starts a task again, or sends a request under a new number. It does
+ * not count if it may end by itself, because it takes a new input or tests something that it changes. And another branch must
+ * be able to end the loop, which a periodic probe never does.
  */
-import { coreNodes, endsPath, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
-import type { Core, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
+import { coreNodes, endsPath, isMailbox, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
+import type { Core, Section, Step } from '../../../compiler/internals.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { accessesOf, isInput, labelsAfter, placeTextOf } from './checked-program.ts';
+import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { ControlFlow } from './control-flow.ts';
 import type { DataFlow } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 export function raceNotes(program: CheckedProgram): readonly Note[] {
   if (program.model.parts.waiting.checksLiveness !== true) return [];
   const clocks = program.parametersWith('Clock');
-  const tasks = program.parametersWith('Task');
-  if (clocks.length === 0 || tasks.length === 0) return [];
+  if (clocks.length === 0) return [];
   const times = timesFrom(program, clocks);
   const texts = new Set<string>();
-  for (const declaration of new Set(tasks.map((task) => task.declaration)))
+  for (const declaration of new Set(clocks.map((clock) => clock.declaration))) {
+    const flow = new ControlFlow(program.bodiesOf(declaration));
     for (const body of program.bodiesOf(declaration))
       for (const section of body.sections) {
-        if (!new Race(program, times, { declaration, body, section }).repeats()) continue;
+        if (!new Race(program, times, { declaration, flow, section }).repeats()) continue;
         texts.add(
-          `Assumed: a task beats the deadline in ${body.name}.${section.label} (${placeTextOf(section.span)}) sooner or later, because the clock of the model ends. One that is always slower is started again for ever. Limit the attempts, or use the late result`,
+          `Assumed: an attempt beats the deadline in ${body.name}.${section.label} (${placeTextOf(section.span)}) sooner or later, because the clock of the model ends. One that is always slower is repeated for ever. Limit the attempts, or use the late result`,
         );
       }
+  }
   return [...texts].map((text) => note('race', text));
 }
 
 interface Site {
   readonly declaration: number;
-  readonly body: LoweredArchetype;
+  readonly flow: ControlFlow;
   readonly section: Section;
 }
 
@@ -49,7 +52,7 @@ interface Branch {
   readonly steps: readonly Step[];
 }
 
-/** A section in which a task may lose against the clock. */
+/** A section in which an attempt may lose against the clock. */
 class Race {
   private readonly program: CheckedProgram;
   private readonly times: DataFlow;
@@ -62,14 +65,15 @@ class Race {
   }
 
   repeats(): boolean {
-    return choicesIn(this.site.section.body, []).some((branches) => {
-      if (!branches.some((branch) => this.deadlinesOf(branch).length > 0)) return false;
-      const ways = branches.map(({ steps }) => this.wayBack(steps));
-      return (
-        ways.some((way) => way.length === 0) &&
-        branches.some((branch, position) => this.isRetry(ways[position] as readonly Step[], branch))
-      );
-    });
+    return choicesIn(this.site.section.body, []).some((branches) =>
+      branches.some((late) => {
+        const way = this.deadlinesOf(late).length === 0 ? [] : this.wayBack(late.steps);
+        const others = branches.filter((other) => other !== late);
+        return (
+          way.length > 0 && this.isRetry(way, late, others) && others.some((other) => this.mayEnd(other, way))
+        );
+      }),
+    );
   }
 
   /** The variables with a time that decide on the branch. */
@@ -79,43 +83,63 @@ class Race {
     );
   }
 
-  private isRetry(way: readonly Step[], branch: Branch): boolean {
-    const steps = stepsWithin([...way, ...this.site.section.body]);
-    const changed = new Set<object>(steps.flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
-    const written = new Set(
-      steps.flatMap(accessesOf).flatMap(({ symbol, isWrite }) => (isWrite ? [symbol] : [])),
+  private isRetry(way: readonly Step[], late: Branch, others: readonly Branch[]): boolean {
+    const changed = this.changedBy(way);
+    const written = this.program.writtenBy(way, this.site.declaration).map(({ model }) => model);
+    const dropsOldReplies = others.some(({ steps }) => this.testedBy(steps).some((one) => changed.has(one)));
+    const givesUp = written.includes('Task') || (written.some(isMailbox) && dropsOldReplies);
+    const isRenewed = this.deadlinesOf(late).some((deadline) => changed.has(deadline));
+    const clocks = this.program
+      .parametersWith('Clock')
+      .flatMap((clock) => [...this.program.symbolsOf(clock)]);
+    const endsByItself = this.testedBy(way).some((one) => changed.has(one) || clocks.includes(one));
+    return givesUp && isRenewed && !endsByItself;
+  }
+
+  /** True if the branch leaves the loop, or changes something that the loop tests. */
+  private mayEnd({ steps }: Branch, way: readonly Step[]): boolean {
+    const changed = this.changedBy(steps);
+    const exits = stepsWithin(steps).filter(({ kind }) => ['jump', 'call', 'return'].includes(kind));
+    return (
+      exits.some((exit) => this.wayBack([exit]).length === 0) ||
+      this.testedBy(way).some((one) => changed.has(one))
     );
-    const isChanged = (condition: Core): boolean =>
-      coreNodes([condition]).some((node) => {
-        if (node.kind === 'name') return changed.has(node.symbol);
-        const read = steps.find(
-          (step) => step.kind === 'read' && node.kind === 'temporary' && step.temporary === node.temporary,
-        );
-        return read?.kind === 'read' && (written.has(read.parameter) || this.times.carries(node as Core));
-      });
-    const tests = stepsWithin(way).flatMap((step) => (step.kind === 'if' ? [step.condition] : []));
-    const restarts = this.program.writtenBy(way, this.site.declaration).some(({ model }) => model === 'Task');
-    return restarts && this.deadlinesOf(branch).some((one) => changed.has(one)) && !tests.some(isChanged);
+  }
+
+  /** The locals and parameters that the statements assign, also through the `ref` parameter of a procedure. */
+  private changedBy(steps: readonly Step[]): ReadonlySet<object> {
+    const changed = new Set<object>();
+    for (const step of stepsWithin(steps)) {
+      if (step.kind === 'set') changed.add(step.target);
+      if (step.kind === 'write') changed.add(step.parameter);
+    }
+    // Iterating over a Set also visits the elements added on the way.
+    for (const symbol of changed)
+      for (const argument of this.site.flow.argumentsFor(symbol)) changed.add(argument);
+    return changed;
+  }
+
+  /** The locals and parameters that the `if` statements among them read. */
+  private testedBy(steps: readonly Step[]): readonly object[] {
+    const all = stepsWithin(steps);
+    const reads = new Map<object, object>(
+      all.flatMap((step) => (step.kind === 'read' ? [[step.temporary, step.parameter]] : [])),
+    );
+    return coreNodes(all.flatMap((step) => (step.kind === 'if' ? [step.condition] : []))).flatMap((node) => {
+      if (node.kind === 'temporary') return reads.get(node.temporary) ?? [];
+      return node.kind === 'name' ? [node.symbol] : [];
+    });
   }
 
   /** The statements on the ways from a branch back to the section that take no input. Empty if there is no such way. */
   private wayBack(steps: readonly Step[]): readonly Step[] {
-    const { body, section, declaration } = this.site;
-    const passable = body.sections.filter(
-      (one) => one !== section && !this.program.readBy(one.body, declaration).some(isInput),
-    );
-    const reachedFrom = (start: readonly Step[]): ReadonlySet<string> => {
-      const labels = new Set(labelsAfter(start));
-      // Iterating over a Set also visits the elements added on the way.
-      for (const label of labels)
-        for (const next of labelsAfter(passable.find((one) => one.label === label)?.body ?? []))
-          labels.add(next);
-      return labels;
-    };
-    const reached = reachedFrom(steps);
-    if (!reached.has(section.label)) return [];
-    const between = passable.filter(
-      (one) => reached.has(one.label) && reachedFrom(one.body).has(section.label),
+    const { flow, section, declaration } = this.site;
+    const isPassable = (one: Section): boolean =>
+      one !== section && !this.program.readBy(one.body, declaration).some(isInput);
+    const reached = flow.reachedFrom(steps, isPassable);
+    if (!reached.includes(section)) return [];
+    const between = reached.filter(
+      (one) => isPassable(one) && flow.reachedFrom(one.body, isPassable).includes(section),
     );
     return [...steps, ...between.flatMap((one) => one.body)];
   }

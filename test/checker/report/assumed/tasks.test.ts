@@ -112,9 +112,37 @@ describe('a deadline on the clock', () => {
 
   it('is doubted if the task is started again for ever', async () => {
     expect(await notesOf('race', racing('goto start'))).toEqual([
-      expect.stringContaining('a task beats the deadline in A.wait'),
+      expect.stringContaining('an attempt beats the deadline in A.wait'),
     ]);
     expect(await notesOf('race', racing('if (clock > due) { goto start }', 'skip'))).toHaveLength(1);
+  });
+
+  it('is doubted in a procedure that its caller repeats', async () => {
+    const algorithm = tla`procedure Try(ref work, ref clock, ref isDone) variables due = 0, r; {
+        start: work := 1; due := clock + 1;
+        wait: either { r := work; isDone := TRUE; return } or { await clock >= due };
+        late: r := work; return;
+      }
+      archetype A(ref work, ref clock) variables got = FALSE; { loop: while (~got) { call Try(ref work, ref clock, ref got) } }
+      fair process (P = 1) == instance A(NewTask({Ok(1), Failed("down")}), NewClock(2)) mapping @1 via Task mapping @2 via Clock;`;
+    expect(await notesOf('race', { algorithm, options: { properties: ['Termination'] } })).toHaveLength(1);
+  });
+
+  it.each([
+    ['if (reply # n) { goto wait }', 1],
+    ['skip', 0],
+  ])('is doubted for a request only if late replies are dropped: %s', async (onReply, count) => {
+    const algorithm = tla`archetype Client(ref net[_], ref clock) variables n = 0, due = 0; {
+        ask: n := n + 1; net[2] := n; due := clock + 1;
+        wait: either { with (reply = net[self]) { ${onReply} } } or { await clock >= due; goto ask };
+      }
+      archetype Server(ref net[_]) { serve: while (TRUE) { net[1] := net[self] } }
+      variables network = NewMailboxes(1..2);
+      fair process (C = 1) == instance Client(ref network[_], NewClock(2)) mapping @1[_] via TcpMailbox mapping @2 via Clock;
+      fair process (S = 2) == instance Server(ref network[_]) mapping @1[_] via TcpMailbox;`;
+    expect(
+      await notesOf('race', { algorithm, options: { properties: ['<>(pc[1] = "Done")'] } }),
+    ).toHaveLength(count);
   });
 
   it.each([

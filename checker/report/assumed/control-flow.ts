@@ -1,0 +1,76 @@
+/** The ways from label to label in an archetype and its procedures. A `return` may lead to every caller of its procedure. */
+import { stepsWithin } from '../../../compiler/internals.ts';
+import type { CallStep, JumpTarget, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
+import { allStepsOf } from './checked-program.ts';
+
+export class ControlFlow {
+  private readonly bodies: readonly LoweredArchetype[];
+  /** The body of each statement. */
+  private readonly owners: ReadonlyMap<Step, LoweredArchetype>;
+  private readonly calls: readonly CallStep[];
+
+  constructor(bodies: readonly LoweredArchetype[]) {
+    this.bodies = bodies;
+    this.owners = new Map(bodies.flatMap((body) => allStepsOf(body).map((step) => [step, body] as const)));
+    this.calls = [...this.owners.keys()].filter((step) => step.kind === 'call');
+  }
+
+  /** The sections that may follow the statements, in one step or more. A way ends at a section that is not passable. */
+  reachedFrom(
+    steps: readonly Step[],
+    isPassable: (section: Section) => boolean = () => true,
+  ): readonly Section[] {
+    const reached = new Set(this.after(steps));
+    // Iterating over a Set also visits the elements added on the way.
+    for (const section of reached)
+      if (isPassable(section)) for (const next of this.after(section.body)) reached.add(next);
+    return [...reached];
+  }
+
+  /** The sections on the ways from one back to itself that have only passable sections. Empty if there is no such way. */
+  loopThrough(section: Section, isPassable: (section: Section) => boolean = () => true): readonly Section[] {
+    if (!isPassable(section)) return [];
+    return this.reachedFrom(section.body, isPassable).filter(
+      (one) => isPassable(one) && this.reachedFrom(one.body, isPassable).includes(section),
+    );
+  }
+
+  /** The locals and parameters that callers pass for a `ref` parameter of a procedure. */
+  argumentsFor(parameter: object): readonly object[] {
+    return this.calls.flatMap(({ procedure, args }) => {
+      const params: readonly object[] = this.bodyNamed(procedure)?.params ?? [];
+      const argument = args[params.indexOf(parameter)];
+      if (argument?.kind === 'reference') return [argument.parameter];
+      return argument?.kind === 'variable' ? [argument.variable] : [];
+    });
+  }
+
+  private after(steps: readonly Step[]): readonly Section[] {
+    return stepsWithin(steps).flatMap((step) => {
+      if (step.kind === 'jump') return this.sectionAt(step.target, step);
+      if (step.kind === 'call') return this.bodyNamed(step.procedure)?.sections.slice(0, 1) ?? [];
+      return step.kind === 'return' ? this.afterReturn(step) : [];
+    });
+  }
+
+  /** A tail call returns to the callers of its own procedure. */
+  private afterReturn(step: Step): readonly Section[] {
+    const returning = new Set([this.owners.get(step)?.name]);
+    const sections: Section[] = [];
+    for (const name of returning)
+      for (const call of this.calls.filter(({ procedure }) => procedure === name)) {
+        if (call.returnTo === undefined) returning.add(this.owners.get(call)?.name);
+        else sections.push(...this.sectionAt(call.returnTo, call));
+      }
+    return sections;
+  }
+
+  private sectionAt(target: JumpTarget, from: Step): readonly Section[] {
+    const sections = this.owners.get(from)?.sections ?? [];
+    return sections.filter(({ label }) => target.kind === 'section' && label === target.label);
+  }
+
+  private bodyNamed(name: string): LoweredArchetype | undefined {
+    return this.bodies.find((body) => body.name === name);
+  }
+}
