@@ -1,6 +1,7 @@
 /** The recordings of a run, and the facts that only they show. */
 import { LogReader } from '../../checker/index.ts';
 import type { Log } from '../../checker/index.ts';
+import { hasCode } from '../../runtime/resources/errors.ts';
 import { mostRequests } from './grammar/kinds.ts';
 import type { System } from './grammar/system.ts';
 import type { Trial } from './running/trial.ts';
@@ -22,7 +23,7 @@ export class RunLogs {
     const logged = this.files
       .flatMap(({ stops }) => stops)
       .find(({ reason, context }) => reason === 'failure' && !trial.wasInterrupted(context.self as number));
-    this.failure = (problem ?? logged)?.message;
+    this.failure = isInDoubt(problem) ? undefined : (problem ?? logged)?.message;
   }
 
   /** True if the run has read more calls than the model makes. A section that fails may have read any. */
@@ -55,4 +56,12 @@ export class RunLogs {
     }
     return [...counts].flatMap(([mailbox, count]) => (count > 0 ? mailbox : []));
   }
+}
+
+/** The trial itself causes this error, when it closes a node whose write still waits for a majority. */
+function isInDoubt(error: { readonly cause?: unknown } | undefined): boolean {
+  return (
+    error !== undefined &&
+    (hasCode(error, 'RESOURCE_IN_DOUBT') || isInDoubt(error.cause as Error | undefined))
+  );
 }

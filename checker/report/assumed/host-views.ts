@@ -9,7 +9,7 @@
 import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import { isInsideConstraints } from '../../model/index.ts';
+import { awaitsCrash, isInsideConstraints } from '../../model/index.ts';
 import type { ModelStep, State, StatePredicate } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
@@ -79,14 +79,17 @@ class ViewSearch {
     model.initialStates((state) => add(state, []));
     // Iterating over a Map also visits the entries added on the way.
     for (const { state, writes } of found.values()) {
-      const broken = this.brokenIn(model.valuesOf(state).slice(), writes);
+      // A crash is about to lose some outputs of such a state, so an invariant need not hold there.
+      const broken = awaitsCrash(model, state)
+        ? undefined
+        : this.brokenIn(model.valuesOf(state).slice(), writes);
       if (broken !== undefined || this.viewsLeft <= 0) return { broken, isComplete: false };
       const successors: (readonly [State, ModelStep])[] = [];
       model.successors(state, (next, step) =>
         successors.push([next.slice(), model.steps[step] as ModelStep]),
       );
-      for (const [next, { process, fault }] of successors)
-        if (fault === undefined && isInsideConstraints(model, state, next))
+      for (const [next, { process }] of successors)
+        if (isInsideConstraints(model, state, next))
           add(next, [...writes, ...this.writesBetween(state, next, process)]);
     }
     return { broken: undefined, isComplete: found.size < MOST_STATES };

@@ -84,3 +84,11 @@ it.each([
   };
   expect(await notesOf('output-order', large)).toHaveLength(count);
 });
+
+it('doubts an order that only a restart can upset', async () => {
+  const algorithm = tla`archetype A(ref out) { a: out := self; if (self = 2) { out := self }; } variables lines = <<>>;
+    process (P \in 1..2) == instance A(ref lines) mapping lines via OutputChannel;`;
+  const options = { invariants: ['lines # <<2, 1, 2, 1>>'] };
+  expect(await notesOf('output-order', { algorithm, options })).toEqual([]);
+  expect(await notesOf('output-order', { algorithm, options: { ...options, restarts: 1 } })).toHaveLength(1);
+});
