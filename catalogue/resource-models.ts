@@ -76,6 +76,8 @@ export interface Mapping {
   readonly isShared?: boolean;
   /** The TCP mailboxes come from `NewBoundedMailboxes`, so their buffers must not grow. */
   readonly isBounded?: boolean;
+  /** For a `Task`, the archetype's labels from which it may read a task that it has yet to start. Older modules lack it. */
+  readonly awaitedAt?: readonly string[];
   /** Why the node cannot create the resource, although the macro is bindable. */
   readonly obstacle?: string;
   /** The constants that the node reads to create it. */

@@ -135,7 +135,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ),
     ...(modulePlace === undefined
       ? []
-      : [`The module of ${modulePlace} was not loaded, so its resources and options were not checked.`]),
+      : [`The resources and options in the module of ${modulePlace} were not checked.`]),
     ...sentence(
       modulePlace === undefined ? unbound.map(({ name, mapping }) => withCause(name, mapping.obstacle)) : [],
       (names) => `${file} gives no resource for ${names}. A run needs a claim under macros, or a module.`,

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { launchFlags } from '../../runtime/launch/flags.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
@@ -64,7 +64,14 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
     );
     const code = outcome.exitCode as ExitCode;
     if (!args.validate || !outcome.hasRun) return code;
-    const verdict = await validate(args, record as string, outcome.constants, terminal);
+    let report = '';
+    const verdict = await validate(args, record as string, outcome.constants, {
+      ...terminal,
+      out: (text) => (report += text),
+      outColor: terminal.color,
+    });
+    const isRemoved = verdict === exitCode.ok && temporary !== undefined;
+    terminal.error(isRemoved ? withoutPlacesIn(record as string, report) : report);
     if (verdict === exitCode.ok) return code;
     terminal.error(`The recording is in ${record}.\n`);
     if (outcome.hasResumed === true)
@@ -74,6 +81,11 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   } finally {
     if (temporary !== undefined) rmSync(temporary, { recursive: true, force: true });
   }
+}
+
+/** Drops places such as `(folder/trace-1.log:1)`, which the user could not open. */
+function withoutPlacesIn(folder: string, report: string): string {
+  return report.replace(/\s+\([^()]*\)/g, (place) => (place.includes(basename(folder)) ? '' : place));
 }
 
 function validate(
@@ -96,10 +108,6 @@ function validate(
   return runVerbs(
     [verb(traceCommand)],
     ['trace', 'validate', args.spec, logs, '--strict', '--unbounded', ...words],
-    {
-      ...terminal,
-      out: terminal.error,
-      outColor: terminal.color,
-    },
+    terminal,
   );
 }

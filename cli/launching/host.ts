@@ -32,6 +32,8 @@ export interface Description {
   readonly claims: readonly Claim[];
   /** The names of the constants that it gives. */
   readonly constants: readonly string[];
+  /** The absolute path of the user's module. */
+  readonly module?: string | undefined;
 }
 
 /** `constants` are those of the settings, in the form of `--const`. */
@@ -78,7 +80,11 @@ export async function runSpec(
 export async function describe(path: string): Promise<Description | { readonly problem: string }> {
   try {
     const settings = new Settings([await yamlLayer(path, readSources({ settings: path }).yaml ?? '')]);
-    return { claims: claimsIn(settings), constants: settings.entries('constants').map(([name]) => name) };
+    return {
+      claims: claimsIn(settings),
+      constants: settings.entries('constants').map(([name]) => name),
+      module: settings.get<string>('module')?.value,
+    };
   } catch (error) {
     if (error instanceof Refusal) return { problem: error.message };
     throw error;

@@ -5,6 +5,7 @@ import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
+import { migrationIn, noMigrate } from '../../runtime/launch/planning/migration.ts';
 import { entryPath } from './compiled-module.ts';
 
 export interface MigrationModule extends DurableStateOptions {
@@ -31,12 +32,11 @@ export async function loadMigration(
     return { problem: `${name}: the module does not load: ${reasonOf(error)}` };
   }
   const exports: typeof loaded = { ...(loaded['default'] as object), ...loaded };
-  const { version, migrate } = exports as DurableStateOptions;
-  if (version !== undefined && !Number.isSafeInteger(version))
-    return { problem: `${name}: version is not a whole number. Write: export const version = 2` };
-  if (migrate === undefined ? typeof exports['default'] === 'function' : typeof migrate !== 'function')
-    return {
-      problem: `${name}: it exports no function migrate. Write: export function migrate(stored) { ... }`,
-    };
-  return { exports, ...(version !== undefined && { version }), ...(migrate && { migrate }) };
+  if (exports['migrate'] === undefined && typeof exports['default'] === 'function')
+    return { problem: noMigrate(name).message };
+  try {
+    return { exports, ...migrationIn(exports, name) };
+  } catch (refusal) {
+    return { problem: reasonOf(refusal) };
+  }
 }

@@ -1,9 +1,9 @@
 /** Works out the constants of a run from the configuration, the settings and `--const`. */
-import { relative } from 'node:path';
 import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { constantsOf, valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import {
+  formOfIdsRemedy,
   mayPredateStrings,
   preferredFormOfIds,
   requireStoredForm,
@@ -101,18 +101,11 @@ export function constantsIn(
   return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes };
 }
 
-/** The program computes the same with strings. But a module or a peer that was made for release 0.3.0 may not. */
+/** The program computes the same with strings. But a peer that was made for release 0.3.0 may not. */
 function noteOnStrings(names: readonly string[], settings: Settings, isAlone: boolean): string {
   const fact = `program has strings for the model values ${listed(names)}.`;
-  const module = settings.get<string>('module');
-  const risks = [
-    ...(module === undefined
-      ? []
-      : [`${relative('', module.value)} gets those strings, and objects instead of Maps on them.`]),
-    ...(isAlone ? [] : ['A node that runs release 0.3.0 or has its data takes them for other ids.']),
-  ];
-  if (risks.length === 0 || !mayPredateStrings(settings)) return `The ${fact}`;
-  return `warning: the ${fact} ${risks.join(' ')} Set keepModelValues in the file of --settings: true for model values, false for strings.`;
+  if (isAlone || !mayPredateStrings(settings)) return `The ${fact}`;
+  return `warning: the ${fact} A node that runs release 0.3.0 or has its data takes them for other ids. ${formOfIdsRemedy}`;
 }
 
 /** The checker lets `none` of `Nobody = none` pass as an element of STRING, and a program's types do not. */

@@ -720,7 +720,7 @@ const spec$system: MPCalSystem = {
           reads: () => Job
         },
         work: {
-          place: `jobqueue.tla:${line$.Worker + 3}`, macro: 'Task', uses: 'rw',
+          place: `jobqueue.tla:${line$.Worker + 3}`, macro: 'Task', uses: 'rw', awaitedAt: ['report'],
           reads: () => Output,
           writes: () => Job
         },

@@ -605,17 +605,17 @@ const spec$system: MPCalSystem = {
           writes: () => State
         },
         charge: {
-          place: `orders.tla:${line$.TheOrder + 7}`, macro: 'Task', uses: 'rw',
+          place: `orders.tla:${line$.TheOrder + 7}`, macro: 'Task', uses: 'rw', awaitedAt: [],
           reads: () => Answer,
           writes: () => Command
         },
         ship: {
-          place: `orders.tla:${line$.TheOrder + 8}`, macro: 'Task', uses: 'rw',
+          place: `orders.tla:${line$.TheOrder + 8}`, macro: 'Task', uses: 'rw', awaitedAt: [],
           reads: () => Answer,
           writes: () => Command
         },
         refund: {
-          place: `orders.tla:${line$.TheOrder + 9}`, macro: 'Task', uses: 'rw',
+          place: `orders.tla:${line$.TheOrder + 9}`, macro: 'Task', uses: 'rw', awaitedAt: [],
           reads: () => Receipt,
           writes: () => Command
         },

@@ -90,6 +90,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private nextFrame: Frame | undefined = undefined;
   private sectionListeners: (() => void)[] | undefined = undefined;
 
+  /** Launcher only: the resources that a failed section had touched. Undefined if its body did not throw. */
+  declare touchedByFailure?: readonly Resource[];
   /** The resources touched by this evaluation's blocked attempts. The context parks on them. */
   private readonly parkedOn: Resource[] = [];
 
@@ -354,7 +356,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (error === blockedRead) return BLOCKED;
       if (error instanceof TlaValueError) return this.refuse(section, error);
       const failure = new ArchetypeError(section.name, this.self, error);
-      if (!this.blameInput(failure)) this.failAttempt(failure);
+      if (this.blameInput(failure)) return undefined;
+      this.touchedByFailure = [...this.touched];
+      this.failAttempt(failure);
       return undefined;
     }
   }

@@ -1,10 +1,12 @@
 /** The JSON form of values, in the standard streams and in the settings. */
+import { reasonOf } from '../kernel/errors.ts';
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
 import { stepTo, TlaValueError } from '../tla/host/refusal.ts';
 import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
 import {
   compare,
+  defaultInitValue,
   isRecord,
   modelValue,
   parseTlaValue,
@@ -126,6 +128,39 @@ export class JsonReader {
     throw isAtMarker ? errors.at(-1) : first;
   }
 
+  /** Like `value`, for a line. JSON has `null` for "nothing", so its refusal names the marker that the type takes there. */
+  line(json: unknown, what: string, schema: Schema<unknown> | undefined, evidence: Evidence): Value {
+    try {
+      return this.value(json, what, schema, evidence);
+    } catch (error) {
+      const isNull = error instanceof TlaValueError && error.problem.startsWith('is null');
+      const forms = isNull && schema !== undefined ? this.markersForNull(json, schema) : [];
+      if (forms.length === 0) throw error;
+      throw new TypeError(`${reasonOf(error)} Instead of null, write ${forms.join(' or ')}.`, {
+        cause: error,
+      });
+    }
+  }
+
+  /** The markers with which the data fit the type, each in the shortest JSON that gives it. */
+  private markersForNull(json: unknown, schema: Schema<unknown>): readonly string[] {
+    const readWith = (replacement: unknown): Value | undefined => {
+      const text = JSON.stringify(json, (_, part: unknown) => part ?? replacement);
+      try {
+        return this.value(JSON.parse(text), '', schema);
+      } catch {
+        return undefined;
+      }
+    };
+    return [...new Set([...this.markers, defaultInitValue.name])].flatMap((name) => {
+      const explicit = { '#tla': name };
+      const withMarker = readWith(explicit);
+      if (withMarker === undefined) return [];
+      const withText = readWith(name);
+      return JSON.stringify(withText !== undefined && sameValue(withText, withMarker) ? name : explicit);
+    });
+  }
+
   private untyped(
     text: string,
     fields: readonly string[],
@@ -192,9 +227,18 @@ function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined
   try {
     return schema.toValue(plain, what);
   } catch (error) {
-    const value = toValue(plain as Plain, what);
-    if (!schema.accepts(value)) throw error;
+    const value = valueOrNothing(plain);
+    if (value === undefined || !schema.accepts(value)) throw error;
     return value;
+  }
+}
+
+/** The refusal is dropped, since its remedy knows nothing of the type. */
+function valueOrNothing(plain: unknown): Value | undefined {
+  try {
+    return toValue(plain as Plain);
+  } catch {
+    return undefined;
   }
 }
 

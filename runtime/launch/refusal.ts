@@ -40,6 +40,11 @@ export function listed(names: readonly string[], most = 12): string {
   return all.slice(0, most).join(', ') + (all.length > most ? ` and ${all.length - most} more` : '');
 }
 
+/** The text as one word of a shell's command. */
+export function shellWord(text: string): string {
+  return /^[\w./][\w./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
 export function say(text: string): void {
   process.stderr.write(`${text}\n`);
 }

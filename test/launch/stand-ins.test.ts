@@ -190,7 +190,35 @@ itInBulk('a list in the settings is a set or a sequence as in the model, at any 
     'Order',
     'Peers',
   ]);
+  const settled = start(
+    { ...files, 's.cfg': config },
+    'constants: { Order: [4, 3] }\nkeepModelValues: false',
+    's.tla',
+  );
+  expect((await settled.ends()).error).not.toContain('warning');
 });
+
+for (const [what, statement, yaml, warnings] of [
+  ['no id', 'work := 1', '', 0],
+  ['an id inside the input of a task', 'work := [by |-> {self}]', '', 1],
+  ['an id as a key', 'work := [n \\in Nodes |-> 1]', '', 1],
+  ['an id as the argument of an operator', 'work := Own(<<self>>)', '', 1],
+  ['a number as the argument of an operator', 'work := Own(1)', '', 0],
+  ['an id, under settings that release 0.3.0 lacks', 'work := self', 'refuseAmbiguousTexts: true', 0],
+] as const)
+  itInBulk(`two nodes whose module gets ${what} warn of the strings as needed`, async () => {
+    const files = {
+      ...specOf(
+        `archetype A(ref work) { a: ${statement}; b: await work.ok }
+      process (P \\in Nodes) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`,
+        'CONSTANTS Nodes, Own(_)',
+      ),
+      's.cfg': 'CONSTANT Nodes = {n1, n2}',
+      'm.mjs': 'export const A = { work: async () => 1 }; export const constants = { Own: (given) => 1 };',
+    };
+    const { error } = await start(files, `module: m.mjs\n${yaml}`, 's.tla').ends();
+    expect(error.match(/warning: .*m.mjs gets those strings/g) ?? []).toHaveLength(warnings);
+  });
 
 describe('a string with the name of a model value', () => {
   const warning = 'The string "n1" differs from the model value n1';

@@ -1,7 +1,9 @@
 /** An operator can get a durable archetype past a stored value that fails each start, without a change of the spec. */
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
+import { root } from '../docs/pages.ts';
 import { Run } from './run.ts';
 import { specOf } from './specs.ts';
 
@@ -70,3 +72,43 @@ itInBulk('a wrong process or label is refused before anything runs', async () =>
   expect(await refusal('--resume-at A(1)', 2)).toContain('expected a process and a label');
   expect(await refusal('--resume-at A(1).take --start-anew A(1)', 2)).toContain('both name A(1)');
 });
+
+/** It divides by the call, after a task. */
+function divider(steps: string): string {
+  return folderWith({
+    ...till,
+    ...specOf(`archetype A(ref api, ref work) variables c, r = 0; {
+        take: while (TRUE) { c := api; work := 12; ${steps} } }
+      process (P = 1) == instance A(NewEndpoint({1}, 2), NewTask({Ok(1)})) mapping @1 via Endpoint mapping @2 via Task;`),
+  });
+}
+const share = 'api := [id |-> c.id, reply |-> IF r.ok THEN r.value \\div c.request ELSE 0]';
+
+itInBulk('a label that waits for a task is neither offered nor accepted', async () => {
+  const folder = divider(`look: r := work; share: ${share}`);
+  const { error } = await new Run(folder, words).ends(75, '{"call":0}');
+  expect(error).toContain('LABEL is one of take, share. Prefer the top of its loop.');
+  expect(error).toContain('the next start takes this step again');
+  expect(error).not.toContain('without a flag');
+  const [, command = ''] = /run: mpcal-ts (.*)/.exec(error) ?? [];
+  const shown = await new Run(folder, command, [join(root, 'dist/cli/main.js')]).ends(0, '');
+  expect(shown.out).toMatch(/A\(1\) .* share /);
+  const refused = await new Run(folder, `${words} --resume-at A(1).look`).ends(1, '');
+  expect(refused.error).toMatch(/may wait for ever for work[^]*LABEL is one of take, share/);
+  expect((await new Run(folder, `${words} --resume-at A(1).take`).ends(0, '{"call":4}')).values).toEqual([3]);
+});
+
+itInBulk(
+  'a step that fails on the result of a task is healed by the plain restart that its message advises',
+  async () => {
+    const folder = divider(`share: r := work; ${share}`);
+    const { error } = await new Run(folder, words).ends(75, '{"call":0}');
+    expect(error).toContain('first start again, without a flag');
+    expect(error).not.toContain('takes this step again');
+    const healed = await new Run(folder, `${words} --validate`).ends(0, '{"call":4}');
+    expect(healed.values).toEqual([3]);
+    // The temporary recording is gone.
+    expect(healed.error).toMatch(/stored before these logs begin: A\(1\) at\s+share\./);
+    expect(healed.error).not.toContain('mpcal-ts-run-');
+  },
+);

@@ -20,6 +20,11 @@ export interface DeploymentArguments {
   readonly single: string[];
 }
 
+interface RunArguments {
+  readonly settings?: string | undefined;
+  readonly watch?: boolean | undefined;
+}
+
 const details = ['from-module', 'from-version', 'from-config', 'module', 'single'];
 const excluded = ['reduce', 'profile', 'require-coverage', 'checkpoint', 'resume', 'init-cfg', 'translation'];
 
@@ -76,7 +81,7 @@ export function checkDeploymentArguments(
 
 /** Throws InputProblem. */
 export async function deploymentOf(
-  args: Partial<DeploymentArguments> & SpecArguments,
+  args: Partial<DeploymentArguments> & SpecArguments & RunArguments,
   terminal: Terminal,
 ): Promise<SpecTexts['deployment']> {
   const { from = [], module, single } = args;
@@ -101,8 +106,28 @@ export async function deploymentOf(
   const replaced = releases.pop();
   if (replaced === undefined) return undefined;
   const texts = { ...replaced, before: releases, single };
-  if (module === undefined) return texts;
+  if (module === undefined) return { ...texts, ...(await optionsOfRun(args, terminal)) };
   return { ...texts, ...(await optionsIn(module, 'Export those that the host passes.', terminal)) };
+}
+
+/** The `version` and `migrate` that `run` takes from the module of its settings. Throws InputProblem. */
+async function optionsOfRun(
+  { settings, watch }: RunArguments,
+  terminal: Terminal,
+): Promise<DurableStateOptions> {
+  if (settings === undefined) return {};
+  const host = await loadHost();
+  const description = await host.describe(pathOf(settings, terminal));
+  if ('problem' in description) throw new InputProblem(description.problem);
+  if (description.module === undefined) return {};
+  const loaded = await host.loadMigration(description.module, description.module);
+  if ('problem' in loaded) throw new InputProblem(loaded.problem);
+  const { exports: _, ...options } = loaded;
+  if (watch === true && Object.keys(options).length > 0)
+    throw new InputProblem(
+      `--watch cannot follow the version and migrate of ${description.module}, which is loaded only once. Leave out --watch.`,
+    );
+  return options;
 }
 
 function inheritedConfig(

@@ -21,9 +21,10 @@ import { constantNamesIn } from '../program/needed-constants.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { alternativesOf, expressionsOf, unionOf } from '../types/spec-type.ts';
 import type { SpecType } from '../types/spec-type.ts';
+import { labelsThatAwait } from './awaited-tasks.ts';
 import { isSelf } from './computable.ts';
 import type { Computable } from './computable.ts';
-import { mappedParameters } from './processes.ts';
+import { archetypeOf, mappedParameters } from './processes.ts';
 import type { MappedParameter } from './processes.ts';
 import { variableUses } from './variable-uses.ts';
 import type { VariableUse } from './variable-uses.ts';
@@ -101,7 +102,7 @@ export class Bindings {
       const changes = new Set(uses.flatMap(({ isWrite, variable }) => (isWrite ? variable.name : [])));
       return declaration.instance === undefined ? [{ declaration, changes: [...changes] }] : [];
     });
-    this.parameters = mapped.map((one) => this.bound(one));
+    this.parameters = mapped.map((one) => withAwaitingLabels(this.bound(one), algorithm));
   }
 
   /** All arguments that are the same variable, this one included. */
@@ -299,6 +300,13 @@ export class Bindings {
       return `the process ${writer.declaration.name}, which is not compiled, changes ${variable}`;
     return undefined;
   }
+}
+
+function withAwaitingLabels(one: BoundParameter, algorithm: LoweredAlgorithm): BoundParameter {
+  const { instance, parameter, mapping } = one;
+  if (mapping.macro !== 'Task') return one;
+  const awaitedAt = labelsThatAwait(parameter, archetypeOf(instance, algorithm), algorithm);
+  return { ...one, mapping: { ...mapping, awaitedAt } };
 }
 
 /** A parameter that the archetype never touches needs no resource, so a macro of the user's is no obstacle there. */

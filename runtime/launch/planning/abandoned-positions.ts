@@ -1,7 +1,7 @@
 /** The operator's way out when a durable archetype has stored a value on which every start fails. */
 import { shortName } from '../../kernel/binding.ts';
 import type { Flags } from '../flags.ts';
-import { listed, Refusal, requireAmong } from '../refusal.ts';
+import { listed, Refusal, requireAmong, shellWord } from '../refusal.ts';
 import type { BoundProcess } from './parameters.ts';
 
 /** A durable archetype that does not resume at its stored label. */
@@ -37,19 +37,43 @@ export function abandonedPositions(
       `--resume-at: expected a process and a label, such as 'A(1).serve', not "${target}".`,
       2,
     );
-  requireAmong(label, labelsOf(processNamed(title, '--resume-at')), `label of ${title}`, '--resume-at');
+  requireResumable(processNamed(title, '--resume-at'), label);
   if (title === anew)
     throw new Refusal(`--start-anew and --resume-at both name ${title}. Remove one of them.`, 2);
   return [...positions, { title, label }];
 }
 
-/** The lines of a failure's message that name the flags. */
-export function waysOut(process: BoundProcess): string {
-  const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+function requireResumable(process: BoundProcess, label: string): void {
+  requireAmong(label, labelsOf(process), `label of ${process.title}`, '--resume-at');
+  const tasks = tasksAwaitedAt(label, process);
+  if (tasks.length === 0) return;
+  const problem = `--resume-at: from ${label}, ${process.title} may wait for ever for ${listed(tasks)}, because the flag drops its running tasks. Use this instead:`;
+  throw new Refusal([problem, ...waysOut(process)].join('\n  '));
+}
+
+/** The lines of a message that name the flags. */
+export function waysOut(process: BoundProcess): readonly string[] {
+  const { title } = process;
+  const labels = labelsOf(process).filter((label) => tasksAwaitedAt(label, process).length === 0);
+  const anew = `--start-anew ${shellWord(title)} gives its variables their initial values, and so loses their data.`;
+  if (labels.length === 0)
+    return [
+      anew,
+      'Each of its labels may wait for a task. To keep its variables, raise version and set the label in migrate.',
+    ];
   return [
-    `    --resume-at ${quoted(`${process.title}.LABEL`)} keeps its variables. LABEL is one of ${listed(labelsOf(process), Infinity)}.`,
-    `    --start-anew ${quoted(process.title)} also gives them their initial values.`,
-  ].join('\n');
+    `--resume-at ${shellWord(`${title}.LABEL`)} keeps its variables. LABEL is one of ${listed(labels, Infinity)}. Prefer the top of its loop.`,
+    anew,
+  ];
+}
+
+/** The parameters whose task the archetype may read from this label on, before it has started that task. */
+function tasksAwaitedAt(label: string, { references, archetype }: BoundProcess): readonly string[] {
+  // A module of an earlier compiler does not say. Its first label at least begins without tasks.
+  const isLater = label !== shortName(archetype.label);
+  return references
+    .filter(({ mapping }) => mapping.awaitedAt?.includes(label) ?? (mapping.macro === 'Task' && isLater))
+    .map(({ name }) => name);
 }
 
 /** Leaves out those of procedures, which need a call. */

@@ -9,6 +9,7 @@ import type { Plain, TlaFunctionLike, Value } from '../../tla/index.ts';
 import { isListable } from '../../tla/value.ts';
 import { JsonReader } from '../json.ts';
 import { at, Refusal, requireAmong } from '../refusal.ts';
+import { mayBeForRelease030 } from './form-of-ids.ts';
 import type { Settings } from './settings.ts';
 import { keptAmong } from './stand-ins.ts';
 
@@ -62,7 +63,7 @@ export function constantsOf(
       // Release 0.3.0 knew only the given values, and made no set of an inner list.
       const earlier =
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;
-      if (!isDeepStrictEqual(json, earlier))
+      if (mayBeForRelease030(settings) && !isDeepStrictEqual(json, earlier))
         warn?.(
           `${place}: warning: ${name} is ${abbreviate(read)}, with sets and sequences as in the model. Release 0.3.0 read these lists in another way. Write the value with !tla to state its form.`,
         );

@@ -6,6 +6,7 @@ import { shortName } from '../../kernel/binding.ts';
 import { linkedArchetypes, withConstants } from '../../kernel/typed-bindings.ts';
 import { parseTlaValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { stringsIn } from '../../tla/leaves.ts';
 import { JsonReader, nameOf } from '../json.ts';
 import { at, listed, Refusal, requireAmong } from '../refusal.ts';
 import type { TlsFiles } from '../types.ts';
@@ -16,6 +17,7 @@ import { claimsIn, requireKeysOfDurable } from './description.ts';
 import { storedDirectoryOf, folderNameOf, noStoredData } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import { mayPredateStrings } from './form-of-ids.ts';
+import { migrationAdvice, migrationNames } from './migration.ts';
 import { notesOn } from './notes.ts';
 import { bindProcess, isMaker } from './parameters.ts';
 import type { BoundProcess, Planning } from './parameters.ts';
@@ -49,6 +51,8 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly keepsModelValues: boolean;
   /** True if its user may expect the model values of release 0.3.0, where it has strings. */
   readonly mayPredateStrings: boolean;
+  /** The strings among its constants that were checked as model values. */
+  readonly standIns: readonly string[];
   readonly hasMonitors: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
@@ -126,6 +130,7 @@ export function planDeployment(
   for (const [variable, its] of uses) planning.problems.add(sharingProblem(variable, its));
   planning.problems.refuseAny();
 
+  const strings = new Set(Object.values(values).flatMap(stringsIn));
   const absent = [
     ...leftOut,
     ...environment.map(({ name, place: line }) => `${name} (${line}, no archetype)`),
@@ -137,6 +142,7 @@ export function planDeployment(
     folder,
     keepsModelValues: kept.size > 0 && standIns.length === 0,
     mayPredateStrings: mayPredateStrings(settings),
+    standIns: standIns.filter((name) => strings.has(name)),
     hasMonitors: processes.some(({ declaration }) =>
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
@@ -238,8 +244,15 @@ function requireParameters(
   const names = archetypes.flatMap((one) =>
     [...one.requiredRefParams, ...one.requiredValParams].map(shortName),
   );
-  for (const [name, { place }] of settings.entries(section, owner, 'params'))
+  for (const [name, { place }] of settings.entries(section, owner, 'params')) {
+    if (!names.includes(name) && [...migrationNames, 'durable'].includes(name)) {
+      const durable = name === 'durable' ? `Set archetypes.${owner}.durable in the settings. ` : '';
+      throw new Refusal(
+        `${place}: ${name} is no parameter of ${owner}. ${durable}${migrationAdvice(settings)}`,
+      );
+    }
     requireAmong(name, names, `parameter of ${owner}`, place);
+  }
 }
 
 /** The id that a node has until it has stored data. */

@@ -56,7 +56,29 @@ export function requireStoredForm(
   );
 }
 
-/** False if the settings show that the user knows of the strings. Release 0.3.0 refuses each of these keys. */
+export const formOfIdsRemedy =
+  'Set keepModelValues in the file of --settings: true for model values, false for strings.';
+
+/** Release 0.3.0 refuses these. It also refuses `leaveBehind` and `keepModelValues: true`, but an upgrade may need those. */
+const newKeys = [
+  'macros',
+  'standIns',
+  'standInRecords',
+  'refuseAmbiguousTexts',
+  'dataInProject',
+  'needsSettings',
+];
+
+/** False if the settings show that they were written for a later release than 0.3.0. */
+export function mayBeForRelease030(settings: Settings): boolean {
+  return (
+    wantedFormOfIds(settings) !== 'strings' &&
+    newKeys.every((key) => settings.get(key) === undefined) &&
+    Object.keys(settings.migration).length === 0
+  );
+}
+
+/** False if the settings show that the user knows of the strings. */
 export function mayPredateStrings(settings: Settings): boolean {
-  return ['keepModelValues', 'standIns', 'macros'].every((key) => settings.get(key) === undefined);
+  return wantedFormOfIds(settings) === undefined && mayBeForRelease030(settings);
 }

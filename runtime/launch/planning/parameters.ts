@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { bindableModelOf, claimFor, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import { millisecondsIn } from '../../amounts.ts';
 import type { ArchetypeInterface, CompiledMapping } from '../../kernel/archetype.ts';
+import type { DurableStateOptions } from '../../kernel/index.ts';
 import { startOf } from '../../node/binding/binder.ts';
 import { makers } from '../../node/binding/makers.ts';
 import { elementsOf, isResource, planOf } from '../../node/binding/plan.ts';
@@ -18,6 +19,7 @@ import type { ResourceMaker } from '../types.ts';
 import type { Constants } from './constants.ts';
 import { folderNameOf } from './data-folder.ts';
 import type { ClaimWithOptions } from './description.ts';
+import { durabilityOf } from './migration.ts';
 import { constantRemedy } from './placement.ts';
 import type { Placed } from './placement.ts';
 import type { Problems } from './problems.ts';
@@ -39,7 +41,7 @@ export interface BoundProcess extends Placed {
   readonly iface: ArchetypeInterface;
   readonly values: Readonly<Record<string, Value>>;
   readonly references: readonly Reference[];
-  readonly durable: boolean | object;
+  readonly durable: DurableStateOptions | false;
 }
 
 export interface Planning {
@@ -115,7 +117,7 @@ export function bindProcess(
       : at(mapping.place, () => elementsOf(start, mapping), constantRemedy);
     return [{ name, mapping, plan, given: settingOf(name)?.value, elements, stream: plan && streamOf(plan) }];
   });
-  const durable = settings.get<boolean | object>('archetypes', archetype.name, 'durable')?.value ?? false;
+  const durable = durabilityOf(archetype.name, settings);
   return { ...placed, iface, values, references, durable };
 }
 

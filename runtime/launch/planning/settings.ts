@@ -1,5 +1,6 @@
 /** Checks the form of the settings from the program, the module and the file, and lays them over each other. */
 import { resolve } from 'node:path';
+import type { DurableStateOptions } from '../../kernel/index.ts';
 import { isAddress } from '../../node/peers.ts';
 import { isNames } from '../../option-faults.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
@@ -59,11 +60,14 @@ const whole: Form = {
 export class Settings {
   /** True if one of the layers is a YAML file. */
   readonly hasFile: boolean;
+  /** The `version` and `migrate` that the user's module exports. They apply to all durable archetypes. */
+  readonly migration: DurableStateOptions;
   private readonly settings = new Map<string, Setting>();
   private readonly keys = new Map<string, Set<string>>();
 
   /** Later layers win. Throws a Refusal. */
-  constructor(layers: readonly Layer[]) {
+  constructor(layers: readonly Layer[], migration: DurableStateOptions = {}) {
+    this.migration = migration;
     this.hasFile = layers.some(({ folder }) => folder !== undefined);
     for (const layer of layers) this.add(layer, layer.data, whole, []);
   }

@@ -5,9 +5,11 @@ import { dirname, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Pair, Scalar } from 'yaml';
 import { reasonOf } from '../../kernel/errors.ts';
+import type { DurableStateOptions } from '../../kernel/index.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Flags } from '../flags.ts';
 import { at, Refusal } from '../refusal.ts';
+import { migrationIn, migrationNames } from './migration.ts';
 import { Settings } from './settings.ts';
 import type { Layer } from './settings.ts';
 
@@ -40,7 +42,8 @@ export async function loadSettings(
   if (module === undefined) return settings;
   at(module.place, () => readFileSync(module.value), 'Name the file of your module.');
   beforeModule?.();
-  return new Settings([program, await moduleLayer(module.value), ...later]);
+  const { layer, migration } = await loadModule(module.value);
+  return new Settings([program, layer, ...later], migration);
 }
 
 export async function yamlLayer(path: string, text: string): Promise<Layer> {
@@ -64,8 +67,10 @@ export async function yamlLayer(path: string, text: string): Promise<Layer> {
   return { data: at(path, () => document.toJS() as unknown), placeOf, folder: dirname(resolve(path)) };
 }
 
-/** Each export has the `params` of the archetype of its name, except `constants`. */
-async function moduleLayer(path: string): Promise<Layer> {
+/** Each export has the `params` of the archetype of its name, except `constants`, `version` and `migrate`. */
+async function loadModule(
+  path: string,
+): Promise<{ readonly layer: Layer; readonly migration: DurableStateOptions }> {
   const place = relative('', path);
   // The standard output has only lines of JSON.
   globalThis.console = new Console(process.stderr);
@@ -78,11 +83,16 @@ async function moduleLayer(path: string): Promise<Layer> {
     'module.exports': _all,
     ...exported
   } = { ...loaded['default'], ...loaded } as typeof loaded;
-  const archetypes = Object.entries(exported).map(([name, params]) => {
-    if (isPlainObject(params)) return [name, { params }] as const;
-    throw new Refusal(
-      `${place}: the export ${name} is no object. Export the parameters of each archetype, as in: export const AWorker = { work }`,
-    );
-  });
-  return { data: { constants, archetypes: Object.fromEntries(archetypes) }, placeOf: () => place };
+  const archetypes: Record<string, { readonly params: object }> = {};
+  const others: Record<string, unknown> = {};
+  for (const [name, given] of Object.entries(exported)) {
+    if (isPlainObject(given)) archetypes[name] = { params: given };
+    else if (migrationNames.includes(name)) others[name] = given;
+    else
+      throw new Refusal(
+        `${place}: the export ${name} is no object. Export the parameters of each archetype, as in: export const AWorker = { work }`,
+      );
+  }
+  const layer: Layer = { data: { constants, archetypes }, placeOf: () => place };
+  return { layer, migration: migrationIn(others, place) };
 }

@@ -79,7 +79,7 @@ export class Inlets {
     // Release 0.3.0 has no claims, so no program relies on its reading there.
     const refusesDoubt = mapping.claim !== undefined || settings.get('refuseAmbiguousTexts')?.value === true;
     const evidence = { examples, warn: refusesDoubt ? undefined : warn };
-    const value = reader.value(data, `the ${stream}`, mapping.reads?.(iface), evidence);
+    const value = reader.line(data, `the ${stream}`, mapping.reads?.(iface), evidence);
     const misspelling = misspellingIn(value, examples);
     if (misspelling !== undefined) warn(misspelling);
     const inlet = resources[name] as Endpoint | InputChannel;

@@ -1,8 +1,7 @@
 /** One node, as the supervisor directs it. */
-import { relative } from 'node:path';
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { FindingError, findingText } from '../../kernel/assumptions/findings.ts';
-import { ArchetypeError, reasonOf } from '../../kernel/errors.ts';
+import { ArchetypeError, reasonOf, StoredStateError } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
 import { RecordedContext } from '../../kernel/recorded-context.ts';
@@ -19,21 +18,23 @@ import { fromValue, sameValue, TlaAssertionError, TlaEvaluationError } from '../
 import type { Plain } from '../../tla/index.ts';
 import { hasStandIns } from '../../tla/stand-ins.ts';
 import { jsonLine, standInKeyIn } from '../json.ts';
-import { waysOut } from '../planning/abandoned-positions.ts';
 import type { AbandonedPosition } from '../planning/abandoned-positions.ts';
 import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import { migrationAdvice } from '../planning/migration.ts';
 import { isMaker } from '../planning/parameters.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
 import { listContents } from '../planning/stored-state.ts';
-import { listed, say } from '../refusal.ts';
+import { say } from '../refusal.ts';
 import type { Factory } from '../types.ts';
 import { activityOn } from './idleness.ts';
 import type { Activity, Running } from './idleness.ts';
+import { IdsInModule } from './ids-in-module.ts';
 import { Inlets, isCausedByValue, RefusedLine } from './inlets.ts';
 import { link } from './link.ts';
 import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
+import { adviceAfter } from './stuck-archetypes.ts';
 import { Wiring } from './wiring.ts';
 
 const anyPort = '127.0.0.1:0';
@@ -51,6 +52,7 @@ export class LaunchedNode implements NodeCalls {
   private planned!: PlannedNode;
   private wiring!: Wiring;
   private inlets!: Inlets;
+  private idsInModule!: IdsInModule;
   private node!: SystemNode;
   private monitor: Monitor | undefined;
   private readonly warned = new Set<string>();
@@ -71,6 +73,7 @@ export class LaunchedNode implements NodeCalls {
       onRefusedInput: (place, line) => this.skip(place, line),
       warn: (place, text) => this.warnOnce(place, text),
     });
+    this.idsInModule = new IdsInModule(this.deployment, (text) => void this.supervisor.sayOnce(text));
     const wiring = (this.wiring = new Wiring(this.deployment));
     const { self, address, listen, monitor, directory, tls } = this.planned;
     this.node = await openNode<Plain>({
@@ -159,10 +162,20 @@ export class LaunchedNode implements NodeCalls {
     const { name } = this.planned;
     if (problem instanceof NetworkError && problem.code === 'MESSAGE_REFUSED')
       return this.lose(problem.message, "Correct the sender, or the type of the mailbox's messages.");
+    if (problem instanceof StoredStateError) return say(`${name}: warning: ${this.withAdvice(problem)}`);
     if (!(problem instanceof DroppedMessages)) return say(`${name}: warning: ${problem.message}`);
     const text = `${problem.problem} No running process reads it.`;
     if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
     else say(`${name}: warning: ${text}`);
+  }
+
+  /** The kernel speaks of the options of a host program, which a run takes from its module. */
+  private withAdvice({ message }: StoredStateError): string {
+    const { settings } = this.deployment;
+    const isOfVariable = message.startsWith('A stored variable');
+    const needsAdvice =
+      !isOfVariable && message.includes('migrate') && settings.migration.migrate === undefined;
+    return needsAdvice ? `${message}\n${migrationAdvice(settings)}` : message;
   }
 
   private warnOnce(place: string, text: string): void {
@@ -197,7 +210,8 @@ export class LaunchedNode implements NodeCalls {
   /** Starts a process, but holds its first section until every node has opened its mailboxes. */
   private async prepare(bound: BoundProcess): Promise<void> {
     const { title, self, archetype, values, references, durable: given } = bound;
-    const { constants, settings } = this.deployment;
+    const { settings } = this.deployment;
+    const constants = this.idsInModule.watchOperators(this.deployment.constants);
     const params: Record<string, unknown> = { ...values };
     for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
     for (const reference of references) this.refuseCopy(title, reference, params[reference.name]);
@@ -209,11 +223,12 @@ export class LaunchedNode implements NodeCalls {
       return context;
     };
     linkFactory(factory, archetype);
-    const durable = given !== false && { ...(given !== true && given), name: title };
+    const durable = given !== false && { ...given, name: title };
     const bindings = { self, constants, params, durable, waive: waiversOf(archetype, settings) };
     const { resources, running } = await this.node
       .start(factory, bindings as never)
       .catch((error: unknown) => {
+        if (error instanceof StoredStateError) throw new Error(this.withAdvice(error));
         if (!(error instanceof FindingError)) throw error;
         // The planner has already refused any broken ASSUME, so this is a parameter.
         const waiver = `add waive: [${archetype.name}.${error.finding.key}] to the file of --settings`;
@@ -232,30 +247,14 @@ export class LaunchedNode implements NodeCalls {
     const finish = (): void => {
       if (this.held !== undefined) for (const id of ids) this.monitor?.markFinished(id);
     };
-    this.runs.push(running.then(finish, (error: unknown) => this.fail(bound, error)));
+    this.runs.push(running.then(finish, (error: unknown) => this.fail(started, error)));
   }
 
   /** The values that a step has failed on may be stored, here or in the process that has sent them. */
-  private fail(failed: BoundProcess, error: unknown): Promise<void> {
-    const exitCode = exitCodeOf(error);
-    const durable = this.deployment.nodes
-      .flatMap(({ processes }) => processes)
-      .filter((one) => one.durable !== false);
-    const [first] = durable;
-    if (first === undefined || !(error instanceof ArchetypeError && isCausedByValue(error.cause, failed)))
-      return this.supervisor.fail(reasonOf(error), exitCode);
-    const others = listed(durable.flatMap(({ title }) => (title === failed.title ? [] : title)));
-    const danger =
-      failed.durable === false
-        ? `A durable archetype may have stored these values, and send them again at the next start. The run has ${others}.`
-        : `${failed.title} is durable, so the next start takes this step again.`;
-    const lines = [
-      reasonOf(error),
-      `  ${danger} Let the spec handle the values in this step, and the run will go on with its data. mpcal-ts state shows each directory of ${relative('', this.deployment.folder.path)}.`,
-      '  Or start once with one of these flags, for the archetype that has the values. All other stored data stay.',
-      waysOut(failed.durable === false ? first : failed),
-    ];
-    return this.supervisor.fail(lines.join('\n'), exitCode);
+  private fail(failed: Running, error: unknown): Promise<void> {
+    const isOfValue = error instanceof ArchetypeError && isCausedByValue(error.cause, failed);
+    const advice = isOfValue ? adviceAfter(failed, this.deployment) : [];
+    return this.supervisor.fail([reasonOf(error), ...advice].join('\n'), exitCodeOf(error));
   }
 
   /** The plan could not know what `create` would give, or which elements a map would create. */
@@ -281,8 +280,10 @@ export class LaunchedNode implements NodeCalls {
         this.warnOfObjects(reference, output);
         return this.print({ from: self, param, ...(index.length > 0 && { index }), output });
       };
-      return { ...this.wiring.optionsOf(plan, this.planned), ...(stream === 'output' && { consumer }) };
+      const options = this.idsInModule.watchOptions(reference, this.wiring.optionsOf(plan, this.planned));
+      return { ...options, ...(stream === 'output' && { consumer }) };
     }
+    if (given !== undefined) this.idsInModule.report();
     if (!isMaker(given)) return given;
     const constants = Object.entries(this.deployment.constants).map(
       ([name, one]) => [name, typeof one === 'function' ? one : fromValue(one)] as const,

@@ -36,6 +36,8 @@ export interface NodeCalls {
 export interface SupervisorCalls {
   /** Resolves when the standard output has taken the line. */
   print(line: string): Promise<void>;
+  /** Writes a warning that several nodes may have, unless one has written it. */
+  sayOnce(text: string): Promise<void>;
   /** The run goes on, but will not end well. The default exit code is 1. */
   lose(text: string, exitCode?: number): Promise<void>;
   fail(reason: string, exitCode: number): Promise<void>;

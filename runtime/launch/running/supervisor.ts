@@ -73,7 +73,7 @@ class Supervisor implements SupervisorCalls {
   private readonly children: readonly Child[];
   private readonly lines: InputLines;
   private readonly ending = new AbortController();
-  private readonly failures = new Set<string>();
+  private readonly said = new Set<string>();
   private printed: Promise<void> = Promise.resolve();
   private killer: NodeJS.Timeout | undefined;
   private failureCode: number | undefined;
@@ -140,9 +140,13 @@ class Supervisor implements SupervisorCalls {
     }));
   }
 
+  async sayOnce(text: string): Promise<void> {
+    if (!this.said.has(text)) say(text);
+    this.said.add(text);
+  }
+
   async fail(reason: string, exitCode: number): Promise<void> {
-    if (!this.failures.has(reason)) say(reason);
-    this.failures.add(reason);
+    void this.sayOnce(reason);
     this.failureCode ??= exitCode;
     this.end(this.hasRun ? 'Stopping all nodes.' : 'Nothing has run.');
   }

@@ -125,7 +125,7 @@ describe('the settings', () => {
 
   it.each([
     [workers, 'nodes: { main: { processes: [1, 7] } }', {}, 'The model has no process 7 (app.yaml:1)'],
-    [workers, 'module: absent.ts', {}, 'The module of app.yaml:1 was not loaded'],
+    [workers, 'module: absent.ts', {}, 'in the module of app.yaml:1 were not checked'],
     [workers, 'archetypes: { AWorker: { params: { step: 2 } } }', {}, 'took AWorker.step from the model'],
     [transfer, durablePay, {}, 'No crash of APay was explored'],
     [transfer, '', { restarts: 1, durable: ['APay'] }, 'Add archetypes: { APay: { durable: true } }'],
