@@ -6,16 +6,17 @@
  *     --only TEXT     the models whose configuration contains the text
  *     --workers 1,2   the numbers of workers, which take turns
  *     --runs 3        the median of this many runs counts
+ *     --base COMMIT   compares one worker with that commit instead; `make bench-checker BASE=commit` passes it
  *     --profile       prints the hottest functions
  *     --long          searches of five seconds and more instead, with the gain from more workers
  *     --large         a hundred million states instead
  */
-import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
+import { compareWith } from './checker/comparison.ts';
 import type { Run } from './checker/runs.ts';
 import { inTemporaryFolder, runCheck, runTlc } from './checker/runs.ts';
 import type { Search } from './checker/searches.ts';
-import { hugeSearches, longSearches, searches } from './checker/searches.ts';
+import { hardSearches, hugeSearches, longSearches, searches, titleOf } from './checker/searches.ts';
 import { publish, tableHead, tableRow } from './page.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 
@@ -23,6 +24,7 @@ const { values } = parseArgs({
   options: {
     only: { type: 'string', default: '' },
     workers: { type: 'string', default: '1,2' },
+    base: { type: 'string' },
     runs: { type: 'string' },
     long: { type: 'boolean', default: false },
     large: { type: 'boolean', default: false },
@@ -41,7 +43,7 @@ function median(numbers: readonly number[]): number {
 function measure(search: Search, workers: number): Run {
   if (!values.profile) return runCheck(search, workers);
   return inTemporaryFolder((folder) => {
-    const run = runCheck(search, workers, ['--cpu-prof', `--cpu-prof-dir=${folder}`]);
+    const run = runCheck(search, workers, { nodeArguments: ['--cpu-prof', `--cpu-prof-dir=${folder}`] });
     console.log(`${topOfProfiles(folder, 20)}\n`);
     return run;
   });
@@ -54,48 +56,56 @@ function print(line: string): void {
   console.log(line);
 }
 
-const heads = [
-  'model',
-  'states',
-  'MB',
-  'start',
-  ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
-  ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
-];
-tableHead(heads).forEach(print);
-const ratios: number[] = [];
-for (const search of (values.large ? hugeSearches : values.long ? longSearches : searches).filter(
-  ({ config }) => config.includes(values.only),
-)) {
-  const { config, depth, tlc } = search;
-  // The first run of a command line writes the code cache.
-  const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
-  const runs = Array.from({ length: rounds }, () => workerCounts.map((workers) => measure(search, workers)));
-  const seconds = workerCounts.map((_, column) =>
-    median(runs.map((round) => (round[column] as Run).seconds)),
-  );
-  const { distinct, megabytes } = runs[0]?.[0] as Run;
-  if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
-  const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
-  const ratio = peer && peer / (seconds[0] as number);
-  if (ratio !== undefined) ratios.push(ratio);
-  print(
-    tableRow([
-      `${config.startsWith('specs/') ? `${basename(search.spec, '.tla')} ` : ''}${basename(config, '.cfg')}${depth === undefined ? '' : `, depth ${depth}`}`,
-      distinct.toLocaleString('en'),
-      megabytes.toFixed(0),
-      ...[start, ...seconds].map((time) => time.toFixed(2)),
-      ...(hasPeer
-        ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
-        : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
-    ]),
-  );
-}
-if (ratios.length > 0) {
-  print(
-    `\nThe median ratio is ${median(ratios).toFixed(1)}, and the lowest is ${Math.min(...ratios).toFixed(1)}.`,
-  );
+function measureAll(chosen: readonly Search[]): void {
+  const heads = [
+    'model',
+    'states',
+    'MB',
+    'start',
+    ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
+    ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
+  ];
+  tableHead(heads).forEach(print);
+  const ratios: number[] = [];
+  for (const search of chosen) {
+    const { config, tlc } = search;
+    // The first run of a command line writes the code cache.
+    const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
+    const runs = Array.from({ length: rounds }, () =>
+      workerCounts.map((workers) => measure(search, workers)),
+    );
+    const seconds = workerCounts.map((_, column) =>
+      median(runs.map((round) => (round[column] as Run).seconds)),
+    );
+    const { distinct, megabytes } = runs[0]?.[0] as Run;
+    if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
+    const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
+    const ratio = peer && peer / (seconds[0] as number);
+    if (ratio !== undefined) ratios.push(ratio);
+    print(
+      tableRow([
+        titleOf(search),
+        distinct.toLocaleString('en'),
+        megabytes.toFixed(0),
+        ...[start, ...seconds].map((time) => time.toFixed(2)),
+        ...(hasPeer
+          ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
+          : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
+      ]),
+    );
+  }
+  if (ratios.length > 0) {
+    print(
+      `\nThe median ratio is ${median(ratios).toFixed(1)}, and the lowest is ${Math.min(...ratios).toFixed(1)}.`,
+    );
+  }
+
+  if (hasPeer && process.argv.length === 2) publish('checker', lines);
+  if (values.long && process.argv.length === 3) publish('workers', lines);
 }
 
-if (hasPeer && process.argv.length === 2) publish('checker', lines);
-if (values.long && process.argv.length === 3) publish('workers', lines);
+const usual = values.base === undefined ? searches : [...hardSearches, ...searches];
+const all = values.large ? hugeSearches : values.long ? longSearches : usual;
+const chosen = all.filter(({ config }) => config.includes(values.only));
+if (values.base === undefined) measureAll(chosen);
+else compareWith(values.base, chosen, rounds);

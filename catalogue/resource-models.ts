@@ -74,8 +74,6 @@ export interface Mapping {
   readonly isOwnElement?: boolean;
   /** A process may notice what another does to a resource that `isLocal`. */
   readonly isShared?: boolean;
-  /** The TCP mailboxes come from `NewBoundedMailboxes`, so their buffers must not grow. */
-  readonly isBounded?: boolean;
   /** For a `Task`, the archetype's labels from which it may read a task that it has yet to start. Older modules lack it. */
   readonly awaitedAt?: readonly string[];
   /** Why the node cannot create the resource, although the macro is bindable. */

@@ -1,68 +1,153 @@
 /**
  * `NewMailboxes` has no capacity, but a real sender blocks once about two thousand of its messages are unread. That is harmless
- * while the reader reads on, and the runtime frees senders that wait for each other. It hangs a program whose reader first
- * waits for something else, which the sender provides only after its loop:
+ * while the reader reads on. The program hangs if the reader needs the sender to leave its loop first. In this example the
+ * worker blocks at the boss's mailbox, and then the boss at the worker's:
  *
- *     send: while (sent < Jobs) { sent := sent + 1; jobs[worker] := sent };        wait: await orders[self] = "go";
- *     go:   orders[worker] := "go";                                                work: ... jobs[self] ...
+ *     send:    while (sent < Jobs) { sent := sent + 1; net[worker] := sent };     work: while (TRUE) { net[boss] := net[self] }
+ *     collect: while (got < Jobs) { got := got + 1; sum := sum + net[self] };
+ *
+ * The rule looks for a loop that sends without reading. It then looks for a reader that sends back, directly or through
+ * others, or that waits for something which the sender provides after the loop.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
+import type { LoweredArchetype, ReadStep, Section, WriteStep } from '../../../compiler/internals.ts';
+import { sameValue } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, labelsAfter, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { operatorOf } from './data-flow.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
-  const mailboxes = program.parametersWith('TcpMailbox').filter(({ mapping }) => mapping.isBounded !== true);
+  const mailboxes = program.parametersWith('TcpMailbox');
   const texts = new Set<string>();
   for (const sender of mailboxes)
-    for (const { section, body, later } of burstsOf(program, sender)) {
-      const readers = mailboxes.filter(
-        ({ variable, mapping }) => variable === sender.variable && mapping.uses.includes('r'),
-      );
-      const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, later));
-      if (wait === undefined) continue;
+    for (const burst of burstsOf(program, sender)) {
+      const { body, section } = burst;
+      const readers = readersOf(program, mailboxes, burst.send, sender);
+      const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
+      const obstacle =
+        wait === undefined ? replyTo(program, mailboxes, sender, readers) : `its reader waits at ${wait}`;
+      if (obstacle === undefined) continue;
       texts.add(
-        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while its reader waits at ${wait}. A real sender blocks at a full mailbox. Let the reader take the messages as they come, or check with NewBoundedMailboxes`,
+        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Read while you send, or limit the messages that are under way`,
       );
     }
   return [...texts].map((text) => note('backlog', text));
 }
 
-/** A loop that sends to one mailbox without waiting for any input. */
+/** The arguments through which processes may read what a statement sends. A constant index selects the process with that id. */
+function readersOf(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  send: WriteStep,
+  { variable }: ProgramParameter,
+): readonly ProgramParameter[] {
+  const { model } = program;
+  const readers = mailboxes.filter((one) => one.variable === variable && one.mapping.uses.includes('r'));
+  const id = constantIndexOf(program, send);
+  const addressed = readers.filter(({ declaration }) =>
+    program
+      .processesOf(declaration)
+      .some((process) => id !== undefined && sameValue(model.processes[process]?.self ?? false, id)),
+  );
+  return addressed.length > 0 ? addressed : readers;
+}
+
+/** Follows the messages from reader to reader. Describes a statement that sends one back to the sender, if there is any. */
+function replyTo(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  sender: ProgramParameter,
+  readers: readonly ProgramParameter[],
+): string | undefined {
+  const reached = new Set(readers.map(({ declaration }) => declaration));
+  // Iterating over a Set also visits the elements added on the way.
+  for (const declaration of reached)
+    for (const body of program.bodiesOf(declaration))
+      for (const section of body.sections.filter((one) => repeats(program, declaration, body, one)))
+        for (const send of stepsWithin(section.body).filter((step) => step.kind === 'write'))
+          for (const target of program
+            .writtenBy([send], declaration)
+            .filter((one) => mailboxes.includes(one)))
+            for (const next of readersOf(program, mailboxes, send, target)) {
+              if (next.declaration === sender.declaration)
+                return `the messages from ${body.name}.${section.label} stay unread`;
+              reached.add(next.declaration);
+            }
+  return undefined;
+}
+
+/** True if the section lies in a loop that also reads a mailbox, or in a procedure, which such a loop may call. */
+function repeats(
+  program: CheckedProgram,
+  declaration: number,
+  body: LoweredArchetype,
+  section: Section,
+): boolean {
+  if (body.kind === 'procedure') return true;
+  return loopThrough(section, body, () => true).some((one) =>
+    program.readBy(one.body, declaration).some(isInput),
+  );
+}
+
+/** A loop that sends to one mailbox without waiting for another process. */
 interface Burst {
   readonly body: LoweredArchetype;
   readonly section: Section;
-  /** The other variables that the sender writes after the loop, and not in it. */
-  readonly later: readonly ProgramParameter['variable'][];
+  readonly send: WriteStep;
+  /** The writes of the sender after the loop. */
+  readonly later: readonly { readonly variable: ProgramParameter['variable']; readonly write: WriteStep }[];
 }
 
 function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly Burst[] {
   const { declaration } = sender;
-  const takesNoInput = ({ body }: Section): boolean => !program.readBy(body, declaration).some(isInput);
   const writtenIn = (sections: readonly Section[]): Burst['later'] =>
-    sections.flatMap(({ body }) => program.writtenBy(body, declaration)).map(({ variable }) => variable);
-  return program.bodiesOf(declaration).flatMap((body) =>
-    body.sections.filter(takesNoInput).flatMap((section) => {
-      const loop = reachedFrom(section, body, takesNoInput).filter((one) =>
-        reachedFrom(one, body, takesNoInput).includes(section),
+    sections
+      .flatMap(({ body }) => stepsWithin(body))
+      .filter((step) => step.kind === 'write')
+      .flatMap((write) =>
+        program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })),
       );
-      const sends = stepsWithin(section.body).filter(
-        (step) => step.kind === 'write' && program.writtenBy([step], declaration).includes(sender),
-      );
-      if (!loop.includes(section) || sends.every((send) => variesIn(loop, send))) return [];
-      const inLoop = writtenIn(loop);
-      const later = writtenIn(reachedFrom(section, body, () => true)).filter((one) => !inLoop.includes(one));
-      return [{ body, section, later }];
-    }),
-  );
+  const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
+  const bursts: Burst[] = [];
+  for (const body of program.bodiesOf(declaration))
+    for (const section of body.sections) {
+      const loop = loopThrough(section, body, isOwnPace);
+      const send = stepsWithin(section.body)
+        .filter((step) => step.kind === 'write')
+        .find((step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step));
+      if (loop.length === 0 || send === undefined) continue;
+      const after = reachedFrom(section, body, () => true).filter((one) => !loop.includes(one));
+      const later = writtenIn(after);
+      bursts.push({ body, section, send, later });
+    }
+  return bursts;
 }
 
-/** True if the loop changes the index of the write, as a broadcast does. */
-function variesIn(loop: readonly Section[], send: Step): boolean {
+/** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
+function pacesSender(argument: ProgramParameter): boolean {
+  return isInput(argument) && argument.model !== 'Endpoint' && argument.model !== 'InputChannel';
+}
+
+/** The sections on a way from one back to itself, if only those count that are `isPassable`. */
+function loopThrough(
+  section: Section,
+  body: LoweredArchetype,
+  isPassable: (section: Section) => boolean,
+): readonly Section[] {
+  const reached = reachedFrom(section, body, isPassable);
+  return reached.includes(section)
+    ? reached.filter((one) => reachedFrom(one, body, isPassable).includes(section))
+    : [];
+}
+
+/** True if the loop sends to each mailbox in turn, as a broadcast does. An index such as `n % 2` comes again. */
+function variesIn(loop: readonly Section[], send: WriteStep): boolean {
   const changed = new Set<object>(
     loop
       .flatMap(({ body }) => stepsWithin(body))
@@ -71,24 +156,61 @@ function variesIn(loop: readonly Section[], send: Step): boolean {
         return step.kind === 'choose' ? [step.symbol] : [];
       }),
   );
-  const indices = send.kind === 'write' ? send.indices : [];
-  return indices.some((index) => anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)));
+  if (send.indices.some((index) => anyCore(index, (node) => operatorOf(node) === '%'))) return false;
+  return send.indices.some((index) =>
+    anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)),
+  );
 }
 
-/** The labels at which a reader waits for one of the variables, and cannot read its mailbox instead. */
+/** The labels at which a reader waits for something that follows the loop, before it reads the loop's messages. */
 function waitsInstead(
   program: CheckedProgram,
   reader: ProgramParameter,
-  awaited: Burst['later'],
+  { send, later }: Burst,
 ): readonly string[] {
-  return program.bodiesOf(reader.declaration).flatMap(({ name, sections }) =>
-    sections.flatMap(({ label, body }) => {
-      const read = program.readBy(body, reader.declaration);
-      const hasGuard = stepsWithin(body).some(({ kind }) => kind === 'await');
-      const waits = read.some((one) => awaited.includes(one.variable) && (hasGuard || isInput(one)));
-      return waits && !read.includes(reader) ? [`${name}.${label}`] : [];
-    }),
-  );
+  const { declaration } = reader;
+  const readsIn = (section: Section): readonly ReadStep[] =>
+    stepsWithin(section.body).filter((step) => step.kind === 'read');
+  const takesMessages = (section: Section): boolean =>
+    readsIn(section).some(
+      (read) => program.readBy([read], declaration).includes(reader) && mayMeet(program, send, read),
+    );
+  const waits = (section: Section): boolean => {
+    const hasGuard = stepsWithin(section.body).some(({ kind }) => kind === 'await');
+    return readsIn(section).some((read) =>
+      program
+        .readBy([read], declaration)
+        .some(
+          (source) =>
+            (hasGuard || isInput(source)) &&
+            later.some((one) => one.variable === source.variable && mayMeet(program, one.write, read)),
+        ),
+    );
+  };
+  return program
+    .bodiesOf(declaration)
+    .flatMap((body) =>
+      body.sections
+        .filter(
+          (one) =>
+            waits(one) && !takesMessages(one) && reachedFrom(one, body, () => true).some(takesMessages),
+        )
+        .map(({ label }) => `${body.name}.${label}`),
+    );
+}
+
+/** False if the two accesses have different constant indices. */
+function mayMeet(program: CheckedProgram, write: WriteStep, read: ReadStep): boolean {
+  const written = constantIndexOf(program, write);
+  const wanted = constantIndexOf(program, read);
+  return written === undefined || wanted === undefined || sameValue(written, wanted);
+}
+
+function constantIndexOf(
+  { model }: CheckedProgram,
+  { indices: [index] }: WriteStep | ReadStep,
+): Value | undefined {
+  return index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
 }
 
 /** The sections that follow one in one step or more, if only those count that are `isPassable`. */
