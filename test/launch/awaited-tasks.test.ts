@@ -4,8 +4,8 @@ import { compile } from '../../compiler/index.ts';
 import { Source } from '../../compiler/source/index.ts';
 import { specOf } from './specs.ts';
 
-const procedures = `procedure Begin(ref task) { begin: task := 1; return }
-  procedure End(ref task) { end: await task.ok; return }
+const procedures = `procedure Begin(ref task) { starts: task := 1; return }
+  procedure End(ref task) { ends: await task.ok; return }
   procedure Deep(ref task, n) { deep: if (n > 0) { call Deep(ref task, n - 1); return } else { call End(ref task); return } }`;
 
 it.each([
@@ -26,7 +26,10 @@ it.each([
   const task = indices === '' ? 'NewTask({Ok(1)})' : '[n \\in 1..2 |-> NewTask({Ok(1)})]';
   const spec = specOf(`${procedures} archetype A(ref work${indices}) variables i = 1; { ${body} }
     process (P = 1) == instance A(${task}) mapping @1${indices} via Task;`);
-  const { value, diagnostics } = compile(new Source('s.tla', spec['s.tla']), { findModule: () => undefined });
+  const { value, diagnostics } = compile(new Source('s.tla', spec['s.tla']), {
+    findModule: () => undefined,
+    fileName: 's.ts',
+  });
   const [, listed] = /awaitedAt: \[(.*?)\]/.exec(value?.typescript ?? '') ?? [];
   expect(listed?.match(/\w+/g)?.join(' '), diagnostics.map(({ message }) => message).join()).toBe(labels);
 });

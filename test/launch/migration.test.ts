@@ -1,5 +1,5 @@
 /** The module of the settings gives `version` and `migrate`, to the run and to the check of its deployment. */
-import { writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { itInBulk } from '../bulk.ts';
@@ -23,7 +23,8 @@ itInBulk(
   'the messages of a changed spec name the module, whose migrate is checked and then run',
   async () => {
     const first = counter('total', 1);
-    const folder = folderWith({ 's.tla': first, 'v1/s.tla': first, 's.yaml': settings('true'), 'm.mjs': '' });
+    const folder = folderWith({ 's.tla': first, 's.yaml': settings('true'), 'm.mjs': '' });
+    cpSync(join(folder, 's.tla'), join(folder, 'v1/s.tla'));
     const advice = 'A run takes version and migrate from m.mjs.';
     await new Run(folder, words).ends(0, '{"call":1}');
     writeFileSync(join(folder, 's.tla'), counter('total', 2));
