@@ -108,7 +108,7 @@ itInBulk('a durable archetype that fails after a wait says how it can go on with
   const folder = folderWith(relayFiles);
   const words = 's.tla --settings s.yaml';
   const failed = await new Run(folder, words).ends(75, linesOf('call', { op: 'put', item: 'tea' }));
-  expect(failed.error).toContain('is durable, so the next start takes this step again. Let the spec handle');
+  expect(failed.error).toMatch(/is durable, and resumes at this step.*\n  Let the spec handle/);
   const mended = relay['s.tla']?.replace('c.request.op = "put"', '"count" \\in DOMAIN c.request');
   writeFileSync(join(folder, 's.tla'), mended?.replace('done.value', 'done.ok') ?? '');
   const run = await new Run(folder, words).ends(0, linesOf('call', { op: 'put', item: 'tea', count: 1 }));
