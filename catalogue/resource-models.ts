@@ -74,6 +74,8 @@ export interface Mapping {
   readonly isOwnElement?: boolean;
   /** A process may notice what another does to a resource that `isLocal`. */
   readonly isShared?: boolean;
+  /** For a `Task`, the archetype's labels from which it may read a task that it has yet to start. Older modules lack it. */
+  readonly awaitedAt?: readonly string[];
   /** Why the node cannot create the resource, although the macro is bindable. */
   readonly obstacle?: string;
   /** The constants that the node reads to create it. */
