@@ -164,7 +164,7 @@ const warning: readonly Row[] = [
 ];
 
 /** These have always warned of every unknown name. */
-const watchful = ['node.task', 'newTask', 'node.close', 'node.run, durable', 'resourceSuite'];
+const watchful = ['LogReader', 'node.task', 'newTask', 'node.close', 'node.run, durable', 'resourceSuite'];
 
 async function outcomeOf(call: Call, field: string): Promise<{ error: string; warnings: string }> {
   const node = await testNode({ self: 1, listen: here, storage: rt.newMemoryStorage() });
