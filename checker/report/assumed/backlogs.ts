@@ -10,7 +10,7 @@
  * others, or that waits for something which the sender provides after the loop.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, ReadStep, Section, WriteStep } from '../../../compiler/internals.ts';
+import type { LoweredArchetype, ReadStep, Section, Step, WriteStep } from '../../../compiler/internals.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -69,24 +69,34 @@ function replyTo(
   const reached = new Set(readers.map(({ declaration }) => declaration));
   // Iterating over a Set also visits the elements added on the way.
   for (const declaration of reached)
-    for (const body of program.bodiesOf(declaration))
-      for (const section of body.sections.filter((one) => repeats(program, declaration, one)))
-        for (const send of stepsWithin(section.body).filter((step) => step.kind === 'write'))
-          for (const target of program
-            .writtenBy([send], declaration)
-            .filter((one) => mailboxes.includes(one)))
-            for (const next of readersOf(program, mailboxes, send, target)) {
-              if (next.declaration === sender.declaration)
-                return `the messages from ${body.name}.${section.label} stay unread`;
-              reached.add(next.declaration);
-            }
+    for (const { label, send } of sendsOfServer(program, declaration)) {
+      const targets = program.writtenBy([send], declaration).filter((one) => mailboxes.includes(one));
+      for (const next of targets.flatMap((target) => readersOf(program, mailboxes, send, target))) {
+        if (next.declaration === sender.declaration) return `the messages from ${label} stay unread`;
+        reached.add(next.declaration);
+      }
+    }
   return undefined;
 }
 
-/** True if the section lies in a loop that also takes messages. */
-function repeats(program: CheckedProgram, declaration: number, section: Section): boolean {
-  const loop = new ControlFlow(program.bodiesOf(declaration)).loopThrough(section);
-  return loop.some((one) => program.readBy(one.body, declaration).some(isInput));
+/** The writes of a declaration that lie in a loop which also takes messages. A label looks like `AWorker.work`. */
+function sendsOfServer(
+  program: CheckedProgram,
+  declaration: number,
+): readonly { label: string; send: WriteStep }[] {
+  const bodies = program.bodiesOf(declaration);
+  const flow = new ControlFlow(bodies);
+  const serves = (section: Section): boolean =>
+    flow.loopThrough(section).some((one) => program.readBy(one.body, declaration).some(isInput));
+  return bodies.flatMap(({ name, sections }) =>
+    sections
+      .filter(serves)
+      .flatMap(({ label, body }) => writesIn(body).map((send) => ({ label: `${name}.${label}`, send }))),
+  );
+}
+
+function writesIn(steps: readonly Step[]): readonly WriteStep[] {
+  return stepsWithin(steps).filter((step) => step.kind === 'write');
 }
 
 /** A loop that sends to one mailbox without waiting for another process. */
@@ -102,8 +112,7 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
   const { declaration } = sender;
   const writtenIn = (sections: readonly Section[]): Burst['later'] =>
     sections
-      .flatMap(({ body }) => stepsWithin(body))
-      .filter((step) => step.kind === 'write')
+      .flatMap(({ body }) => writesIn(body))
       .flatMap((write) =>
         program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })),
       );
@@ -113,13 +122,12 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
   for (const body of program.bodiesOf(declaration))
     for (const section of body.sections) {
       const loop = flow.loopThrough(section, isOwnPace);
-      const send = stepsWithin(section.body)
-        .filter((step) => step.kind === 'write')
-        .find((step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step));
+      const send = writesIn(section.body).find(
+        (step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step),
+      );
       if (loop.length === 0 || send === undefined) continue;
       const after = flow.reachedFrom(section.body).filter((one) => !loop.includes(one));
-      const later = writtenIn(after);
-      bursts.push({ body, section, send, later });
+      bursts.push({ body, section, send, later: writtenIn(after) });
     }
   return bursts;
 }

@@ -1,9 +1,10 @@
 /**
  * A model has some things for free that no runtime gives: strong fairness, one order among all outputs, a start of all
- * processes at the same moment. A search cannot notice that it relies on them. So each file here finds one such construct
- * in the text of the spec, and names it in a note that doubts the verdict.
+ * processes at the same moment. A search cannot notice that it relies on them. So each rule here finds one such construct
+ * in the spec, and names it in a note that doubts the verdict.
  *
- * A rule should stay silent for a spec that cannot depend on its construct. docs/verdicts.md lists the rules.
+ * A rule should stay silent for a spec that cannot depend on its construct, because a doubt fails the user's CI. The rules
+ * share checked-program.ts, control-flow.ts and data-flow.ts. docs/checking/doubts.md lists them.
  */
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
