@@ -1,7 +1,7 @@
 /**
  * With `Nodes = {n1, n2}` in the configuration, the test `self = "n1"` is never true in the model. But a program has the
  * string `"n1"` for that model value, so it takes a branch that the check has not seen. This rule warns of such a string,
- * and of a field that a program could not tell from that id.
+ * and of a field or a computed text that a program could not tell from that id.
  */
 import type { GivenValue } from './constants.ts';
 import { relatedAt, warningAt } from './diagnostics/index.ts';
@@ -12,6 +12,7 @@ import type { CoreArgument, LoweredSpec } from './lower/index.ts';
 import { programExpressions } from './program-expressions.ts';
 import { spanText } from './source/index.ts';
 import type { Span } from './source/index.ts';
+import { keptTextOfId } from './texts-of-ids.ts';
 
 /** The strings and model values inside the value of a constant. */
 export interface Leaves {
@@ -42,12 +43,20 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
     }
   }
   const keys = new Set([...standIns.keys(), ...strings.keys()]);
-  return [...standIns].flatMap(([text, constant]) => {
+  const ofIds = constants.flatMap(({ name, value }) =>
+    value.modelValues.some((one) => standIns.has(one)) ? name.text : [],
+  );
+  const isSelfAnId = namesInIds.some((name) => ofIds.includes(name));
+  const textOfId = keptTextOfId(spec, nodes, ({ kind, name }) =>
+    kind === 'self' ? isSelfAnId : kind === 'constant' && ofIds.includes(name),
+  );
+  const clashes = [...standIns].flatMap(([text, constant]) => {
     const string = strings.get(text);
     if (string !== undefined) return clashAt(string, text, constant);
     const field = ambiguousField(nodes, text, keys);
     return field === undefined ? [] : fieldClashAt(field, text, constant);
   });
+  return textOfId === undefined || standIns.size === 0 ? clashes : [...clashes, textClashAt(textOfId)];
 }
 
 /**
@@ -70,7 +79,7 @@ function fieldsOf(node: CoreArgument): string[] {
 
 /**
  * The place of a record whose fields could all be the keys of a function, or of an access to a field that no record of the
- * spec has.
+ * spec has. DOMAIN may take a field out of its record, and then any record counts.
  * @param keys The stand-ins and strings of the program.
  */
 function ambiguousField(
@@ -80,7 +89,8 @@ function ambiguousField(
 ): Span | undefined {
   const records = nodes.filter((node) => fieldsOf(node).includes(name));
   if (records.length === 0) return nodes.find((node) => node.kind === 'field' && node.name === name)?.span;
-  return records.find((node) => fieldsOf(node).every((field) => keys.has(field)))?.span;
+  const listsKeys = nodes.some((node) => node.kind === 'primitive' && node.operator === 'DOMAIN');
+  return records.find((node) => listsKeys || fieldsOf(node).every((field) => keys.has(field)))?.span;
 }
 
 function fieldClashAt(field: Span, text: string, constant: Span): Diagnostic {
@@ -88,6 +98,14 @@ function fieldClashAt(field: Span, text: string, constant: Span): Diagnostic {
   return warningAt('MP110', field, message, {
     hint: 'Rename the model value.',
     related: relatedAt(constant, 'the model value'),
+  });
+}
+
+function textClashAt(text: Span): Diagnostic {
+  const message =
+    'The text of a model value differs from that value in a check, but a program has one string for both.';
+  return warningAt('MP110', text, message, {
+    hint: 'Keep the id itself, or join its text to another, as in "to " \\o ToString(id).',
   });
 }
 

@@ -245,6 +245,7 @@ describe('a string with the name of a model value', () => {
 
   it.each([
     ['r.other := 1', false],
+    ['r.other := DOMAIN r', true],
     ['r := [n1 |-> 1]', true],
     ['r := [key \\in Nodes \\cup {"other"} |-> 1]', true],
     ['await TRUE \\/ r.n2 = 0', true],
@@ -252,6 +253,18 @@ describe('a string with the name of a model value', () => {
     const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');
     const { out, error } = await runIn(folderWith(files), 'check', 's.tla');
     expect((out + error).includes('cannot tell a record with the field')).toBe(isWarned);
+  });
+
+  it.each([
+    ['r.other := {ToString(self), "all"}', true],
+    ['r.other := [id \\in Nodes |-> ToString(id)]', true],
+    ['r.other := "to " \\o ToString(self)', false],
+    ['r.other := ToString(r.other)', false],
+    ['print <<ToString(self)>>', false],
+  ])('is the text of an id in "%s": %s', async (statement, isWarned) => {
+    const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');
+    const { code, out, error } = await runIn(folderWith(files), 'check', 's.tla');
+    expect([code, (out + error).includes('The text of a model value')], error).toEqual([0, isWarned]);
   });
 
   itInBulk('gets that warning from run too', async () => {
