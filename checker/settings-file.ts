@@ -44,6 +44,7 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
     parameters: [...parametersIn(settings, 'archetypes'), ...parametersIn(settings, 'nodes')],
     leaveOut: leftOut?.value.map((name) => ({ name, place: leftOut.place })) ?? [],
     constants: namesUnder('constants'),
+    keepsModelValues: settings.get('keepModelValues')?.value === true,
     modulePlace: settings.get('module')?.place,
   };
 }

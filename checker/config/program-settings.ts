@@ -37,6 +37,8 @@ export interface ProgramSettings {
   readonly leaveOut: readonly SettingsName[];
   /** A check keeps its own values for these. */
   readonly constants: readonly SettingsName[];
+  /** The program has the configuration's ids as model values, and not as strings. */
+  readonly keepsModelValues?: boolean;
   /** The line that names the user's module. A check does not load that. */
   readonly modulePlace?: string | undefined;
   /** The settings are those of a later release, so the spec may lack some of their names. */

@@ -2,8 +2,8 @@
  * Checks a spec from the states that its earlier releases can store. ../check-deployment.ts runs the searches.
  *
  * step.ts takes one deployment from one state: processes.ts stores and resumes each process, environment.ts carries the
- * other variables over, and task-inputs.ts follows the inputs of tasks. history.ts links the states of the earlier
- * releases. arrivals.ts deploys in all of them, and gives the model of the last search.
+ * other variables over, task-inputs.ts follows the inputs of tasks, and program-ids.ts gives `migrate` the ids of a run.
+ * history.ts links the states of the earlier releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
 export { Arrivals } from './arrivals.ts';
 export type { Failure, Leg } from './arrivals.ts';
@@ -13,6 +13,7 @@ export { History, behavioursIn, behavioursOn, modelWithEntries } from './history
 export type { Stage } from './history.ts';
 export type { Deployment, DeploymentOptions, EarlierOptions, EarlierSpec } from './options.ts';
 export { DeploymentProblem } from './processes.ts';
+export { replacedIds } from './program-ids.ts';
 export { chainOf, mayShareVersion } from './release.ts';
 export type { Chain, Release } from './release.ts';
 export { DeploymentStep } from './step.ts';

@@ -91,10 +91,7 @@ export interface Chain {
 /** All models must have an initial state. */
 export function chainOf(model: BuiltModel, deployment: Deployment): Chain {
   const { version = 1, migrate } = deployment;
-  const { settings, restarts } = model.lowered;
-  // `run` starts each process by itself, never as one of `node.instances`.
-  const launched = settings?.durable.filter((name) => restarts?.durable.includes(name) !== true) ?? [];
-  const single = [...(deployment.single ?? []), ...launched];
+  const single = [...(deployment.single ?? []), ...launchedIn(model)];
   const singleIds = new Set(
     [model, ...deployment.earlier.map((each) => each.model)]
       .flatMap(processesOf)
@@ -115,6 +112,11 @@ export function chainOf(model: BuiltModel, deployment: Deployment): Chain {
     later: new Release(model, { version, migrate, isNew: true }, singleIds),
     isVersionKnown: deployment.earlier.every((each) => each.version !== undefined),
   };
+}
+
+/** The durable archetypes that `run` starts. It starts each process by itself, never as one of `node.instances`. */
+export function launchedIn({ lowered: { settings, restarts } }: BuiltModel): readonly string[] {
+  return settings?.durable.filter((name) => restarts?.durable.includes(name) !== true) ?? [];
 }
 
 /** True unless the new version is known to differ from the one that it replaces. */

@@ -1,5 +1,5 @@
 /** The deployment as one step: all nodes of the earlier spec crash, and those of the new spec start from their disks. */
-import { fittingState } from '../../runtime/kernel/durable-state/migration.ts';
+import { fittingState, isTooNew } from '../../runtime/kernel/durable-state/migration.ts';
 import type { FittingState, Resumer } from '../../runtime/kernel/durable-state/migration.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import { StoredStateError } from '../../runtime/kernel/index.ts';
@@ -14,6 +14,8 @@ import { Environment } from './environment.ts';
 import { Refusal } from './failures.ts';
 import { DeploymentProblem } from './processes.ts';
 import type { Process } from './processes.ts';
+import { migrationAsInRun } from './program-ids.ts';
+import { launchedIn } from './release.ts';
 import type { Release, StoredSites } from './release.ts';
 import { TaskInputs } from './task-inputs.ts';
 
@@ -62,11 +64,12 @@ export class DeploymentStep {
     this.environment = new Environment(earlier, later, this.pairs);
     this.inputs = new TaskInputs(this);
     const version = isRollback ? this.fromVersion : later.version;
-    for (const [, to] of this.pairs.filter(([from]) => from.isDurable))
-      this.resumers.set(
-        to,
-        to.resumer(later.initial[0] as SlotValues, { version, isInstance: later.isInstance(to) }),
-      );
+    for (const [from, to] of this.pairs.filter(([each]) => each.isDurable))
+      this.resumers.set(to, {
+        ...to.resumer(later.initial[0] as SlotValues, { version, isInstance: later.isInstance(to) }),
+        isLaunched: launchedIn(later.model).includes(to.declaration.body.name),
+        migratedState: later.migrate && migrationAsInRun(earlier, later, [from, to]),
+      });
   }
 
   /** Throws DeploymentProblem unless something is stored, and `single` names durable archetypes. */
@@ -178,8 +181,7 @@ export class DeploymentStep {
       if (isFinished) fitting = { ...fitting, state: { ...fitting.state, label: 'Done', calls: [] } };
     } catch (error) {
       if (!(error instanceof StoredStateError)) throw error;
-      const isTooNew = resumer.isInstance && state.version > resumer.version;
-      if (!isFinished) throw refusalOf(process, error, isTooNew, this);
+      if (!isFinished) throw refusalOf(process, error, isTooNew(state, resumer), this);
       fitting = { state, isMigrated: false, doubts: [] };
     }
     this.fitted.set(key, fitting);
@@ -191,7 +193,7 @@ export class DeploymentStep {
 function refusalOf(
   process: Process,
   error: StoredStateError,
-  isTooNew: boolean,
+  isNewer: boolean,
   { isRollback, fromVersion, later: { migrate } }: DeploymentStep,
 ): Refusal {
   const refusal = (source: string, ...remedy: readonly string[]): Refusal => {
@@ -199,7 +201,7 @@ function refusalOf(
     return new Refusal(process, heading, error.differences, remedy);
   };
   if (isRollback) return refusal('its stored state');
-  if (isTooNew)
+  if (isNewer)
     return refusal(
       'its stored state',
       `Run the newer program, or give this one a version above ${fromVersion} and migrate.`,

@@ -1,6 +1,13 @@
 /** Says what a check assumed about a deployment, so that its verdict can be judged. */
 import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
-import { Refusal, WrongMigration, failureTrace, mayShareVersion, wholeTrace } from '../deployment/index.ts';
+import {
+  Refusal,
+  WrongMigration,
+  failureTrace,
+  mayShareVersion,
+  replacedIds,
+  wholeTrace,
+} from '../deployment/index.ts';
 import type { Arrivals, Chain, Deployment, DeploymentStep, Failure, Leg } from '../deployment/index.ts';
 import type { Model } from '../model/index.ts';
 import { safetyChecksOf } from '../search/index.ts';
@@ -93,6 +100,7 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
   const isVersioned = arrivals.lastStep.pairs.some(([from]) => from.isDurable);
   return [
     ...(isVersioned ? [...otherSpecCaveats(chain), ...versionCaveats(chain)] : []),
+    ...idCaveats(chain),
     ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => inputs.caveats)),
     ...sentence(
       sharedConfig === undefined ? [] : [sharedConfig],
@@ -104,6 +112,15 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
         `It assumes that the text of ${names} has not changed. If it has, keep the earlier files in their own folder`,
     ),
   ];
+}
+
+function idCaveats({ later }: Chain): readonly string[] {
+  const form = later.model.lowered.settings?.keepsModelValues === true ? 'model values' : 'strings';
+  return sentence(
+    later.migrate === undefined ? [] : replacedIds(later),
+    (names) =>
+      `It assumes that the settings give ${form} for the ids of ${names}. With other ids, migrate gets another form of data`,
+  );
 }
 
 /** A model has no callers and no providers, so it cannot show that these misread the other spec. */
@@ -154,8 +171,8 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
   return notesOfKind('scope', [
     ...(isUnused ? ['migrate never ran, because every stored state fits. Raise version to make it run'] : []),
     ...new Set(
-      fitted.flatMap(({ doubts }) =>
-        doubts.map((doubt) => `A node would resume a process, and warn: ${doubt}`),
+      fitted.flatMap(({ doubts, downgrade = [] }) =>
+        doubts.concat(downgrade).map((doubt) => `A node would resume a process, and warn: ${doubt}`),
       ),
     ),
     ...sentence(

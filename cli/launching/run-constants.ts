@@ -6,6 +6,7 @@ import {
   formOfIdsRemedy,
   mayPredateStrings,
   preferredFormOfIds,
+  requireCheckableForm,
   requireStoredForm,
   wantedFormOfIds,
 } from '../../runtime/launch/planning/form-of-ids.ts';
@@ -59,7 +60,9 @@ export function runConstants(
   const names = Object.values(constants.values)
     .flatMap(namesIn)
     .filter((name) => standIns.has(name));
-  requireStoredForm({ form, names, isFixed: false }, settings, folder);
+  const ids = { form, names, isFixed: false };
+  requireStoredForm(ids, settings, folder);
+  requireCheckableForm(ids, settings);
   const notes: string[] = [];
   if (form === 'strings') {
     if (names.length > 0) notes.push(noteOnStrings(names, settings, isAlone));

@@ -179,6 +179,7 @@ function resumerOf(
         return { outcome: 'fail', reasons: [(isMigrated ? 'after migrate, ' : '') + refusal] };
       const doubts = [...keeper.doubts];
       if (doubt !== undefined) doubts.push(doubt);
+      if (keeper.downgrade !== undefined) doubts.push(`${keeper.downgrade}; mpcal-ts run refuses it`);
       if (isOfOtherSpec)
         doubts.push(`another spec has stored it under the same version ${version}; raise version`);
       return { outcome: isMigrated ? 'migrate' : 'fit', reasons: found ?? [], doubts };

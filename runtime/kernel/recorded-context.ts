@@ -46,6 +46,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   private wasDelayed = false;
   /** Set while `run` restores a stored state, until the log has begun. */
   private isResuming = false;
+  /** The operator has dropped the stored state, so the archetype computes its initial values again. */
+  private startsAnew = false;
   private hasConsumer = false;
   /** Effects may wait for a disk, or for a slow commit such as that of a nested archetype. */
   private holdsEffects = false;
@@ -127,6 +129,12 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     this.recorder.note({ skipped: failure });
   }
 
+  override abandonPosition(label: string | undefined): boolean {
+    const hasMoved = super.abandonPosition(label);
+    this.startsAnew = hasMoved && label === undefined;
+    return hasMoved;
+  }
+
   override run(): Promise<void> {
     const { home, keeper, recorder } = this;
     this.isResuming = home !== undefined && home.variable.value !== false;
@@ -143,7 +151,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     if (home?.instance === undefined) this.logStoredValues();
     // A migrated state has replaced the stored one by now.
     if (this.isResuming && home !== undefined)
-      recorder.resumes(home.variable.value, keeper?.isMigrated === true);
+      recorder.resumes(home.variable.value, keeper?.isMigrated === true, this.startsAnew);
   }
 
   /**

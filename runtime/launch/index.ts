@@ -10,7 +10,7 @@ import { findDataFolder, projectOf } from './planning/data-folder.ts';
 import type { DataFolder } from './planning/data-folder.ts';
 import { archetypesIn, planDeployment } from './planning/deployment.ts';
 import type { Deployment } from './planning/deployment.ts';
-import { requireStoredForm } from './planning/form-of-ids.ts';
+import { requireCheckableForm, requireStoredForm } from './planning/form-of-ids.ts';
 import type { ProgramIds } from './planning/form-of-ids.ts';
 import { Settings } from './planning/settings.ts';
 import { loadSettings, readSources } from './planning/sources.ts';
@@ -68,6 +68,7 @@ export function launch<Factories extends Record<string, Factory>>(
       ? { form: 'model values', names: [...standInsAmong(values, archetypes[0])], isFixed: true }
       : { form: 'strings', names: standIns, isFixed: true };
     requireStoredForm(ids, all, folder);
+    requireCheckableForm(ids, all);
     return { ...deployment, notes: [...warnings, ...deployment.notes] };
   };
   if (isForkedNode()) return serveSupervisor(plan);

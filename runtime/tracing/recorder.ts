@@ -249,11 +249,15 @@ export class Recorder {
     return `${this.life}:${this.count}`;
   }
 
-  /** Logs the stored state from which a durable archetype resumes. */
-  resumes(state: Value, isMigrated: boolean): void {
+  /**
+   * Logs the stored state from which a durable archetype resumes.
+   * @param isAnew The state has the initial values. Earlier releases ignore that, and take it for a migrated one.
+   */
+  resumes(state: Value, isMigrated: boolean, isAnew: boolean): void {
     if (!this.files.isRecording()) return;
     const resumes = fitsIn(state, mostStoredCharacters) ? toTlaString(state) : null;
-    this.files.add(`${JSON.stringify({ resumes, ...(isMigrated && { migrated: true }) })}\n`);
+    const line = { resumes, ...(isMigrated && { migrated: true }), ...(isAnew && { anew: true }) };
+    this.files.add(`${JSON.stringify(line)}\n`);
   }
 
   /** Logs the value with which a durable resource was opened. */

@@ -1,8 +1,5 @@
 /** Specs with macros of their own run from settings alone. */
-import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
@@ -10,7 +7,7 @@ import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
 import { savedFiles } from '../docs/pages.ts';
 import { eventually } from '../waiting.ts';
-import { Run, start } from './run.ts';
+import { freeAddresses, Run, start } from './run.ts';
 import { specOf } from './specs.ts';
 
 const own = 'mapping macro Own { read { yield $variable } write { yield $variable + $value } }';
@@ -87,14 +84,6 @@ it('a claimed FileSystem has a folder for each process that has its own files, a
     'here',
   ]);
 });
-
-async function freeAddresses(count: number): Promise<string[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return addresses;
-}
 
 itInBulk("the manual's raftkvs survives kill -9 of its leader, and its run conforms", async () => {
   const folder = folderWith(savedFiles('docs/hosting/from-pgo.md'));

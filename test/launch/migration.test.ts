@@ -43,6 +43,71 @@ itInBulk(
   },
 );
 
+itInBulk('a run refuses the state of a higher version, and leaves it as it is', async () => {
+  const scaling = (version: number): string => `export const version = ${version};
+    export const migrate = (stored) =>
+      stored.version >= version ? stored : { ...stored, variables: { total: 10 * stored.variables.total } };`;
+  const folder = folderWith({
+    's.tla': counter('total', 1),
+    's.yaml': settings('true'),
+    'm.mjs': scaling(3),
+    'older.mjs': scaling(2),
+    'first.mjs': '',
+  });
+  await new Run(folder, words).ends(0, '{"call":1}');
+  for (const module of ['older.mjs', 'first.mjs'])
+    expect((await new Run(folder, `${words} --module ${module}`).ends(1, '')).error).toContain(
+      'Nothing was changed. Run the newer program, or give this one a version above 3',
+    );
+  expect((await new Run(folder, words).ends(0, '{"call":1}')).values).toEqual([2]);
+});
+
+const accounts = specOf(
+  `\\* @values A.typed: [Accounts -> Nat]
+  \\* @values A.named: [STRING -> Nat]
+  \\* @values A.choice: [owner: Accounts, all: [Accounts -> Nat]] \\cup {0}
+  archetype A(ref api, ref work[_])
+    variables plain = [a \\in Accounts |-> 5], typed = plain, named = plain, mixed = Accounts \\cup {Nil},
+      choice = [owner |-> self, all |-> plain]; {
+    start: work[self] := 1;
+    serve: while (TRUE) with (c = api) api := [id |-> c.id, reply |-> plain[self]] }
+  process (P = First) == instance A(NewEndpoint({1}, 1), [a \\in Accounts |-> NewTask({Ok(1)})])
+    mapping @1 via Endpoint mapping @2[_] via Task;`,
+  'CONSTANTS Accounts, First, Nil',
+);
+/** It prints its argument. It empties `named`, since model values would not fit that type. */
+const spy = `
+  export const A = { work: (_, signal) => new Promise((_, fail) => signal.addEventListener('abort', fail)) };
+  export const version = Number(/\\d(?=.mjs)/.exec(import.meta.url));
+  export function migrate(stored) {
+    const show = (_, one) => one instanceof Map || one instanceof Set ? { [one.constructor.name]: [...one] }
+      : one.constructor.name === 'ModelValue' ? 'model value ' + one.name : one;
+    console.error('GETS', JSON.stringify(stored, function (key) { return show(key, this[key]); }));
+    return { ...stored, variables: { ...stored.variables, named: {} } };
+  }`;
+
+for (const keeps of [false, true])
+  itInBulk(
+    `migrate gets the same data in the check and in the run, with keepModelValues: ${keeps}`,
+    async () => {
+      const folder = folderWith({
+        ...accounts,
+        's.cfg': 'CONSTANTS Accounts = {a1, a2} First = a1 Nil = Nil',
+        's.yaml': `archetypes: { A: { durable: true } }\nmodule: v2.mjs\nkeepModelValues: ${keeps}`,
+        'v1.mjs': spy,
+        'v2.mjs': spy,
+      });
+      const states = ({ error }: Run): readonly string[] => error.match(/^GETS.*/gm) ?? [];
+      await new Run(folder, `${words} --module v1.mjs --until answered`).ends(0, '{"call":1}');
+      const inRun = states(await new Run(folder, `${words} --until answered`).ends(0, '{"call":1}'));
+      const check = new Run(folder, `check ${words} --from s.tla --from-version 1 --no-deadlock`, [
+        join(root, 'dist/cli/main.js'),
+      ]);
+      expect(inRun).toHaveLength(1);
+      expect(states(await check.ends(0, ''))).toContain(inRun[0]);
+    },
+  );
+
 for (const [durable, module, message] of [
   ['{ version: 3 }', migration, 's.yaml:2: the module exports another version'],
   ['{ migrate: m.mjs }', '', 'migrate must be a function. A run takes version and migrate from m.mjs'],

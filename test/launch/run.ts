@@ -2,6 +2,8 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { folderWith } from '../cli/check-spec.ts';
@@ -47,6 +49,14 @@ export class Run {
     expect(this.child.exitCode, this.error).toBe(code);
     return this;
   }
+}
+
+export async function freeAddresses(count: number): Promise<string[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return addresses;
 }
 
 export const start = (files: Record<string, string>, yaml = '', words = 's.tla --validate'): Run =>

@@ -88,6 +88,18 @@ itInBulk('a folder in which 0.3.0 has stored model values resumes with them', as
   expect((await new Run(folder, words).ends(1)).error).toContain('t1, t2 as model values');
 });
 
+itInBulk('migrate runs on stored model values only if the settings tell the check of them', async () => {
+  const folder = folderWith({
+    'tally.tla': readFileSync(new URL('specs/tally.tla', import.meta.url), 'utf8'),
+    'm.mjs': 'export const version = 2; export const migrate = (stored) => stored;',
+  });
+  unpack(fileURLToPath(new URL('model-values.tar.gz', import.meta.url)), folder);
+  const words = 'tally.tla --settings tally.yaml --module m.mjs';
+  expect((await new Run(folder, words).ends(1, '')).error).toContain('Add keepModelValues: true');
+  writeFileSync(join(folder, 'tally.yaml'), 'keepModelValues: true', { flag: 'a' });
+  expect((await new Run(folder, words).ends(0, '{"to":"t2","call":"t1"}')).values).toEqual([2]);
+});
+
 const greeter = {
   ...specOf(
     `archetype A(ref out) { a: out := <<"key-" \\o ToString(self), ToString([n \\in Nodes |-> "text"]), self = 0>> }

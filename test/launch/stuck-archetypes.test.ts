@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { root } from '../docs/pages.ts';
-import { Run } from './run.ts';
+import { freeAddresses, Run } from './run.ts';
 import { specOf } from './specs.ts';
 
 const words = 's.tla --settings s.yaml';
@@ -71,6 +71,50 @@ itInBulk('a wrong process or label is refused before anything runs', async () =>
   expect(await refusal('--resume-at A(1).back')).toContain('back is no label of A(1)');
   expect(await refusal('--resume-at A(1)', 2)).toContain('expected a process and a label');
   expect(await refusal('--resume-at A(1).take --start-anew A(1)', 2)).toContain('both name A(1)');
+});
+
+itInBulk(
+  'the flags name the node of a process that runs elsewhere, and suggest no other process',
+  async () => {
+    const [first, second] = await freeAddresses(2);
+    const folder = folderWith({
+      ...specOf('archetype A() { a: skip } process (P \\in {"s1", "s2"}) == instance A();'),
+      's.yaml': `${durable}
+nodes: { s1: { address: "${first}" }, s2: { address: "${second}" } }`,
+    });
+    for (const [flag, message] of [
+      ['--start-anew A("s2")', 'A("s2") runs on another node, s2.'],
+      ['--resume-at A("s2").a', 'A("s2") runs on another node, s2.'],
+      ['--start-anew A("s3")', 'A("s3") is no durable archetype'],
+    ] as const) {
+      const { error } = await new Run(folder, `${words} --node s1 ${flag}`).ends(1, '');
+      expect(error).toContain(message);
+      expect(error).not.toContain('A("s1")');
+    }
+  },
+);
+
+itInBulk('validation judges the reads of the initial values after --start-anew', async () => {
+  const die = (value: number): string => `${durable}\nmacros: { Die: { via: Dummy, value: ${value} } }`;
+  const folder = folderWith({
+    ...specOf(`mapping macro Die { read { with (v \\in 1..3) { yield v } } write { yield $value } }
+      archetype A(ref die, ref out) variables x = die; { a: out := x }
+      process (P = 1) == instance A(0, <<>>) mapping @1 via Die mapping @2 via OutputChannel;`),
+    's.yaml': die(1),
+    'fair.yaml': die(2),
+    'loaded.yaml': die(9),
+  });
+  await new Run(folder, `${words} --record first`).ends(0, '');
+  const anew = (settings: string, flags: string): Run =>
+    new Run(folder, `s.tla --settings ${settings} --start-anew A(1) ${flags}`);
+  const { error } = await anew('fair.yaml', '--validate --record second').ends(0, '');
+  expect(error).toContain('--start-anew has returned A(1) to the initial values');
+  expect(error).not.toContain('stored before these logs begin');
+  await anew('loaded.yaml', '--validate --record third').ends(12, '');
+  const validate = (logs: string): Run =>
+    new Run(folder, `trace validate s.tla ${logs} --settings s.yaml`, [join(root, 'dist/cli/main.js')]);
+  await validate('first second').ends(0, '');
+  await validate('first second third').ends(12, '');
 });
 
 /** It divides by the call, after a task. */

@@ -131,6 +131,7 @@ function isFresh({ history }: Stay): boolean {
 
 /** The entry of a durable archetype. `follows` is true if logged events should have led to its state. */
 export function entryOf({ start, starts }: History, follows: boolean): Entry | undefined {
+  if (starts.some(({ isAnew }) => isAnew === true)) return { kind: 'started' };
   const { state, isMigrated } = starts.find(({ resumed }) => resumed !== undefined)?.resumed ?? {};
   if (state !== undefined && (!follows || isMigrated === true))
     return { kind: follows ? 'migrated' : 'assumed', state };

@@ -156,6 +156,8 @@ export interface LoggedStart {
   taken?: LoggedStart['queued'];
   /** The state from which a durable archetype resumed. Older programs do not log it. */
   resumed?: { readonly state: StoredState<Value>; readonly isMigrated: boolean };
+  /** `--start-anew` has dropped its stored state, so it begins with its initial values. */
+  isAnew?: boolean;
   /** The reads of the initial values of its locals, as an event with the number 0. Older programs do not log them. */
   initial?: LoggedEvent;
   /** The values with which durable resources were opened, as reads. */

@@ -28,7 +28,12 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
       ? context.name
       : [],
   );
+  const anew = histories.flatMap(({ starts, context }) =>
+    starts.some(({ isAnew }) => isAnew === true) ? context.name : [],
+  );
   return [
+    anew.length > 0 &&
+      `Assumed: --start-anew has returned ${listOf(anew)} to the initial values. The spec has no such step.`,
     finished.length > 0 &&
       `${listOf(finished)} had finished in an earlier run, and so took no step. To run again, use an empty data directory.`,
     widened.length > 0 &&
@@ -60,7 +65,8 @@ export function resumptionNotes({ bound, runner, restarts: { entries } }: Explan
   const lacksData = (history: History | undefined, process: number): boolean => {
     if (history?.start?.isResumed !== true) return false;
     const { isDurable, isFresh, entry, recovered } = history.start;
-    if (isDurable === true && isFresh !== true && entry?.kind !== 'assumed') return true;
+    const hasState = isFresh === true || entry?.kind === 'assumed' || entry?.kind === 'started';
+    if (isDurable === true && !hasState) return true;
     const slots = recovered?.map((name) => runner.variables[process]?.get(name)?.slot ?? -1);
     return slots?.some((slot) => parts.isPart(slot) && !adopted.has(slot)) ?? !isLate(history);
   };

@@ -29,6 +29,8 @@ import { Tasks } from './tasks.ts';
 export interface StateHome extends DurableStateOptions {
   /** A durable variable. It holds FALSE until a state is stored. */
   readonly variable: Resource & { readonly value: Value };
+  /** See `Resumer`. */
+  readonly isLaunched?: boolean;
   /**
    * Set for one of a node's instances. Its value parameters and initial values are stored at its start. A value without
    * a stored form fails its section, and not the store that it shares with the others.
@@ -122,6 +124,7 @@ export class StateKeeper {
   savesAtOnce: boolean;
   /** See `FittingState`. */
   readonly doubts: readonly string[];
+  readonly downgrade: string | undefined;
   private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
   stamp: string | undefined = undefined;
@@ -141,7 +144,7 @@ export class StateKeeper {
 
   /** Throws a StoredStateError. */
   constructor(home: StateHome, archetype: MPCalArchetype, iface: ArchetypeInterface, bindings: Bindings) {
-    const { variable, version = 1, migrate, instance } = home;
+    const { variable, version = 1, migrate, instance, isLaunched } = home;
     const { value } = variable;
     const isInstance = instance !== undefined;
     this.instance = instance;
@@ -156,13 +159,14 @@ export class StateKeeper {
     this.types = resumer.types;
     this.spec = archetype.module.digest ?? '';
     this.returnPoints = resumer.returnPoints;
-    const fitting = value === false ? undefined : fittingState(value, resumer, migrate);
+    const fitting = value === false ? undefined : fittingState(value, { ...resumer, isLaunched }, migrate);
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
     this.isOfOtherSpec = isOfOtherSpec(value, version, archetype.module);
     // The next program may have no `migrate`, and must find a digest. An instance has one in its row.
     this.savesAtOnce = this.isMigrated || (!isInstance && this.spec !== '' && specOf(value) === undefined);
     this.doubts = fitting?.doubts ?? [];
+    this.downgrade = fitting?.downgrade;
     this.unchanged = new Map(
       (isInstance ? [] : routines.main.valueParameters).map((name) => [
         name,
@@ -227,6 +231,12 @@ export class StateKeeper {
       const subject = this.instance ? `instances of ${this.instance.name}` : this.routines.main.name;
       if (unreported(scheduler, [subject]).length > 0)
         scheduler.environment.warn?.(otherSpecWarning(subject, this.version, 'another spec'));
+    }
+    if (this.downgrade !== undefined) {
+      const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)} from the state of a newer program:`;
+      const remedy =
+        'Unless migrate has converted it back, the next migrate must tell its form by its values. To refuse such a state, let migrate throw.';
+      scheduler.environment.warn?.(new StoredStateError(heading, [this.downgrade], remedy));
     }
     const fresh = unreported(scheduler, this.doubts);
     if (fresh.length === 0) return;

@@ -49,6 +49,10 @@ export interface Resumer {
   readonly tasks: { named(name: string): object | undefined };
   /** Its value parameters are all stored, and an older program may meet its state during a rolling upgrade. */
   readonly isInstance: boolean;
+  /** True for a process of `run`. Like an instance, it refuses a state of a higher version. */
+  readonly isLaunched?: boolean | undefined;
+  /** Replaces `migratedState` in a model whose values are not those of its program. */
+  readonly migratedState?: typeof migratedState | undefined;
 }
 
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
@@ -72,6 +76,16 @@ export interface FittingState {
   readonly isMigrated: boolean;
   /** One sentence for each return point that could not be verified, and for tasks that `migrate` has dropped. */
   readonly doubts: readonly string[];
+  /** Present if a state of a higher version now has ours. It says so in one sentence. */
+  readonly downgrade?: string;
+}
+
+/**
+ * Our `migrate` may return a newer state as it is. That would get our version, and the newer program would convert it
+ * a second time. A host's single archetype only warns, because its `migrate` may have been written to convert back.
+ */
+export function isTooNew({ version }: StoredState<Value>, resumer: Resumer): boolean {
+  return version > resumer.version && (resumer.isInstance || resumer.isLaunched === true);
 }
 
 /** Returns the stored state, migrated if necessary. Throws a StoredStateError. */
@@ -91,7 +105,7 @@ export function fittingState(
   if (differences.length === 0) return { state, isMigrated: false, doubts: doubtsOf(state) };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';
-  if (resumer.isInstance && state.version > resumer.version)
+  if (isTooNew(state, resumer))
     throw new StoredStateError(
       `${name} cannot resume from its stored state:`,
       differences,
@@ -103,12 +117,9 @@ export function fittingState(
   }
   let migrated: StoredState<Value>;
   try {
-    // The version is ours to set: a state that `migrate` has returned is of the present version.
-    const result = {
-      ...wholeState(synchronous(migrate(plainStateOf(stored, resumer.schemas), differences))),
-      version: resumer.version,
-    };
-    migrated = storedStateOf(toValue(result as unknown as Plain, 'its result'), (value) => value);
+    migrated = (resumer.migratedState ?? migratedState)(stored, resumer, (plain) =>
+      migrate(plain, differences),
+    );
   } catch (cause) {
     const remedy = `migrate failed: ${reasonOf(cause)}\n${untouched}`;
     throw new StoredStateError(`${name} cannot resume from its stored state:`, differences, remedy, {
@@ -128,12 +139,26 @@ export function fittingState(
       state: migrated,
       isMigrated: true,
       doubts: [...doubtsOf(migrated), ...droppedTasks(state, migrated)],
+      ...(state.version > resumer.version && {
+        downgrade: `its version ${state.version} is lowered to ${resumer.version}, so a later migrate may convert it a second time`,
+      }),
     };
   throw new StoredStateError(
     `${name} cannot resume from the state that migrate returned:`,
     remaining,
     untouched,
   );
+}
+
+/** Hands the state to `migrate` as plain data, and reads the result. */
+export function migratedState(
+  stored: Value,
+  { schemas, version }: Pick<Resumer, 'schemas' | 'version'>,
+  migrate: (stored: StoredState) => StoredState,
+): StoredState<Value> {
+  // The version is ours to set: a state that `migrate` has returned is of the present version.
+  const result = { ...wholeState(synchronous(migrate(plainStateOf(stored, schemas)))), version };
+  return storedStateOf(toValue(result as unknown as Plain, 'its result'), (value) => value);
 }
 
 /** Names the usual mistakes of a `migrate` in the host's terms, before its result becomes a TLA+ value. */

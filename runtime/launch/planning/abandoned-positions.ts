@@ -11,21 +11,27 @@ export interface AbandonedPosition {
   readonly label: string | undefined;
 }
 
-/** Throws a Refusal. */
+/**
+ * Throws a Refusal.
+ * @param processes Those of all nodes, also of the nodes that run elsewhere.
+ */
 export function abandonedPositions(
   processes: readonly BoundProcess[],
   flags: Flags,
 ): readonly AbandonedPosition[] {
   const { 'resume-at': target, 'start-anew': anew } = flags;
-  const durable = processes.filter((one) => one.durable !== false);
+  // A similar name is probably that of a healthy process, which the flag would reset. So we suggest none.
   const processNamed = (title: string, flag: string): BoundProcess => {
-    requireAmong(
-      title,
-      durable.map((one) => one.title),
-      'durable archetype of this run',
-      flag,
-    );
-    return durable.find((one) => one.title === title) as BoundProcess;
+    const process = processes.find((one) => one.title === title && one.durable !== false);
+    if (process === undefined)
+      throw new Refusal(
+        `${flag}: ${title} is no durable archetype of this run. Copy the flag, with its quotes, from the message of the failure.`,
+      );
+    if (flags.node !== undefined && process.node !== flags.node)
+      throw new Refusal(
+        `${flag}: ${title} runs on another node, ${process.node}. Pass the flag to the command that starts that node.`,
+      );
+    return process;
   };
   const positions: AbandonedPosition[] = [];
   if (anew !== undefined)

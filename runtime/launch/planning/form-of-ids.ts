@@ -56,6 +56,18 @@ export function requireStoredForm(
   );
 }
 
+/**
+ * A check does not see the data, so only the settings can tell it which form of ids to hand to `migrate`. Throws a Refusal
+ * if it would choose the other form.
+ */
+export function requireCheckableForm({ form, names }: ProgramIds, settings: Settings): void {
+  if (settings.migration.migrate === undefined || names.length === 0) return;
+  if (form === 'strings' || wantedFormOfIds(settings) === form) return;
+  throw new Refusal(
+    `${settings.get('module')?.place}: migrate would get ${listed(names)} as model values, but check --from gives it strings. Add keepModelValues: true to the file of --settings, and check the deployment again.`,
+  );
+}
+
 export const formOfIdsRemedy =
   'Set keepModelValues in the file of --settings: true for model values, false for strings.';
 

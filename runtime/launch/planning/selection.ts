@@ -87,7 +87,7 @@ export function select({ nodes: all, hasMonitors, settings }: Deployment, flags:
     until,
     record,
     abandoned: abandonedPositions(
-      nodes.flatMap(({ processes }) => processes),
+      all.flatMap(({ processes }) => processes),
       flags,
     ),
     limitMilliseconds: limit === undefined ? undefined : durationOf(limit, '--time-limit', 2),

@@ -4,6 +4,7 @@
  */
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import { withConstants } from '../../kernel/typed-bindings.ts';
+import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { warn } from '../../tla/hooks.ts';
 import { defaultInitValue, isModelValue } from '../../tla/index.ts';
@@ -18,15 +19,29 @@ type Values = Readonly<Record<string, Value>>;
 
 /** The names of the stand-ins among the values of a configuration. */
 export function standInsAmong(values: Values, { module, schemas }: MPCalArchetype): ReadonlySet<string> {
-  const all = new Set(Object.values(values).flatMap(modelValueNamesIn));
-  if (all.size === 0) return all;
+  if (Object.values(values).flatMap(modelValueNamesIn).length === 0) return new Set();
   const known = Object.entries(values).filter(([name]) => module.constantNames.includes(name));
   const scope = withConstants(module, Object.fromEntries(known));
   const ids = (module.system?.().processes ?? []).flatMap(
     ({ ids }) => unlessUnknown(() => ids?.(scope)) ?? [],
   );
+  return standInsOf(values, module.constantNames, ids, () => schemas?.(scope));
+}
+
+/**
+ * The same for a model or a program.
+ * @param ids Those of the processes that run.
+ * @param schemas Gives the types of the program's constants, by name.
+ */
+export function standInsOf(
+  values: Values,
+  constantNames: readonly string[],
+  ids: readonly Value[],
+  schemas: () => Readonly<Record<string, Schema<unknown>>> | undefined,
+): ReadonlySet<string> {
+  const all = new Set(Object.values(values).flatMap(modelValueNamesIn));
   const typedAsStrings = Object.entries(values).flatMap(([name, value]) =>
-    unlessUnknown(() => schemas?.(scope)[name]?.accepts(value)) === false ? [value] : [],
+    unlessUnknown(() => schemas()?.[name]?.accepts(value)) === false ? [value] : [],
   );
   const telling = new Set([...ids, ...typedAsStrings].flatMap(modelValueNamesIn));
   const wholes = Object.values(values).flatMap((value) => (isModelValue(value) ? value.name : []));
@@ -36,7 +51,7 @@ export function standInsAmong(values: Values, { module, schemas }: MPCalArchetyp
   const standsAlone = (name: string): boolean => wholes.includes(name) && !parts.includes(name);
   const isMarker = (name: string): boolean =>
     name === defaultInitValue.name ||
-    (!telling.has(name) && (module.constantNames.includes(name) || standsAlone(name)));
+    (!telling.has(name) && (constantNames.includes(name) || standsAlone(name)));
   return new Set([...all].filter((name) => !isMarker(name)));
 }
 

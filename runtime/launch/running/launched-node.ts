@@ -1,6 +1,7 @@
 /** One node, as the supervisor directs it. */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { FindingError, findingText } from '../../kernel/assumptions/findings.ts';
+import type { ContextSettings } from '../../kernel/config.ts';
 import { ArchetypeError, reasonOf, StoredStateError } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
@@ -216,8 +217,13 @@ export class LaunchedNode implements NodeCalls {
     for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
     for (const reference of references) this.refuseCopy(title, reference, params[reference.name]);
     let context!: MPCalContext;
+    // A migrate in the settings of a host program may convert a newer state back, as release 0.3.0 allows.
+    const isLaunched = given !== false && given.migrate === settings.migration.migrate;
+    const markHome = (own: ContextSettings): void => {
+      own.durableState &&= { ...own.durableState, isLaunched };
+    };
     const factory: Factory = (bindings, ...configs) => {
-      context = newBoundContext(archetype, bindings, configs);
+      context = newBoundContext(archetype, bindings, [...configs, markHome]);
       const run = context.run.bind(context);
       context.run = () => new Promise<void>((start) => this.starts.push(start)).then(run);
       return context;

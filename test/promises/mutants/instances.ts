@@ -133,7 +133,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-migrates-newer',
     promise: 'A state with a higher version is never migrated.',
     file: 'runtime/kernel/durable-state/migration.ts',
-    edit: ['resumer.isInstance && state.version > resumer.version', 'false'],
+    edit: ['isTooNew(state, resumer)', 'false'],
     caughtBy: [[resuming, 'is never given to the migrate of an older one']],
   },
   {

@@ -98,6 +98,13 @@ it('a node warns of a durable archetype of another spec until the version is rai
   expect(lives).toMatchObject([[], [warning], [], []]);
 });
 
+it('a durable archetype warns once if it lowers the version of its state', async () => {
+  const third = { ...raised, version: 3 };
+  const lives = await warningsOfLives(original, [original, third], [original, raised], [original, raised]);
+  const lowered = { message: expect.stringContaining('its version 3 is lowered to 2') };
+  expect(lives).toMatchObject([[], [lowered], []]);
+});
+
 it('a durable archetype whose state names no spec gets that of the first program that resumes it', async () => {
   const undigested = await orderOf(step('open') + step('pay') + step('ship'), 'Older == TRUE');
   Reflect.deleteProperty(archetypeOf(undigested).module, 'digest');

@@ -149,7 +149,12 @@ export class RecordedLines {
   }
 
   /** Reads the stored state from which it resumes. The first event must find the spec in that state too. */
-  resume({ resumes, migrated }: Fields, place: LogPlace): void {
+  resume({ resumes, migrated, anew }: Fields, place: LogPlace): void {
+    // The spec computes the initial values itself.
+    if (anew === true) {
+      this.start.isAnew = true;
+      return;
+    }
     // The state was too large for the log.
     if (resumes === null) return;
     let state: StoredState<Value>;

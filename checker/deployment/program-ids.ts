@@ -1,0 +1,128 @@
+/**
+ * A model has the id `a1` as a model value, and the program of a file of settings has the string `"a1"`. So a function on
+ * ids would reach `migrate` as a Map in the check, but as an object in the run. This file gives it the program's data.
+ */
+import { recordsWithStandIns } from '../../compiler/internals.ts';
+import { migratedState } from '../../runtime/kernel/durable-state/migration.ts';
+import type { Resumer } from '../../runtime/kernel/durable-state/migration.ts';
+import type { StoredState } from '../../runtime/kernel/index.ts';
+import { standInsOf } from '../../runtime/launch/planning/stand-ins.ts';
+import * as builders from '../../runtime/schema/builders.ts';
+import { atFirstUse } from '../../runtime/schema/simple-types.ts';
+import type { LateSet } from '../../runtime/schema/simple-types.ts';
+import { toTlaString } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { modelValueNamesIn, withStrings } from '../../runtime/tla/leaves.ts';
+import { newStandIns } from '../../runtime/tla/new-stand-ins.ts';
+import { setStandIns } from '../../runtime/tla/stand-ins.ts';
+import type { StandIns } from '../../runtime/tla/stand-ins.ts';
+import type { SlotValues } from '../model/internals.ts';
+import type { Process } from './processes.ts';
+import type { Release } from './release.ts';
+
+/** The `migratedState` of a process, with the ids that `run` has. Undefined for a check without settings. */
+export function migrationAsInRun(
+  earlier: Release,
+  later: Release,
+  [from, to]: readonly [Process, Process],
+): Resumer['migratedState'] {
+  const { settings } = later.model.lowered;
+  if (settings === undefined) return undefined;
+  const releases = [earlier, later];
+  const names = new Set(settings.keepsModelValues === true ? [] : releases.flatMap(standInsIn));
+  const records = releases.flatMap(({ model }) => recordsWithStandIns(model.lowered.bound.spec, names));
+  const standIns = newStandIns(names, records);
+  const schemas = schemasOf(later, buildersWith(standIns));
+  const tasks = [...taskNames(earlier, from, names), ...taskNames(later, to, names)];
+  const inProgram = new Map(tasks);
+  const inModel = new Map(tasks.map(([ofModel, ofProgram]) => [ofProgram, ofModel]));
+  return (stored, { version }, migrate) => {
+    const previous = setStandIns(standIns);
+    try {
+      const state = migratedState(withStrings(stored, names), { schemas, version }, (plain) =>
+        migrate(withTaskNames(plain, inProgram)),
+      );
+      return withTaskNames(stateAsChecked(state, standIns), inModel);
+    } finally {
+      setStandIns(previous);
+    }
+  };
+}
+
+/** The constants whose ids the settings replace. The check cannot know the kind of the real ones. */
+export function replacedIds(release: Release): readonly string[] {
+  const values = constantsOf(release);
+  const names = standInsIn(release);
+  const hasIds = (value: Value | undefined): boolean =>
+    value !== undefined && modelValueNamesIn(value).some((name) => names.includes(name));
+  return (
+    release.model.lowered.settings?.constants.flatMap(({ name }) => (hasIds(values[name]) ? name : [])) ?? []
+  );
+}
+
+function constantsOf({ model }: Release): Readonly<Record<string, Value>> {
+  return Object.fromEntries(Array.from(model.lowered.bound.values, ([{ name }, value]) => [name, value]));
+}
+
+function standInsIn(release: Release): readonly string[] {
+  const constantNames = release.model.lowered.bound.constants.map(({ name }) => name);
+  const ids = release.processes.flatMap(({ node, self }) => (node === undefined ? [] : [self]));
+  return [...standInsOf(constantsOf(release), constantNames, ids, () => schemasOf(release, builders))];
+}
+
+/** The model's own schemas let model values pass as strings, and those of a program do not. */
+function schemasOf({ model }: Release, own: typeof builders): Resumer['schemas'] {
+  const annotations = model.parts.program.typeSets?.(model.engine.machine, own).annotations ?? [];
+  return Object.fromEntries(
+    annotations.flatMap(({ kind, name, schema }) => (kind === 'reference' ? [] : [[name, schema]])),
+  );
+}
+
+/** The sets and tests inside a type come from the model, but its schemas must judge the program's values. */
+function buildersWith(standIns: StandIns): typeof builders {
+  const inProgram = (domain: LateSet | undefined): LateSet | undefined =>
+    domain === undefined ? undefined : () => withStrings(atFirstUse(domain)(), standIns.names);
+  const where: typeof builders.where = (base, test, name) =>
+    builders.where(base, (value) => test(standIns.asChecked(value)), name);
+  return {
+    ...builders,
+    where,
+    within(base, late, name = 'its set') {
+      const set = atFirstUse(late);
+      return where(base, (value) => set().has(value), name);
+    },
+    object: (key, result, domain) => builders.object(key, result, inProgram(domain)),
+    map: (key, result, domain) => builders.map(key, result, inProgram(domain)),
+  };
+}
+
+/** For example, the model's task `pay[a1]` is the program's `pay["a1"]`. */
+function taskNames(
+  { initial }: Release,
+  process: Process,
+  names: ReadonlySet<string>,
+): readonly (readonly [ofModel: string, ofProgram: string])[] {
+  return Array.from(process.tasksIn(initial[0] as SlotValues), ([name, { indices }]) => {
+    const path = indices.map((index) => `[${toTlaString(withStrings(index, names))}]`);
+    return [name, name.replace(/\[.*/s, '') + path.join('')];
+  });
+}
+
+function withTaskNames<Data>(
+  state: StoredState<Data>,
+  names: ReadonlyMap<string, string>,
+): StoredState<Data> {
+  return { ...state, tasks: state.tasks.map((name) => names.get(name) ?? name) };
+}
+
+/** Converts only the values, since a label or a variable may have the name of an id. */
+function stateAsChecked(state: StoredState<Value>, standIns: StandIns): StoredState<Value> {
+  const checked = (variables: Readonly<Record<string, Value>>): Record<string, Value> =>
+    Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, standIns.asChecked(value)]));
+  return {
+    ...state,
+    self: standIns.asChecked(state.self),
+    variables: checked(state.variables),
+    calls: state.calls.map((call) => ({ ...call, variables: checked(call.variables) })),
+  };
+}
