@@ -1,7 +1,7 @@
 /** The module of the settings gives `version` and `migrate`, to the run and to the check of its deployment. */
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { root } from '../docs/pages.ts';
@@ -43,7 +43,7 @@ itInBulk(
   },
 );
 
-itInBulk('a run refuses the state of a higher version, and leaves it as it is', async () => {
+it('a run refuses the state of a higher version, and leaves it as it is', async () => {
   const scaling = (version: number): string => `export const version = ${version};
     export const migrate = (stored) =>
       stored.version >= version ? stored : { ...stored, variables: { total: 10 * stored.variables.total } };`;
