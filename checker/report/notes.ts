@@ -46,7 +46,7 @@ export type NoteKind =
   | 'scope'
   /** The check relies on the host program or on its settings. */
   | 'host'
-  /** How the search ran, for example on one thread. */
+  /** A fact about the search, for example that it used one thread. */
   | 'search'
   /** An explanation of the counterexample. */
   | 'counterexample';

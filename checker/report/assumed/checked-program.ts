@@ -1,5 +1,5 @@
 /** The facts about a spec's archetypes that several rules need. */
-import { coreNodes, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
+import { coreNodes, stepExpressions, stepsWithin, withCalled } from '../../../compiler/internals.ts';
 import type {
   CoreArgument,
   CoreDefinition,
@@ -92,13 +92,7 @@ export class CheckedProgram {
   /** The archetype of a declaration, and the procedures that it can call. */
   bodiesOf(declaration: number): readonly LoweredArchetype[] {
     const { declarations, procedures } = this.model.spec.layout;
-    const bodies = new Set([declarations[declaration]?.body as LoweredArchetype]);
-    // Iterating over a Set also visits the elements added on the way.
-    for (const body of bodies)
-      for (const step of allStepsOf(body))
-        for (const procedure of procedures)
-          if (step.kind === 'call' && step.procedure === procedure.name) bodies.add(procedure);
-    return [...bodies];
+    return [...withCalled([declarations[declaration]?.body as LoweredArchetype], procedures)];
   }
 
   /** The arguments of a declaration that an access may reach. A procedure may be called with several. */

@@ -2,7 +2,7 @@
  * Follows one kind of value, such as a time, through all archetypes and the definitions that they use. It ignores the order
  * of statements: a variable that gets such a value anywhere holds one everywhere.
  *
- * A set, a sequence or a function *carries* what its elements carry. The fields of records are told apart by name, so after
+ * A set, a sequence or a function *carries* such a value if one of its elements does. The fields of records are told apart by name, so after
  * `m := [until |-> clock, count |-> 1]`, each `x.until` carries a time, and no `x.count` does.
  */
 import {
