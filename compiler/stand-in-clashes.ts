@@ -23,9 +23,10 @@ export interface Leaves {
 }
 
 export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue<Leaves>[]): Diagnostic[] {
-  const instances = spec.algorithm?.instances ?? [];
-  if (instances.length === 0 || constants.every(({ value }) => value.modelValues.length === 0)) return [];
-  const ids = instances.map(({ id }) => id);
+  const { algorithm } = spec;
+  if (algorithm === undefined || algorithm.instances.length === 0) return [];
+  if (constants.every(({ value }) => value.modelValues.length === 0)) return [];
+  const ids = algorithm.instances.map(({ id }) => id);
   const namesInIds = reachedFrom(ids, spec).flatMap((node) => (node.kind === 'name' ? node.symbol.name : []));
   const nodes = programNodes(spec);
   const strings = new Map<string, Span>();
@@ -47,8 +48,9 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
     value.modelValues.some((one) => standIns.has(one)) ? name.text : [],
   );
   const isSelfAnId = namesInIds.some((name) => ofIds.includes(name));
-  const textOfId = keptTextOfId(spec, nodes, ({ kind, name }) =>
-    kind === 'self' ? isSelfAnId : kind === 'constant' && ofIds.includes(name),
+  const withoutIds = constants.map(({ name }) => name.text).filter((name) => !ofIds.includes(name));
+  const textOfId = keptTextOfId(algorithm, nodes, ({ kind, name }) =>
+    kind === 'self' ? isSelfAnId : kind !== 'constant' || !withoutIds.includes(name),
   );
   const clashes = [...standIns].flatMap(([text, constant]) => {
     const string = strings.get(text);
@@ -103,7 +105,7 @@ function fieldClashAt(field: Span, text: string, constant: Span): Diagnostic {
 
 function textClashAt(text: Span): Diagnostic {
   const message =
-    'The text of a model value differs from that value in a check, but a program has one string for both.';
+    'This may be the text of a model value. It differs from that value in a check, but a program has one string for both.';
   return warningAt('MP110', text, message, {
     hint: 'Keep the id itself, or join its text to another, as in "to " \\o ToString(id).',
   });

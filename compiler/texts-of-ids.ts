@@ -1,46 +1,73 @@
 /**
  * In a check, `ToString(s1)` is a string, and differs from the model value `s1`. In a program both are `"s1"`, so that text
  * sorts and prints as the id does. A text that only becomes part of a longer one, or leaves the program, shows no difference.
+ *
+ * An id can reach `ToString` through any variable or message. So each operand counts as an id unless its form rules that out.
  */
 import { stepsWithin } from './emit/index.ts';
-import { boundSymbols, coreChildren, coreNodes } from './lower/index.ts';
-import type { Core, CoreArgument, LoweredSpec } from './lower/index.ts';
+import { boundSymbols, coreChildren, isExpression, operatorUsedBy } from './lower/index.ts';
+import type { Core, CoreArgument, LoweredAlgorithm, Step } from './lower/index.ts';
 import type { Span } from './source/index.ts';
+
+/** False for a constant, or for `self`, that is known to be no id. */
+export type MayNameId = (symbol: { readonly kind: string; readonly name: string }) => boolean;
+
+/** No archetype reads again what it has written to these resources. */
+const waysOut: readonly unknown[] = ['OutputChannel', 'SingleOutputChannel', 'Endpoint', 'Task'];
+const givingNoId: readonly string[] = ['+', '-', '*', '^', '%', '\\div', '\\o', 'Len', 'Cardinality'];
 
 /**
  * The place of a `ToString` that may give the bare name of an id, and whose result the program keeps.
  * @param nodes All parts of the expressions that the program evaluates.
- * @param isOfIds Tells the names that stand for ids, or for sets of them.
  */
 export function keptTextOfId(
-  { algorithm }: LoweredSpec,
+  algorithm: LoweredAlgorithm,
   nodes: readonly CoreArgument[],
-  isOfIds: (symbol: { readonly kind: string; readonly name: string }) => boolean,
+  mayNameId: MayNameId,
 ): Span | undefined {
-  const texts = nodes.filter((node) => node.kind === 'apply' && node.operator.name === 'ToString');
+  const texts = nodes.filter((node) => operatorNameOf(node) === 'ToString');
   if (texts.length === 0) return undefined;
-  const bodies = [...(algorithm?.archetypes ?? []), ...(algorithm?.procedures ?? [])];
+  const bodies = [...algorithm.archetypes, ...algorithm.procedures];
   const steps = stepsWithin(bodies.flatMap(({ sections }) => sections.flatMap(({ body }) => body)));
-  const mentionsIds = (core: Core): boolean =>
-    coreNodes([core]).some((node) => node.kind === 'name' && isOfIds(node.symbol));
-  const boundToIds = new Set<object>([
-    ...steps.flatMap((step) => (step.kind === 'choose' && mentionsIds(step.set) ? [step.symbol] : [])),
-    ...nodes.flatMap((node) =>
-      'bounds' in node ? boundSymbols(node.bounds.filter(({ set }) => mentionsIds(set))) : [],
-    ),
-  ]);
   const harmless = new Set<CoreArgument>([
-    ...steps.flatMap((step) => (step.kind === 'print' || step.kind === 'write' ? leavesOf(step.value) : [])),
-    ...nodes.flatMap((node) => (node.kind === 'apply' && node.operator.name === '\\o' ? node.args : [])),
+    ...steps.flatMap((step) => valuesLeavingIn(step, algorithm)),
+    ...nodes.flatMap((node) => (operatorNameOf(node) === '\\o' ? coreChildren(node) : [])),
   ]);
-  const sorted = new Set<CoreArgument>(nodes.flatMap(elementsOfSet));
-  return texts.find((text) => {
-    const [operand] = coreChildren(text);
-    if (operand === undefined || harmless.has(text)) return false;
-    const isId = operand.kind === 'name' && (isOfIds(operand.symbol) || boundToIds.has(operand.symbol));
-    const mayBeId = ['name', 'temporary', 'field', 'functionApplication'].includes(operand.kind);
-    return isId || (mayBeId && sorted.has(text));
-  })?.span;
+  const sources = sourcesOfNames(algorithm, steps, nodes);
+
+  const mayBeId = (core: CoreArgument | undefined, seen: Set<object>): boolean => {
+    if (core === undefined || !isExpression(core)) return true;
+    if (core.kind !== 'name' && core.kind !== 'temporary') return !isPlainlyNoId(core);
+    if (core.kind === 'name' && !mayNameId(core.symbol)) return false;
+    const name = core.kind === 'name' ? core.symbol : core.temporary;
+    if (seen.has(name)) return false;
+    seen.add(name);
+    return sources.get(name)?.some((source) => mayBeId(source, seen)) ?? true;
+  };
+  return texts.find((text) => !harmless.has(text) && mayBeId(coreChildren(text)[0], new Set()))?.span;
+}
+
+function operatorNameOf(node: CoreArgument): string | undefined {
+  return operatorUsedBy(node)?.name;
+}
+
+function isPlainlyNoId(core: Core): boolean {
+  const literals = ['integer', 'string', 'boolean', 'tuple', 'set', 'record', 'function'];
+  const others = ['setMap', 'setFilter', 'except', 'quantifier', 'primitive'];
+  return [...literals, ...others].includes(core.kind) || givingNoId.includes(operatorNameOf(core) ?? '');
+}
+
+/** The values that a statement prints or hands to the host. */
+function valuesLeavingIn(step: Step, { archetypes, instances }: LoweredAlgorithm): readonly Core[] {
+  if (step.kind === 'print') return leavesOf(step.value);
+  if (step.kind !== 'write') return [];
+  const owner = archetypes.find(({ params }) => params.includes(step.parameter));
+  if (owner === undefined) return [];
+  const position = owner.params.indexOf(step.parameter);
+  const macros = instances
+    .filter(({ archetype }) => archetype === owner.name)
+    .map(({ claims, mappings }) => claims?.[position] ?? mappings[position]);
+  return macros.every((macro) => waysOut.includes(macro)) ? leavesOf(step.value) : [];
 }
 
 /** An expression, or the parts of the record or the tuple that it builds. */
@@ -49,7 +76,31 @@ function leavesOf(core: Core): readonly Core[] {
   return core.kind === 'tuple' ? core.elements.flatMap(leavesOf) : [core];
 }
 
-function elementsOfSet(node: CoreArgument): readonly Core[] {
-  if (node.kind === 'setMap') return [node.body];
-  return node.kind === 'set' ? node.elements : [];
+/**
+ * For locals, temporaries and bound names, all expressions that give them a value. `undefined` stands for a value that may
+ * be anything. A name that is missing may have any value too.
+ */
+function sourcesOfNames(
+  { archetypes, procedures }: LoweredAlgorithm,
+  steps: readonly Step[],
+  nodes: readonly CoreArgument[],
+): ReadonlyMap<object, readonly (Core | undefined)[]> {
+  const sources = new Map<object, (Core | undefined)[]>();
+  const anyElementOf = (set: Core): (Core | undefined)[] => (operatorNameOf(set) === '..' ? [] : [undefined]);
+  for (const { symbol, initial } of [...archetypes, ...procedures].flatMap(({ variables }) => variables)) {
+    if (initial === undefined) sources.set(symbol, []);
+    else sources.set(symbol, initial.relation === '=' ? [initial.value] : anyElementOf(initial.value));
+  }
+  for (const step of steps) {
+    if (step.kind === 'set') sources.get(step.target)?.push(step.value);
+    else if (step.kind === 'evaluate') sources.set(step.temporary, [step.value]);
+    else if (step.kind === 'bind') sources.set(step.symbol, [step.value]);
+    else if (step.kind === 'choose') sources.set(step.symbol, anyElementOf(step.set));
+    else if (step.kind === 'call')
+      for (const argument of step.args)
+        if (argument.kind === 'variable') sources.get(argument.variable)?.push(undefined);
+  }
+  for (const bound of nodes.flatMap((node) => ('bounds' in node ? node.bounds : [])))
+    for (const symbol of boundSymbols([bound])) sources.set(symbol, anyElementOf(bound.set));
+  return sources;
 }

@@ -271,12 +271,34 @@ describe('a string with the name of a model value', () => {
     ['r.other := {ToString(self), "all"}', true],
     ['r.other := [id \\in Nodes |-> ToString(id)]', true],
     ['r.other := "to " \\o ToString(self)', false],
-    ['r.other := ToString(r.other)', false],
+    ['r.other := ToString(r.other)', true],
+    ['with (me = self) { r.other := ToString(me) }', true],
+    ['with (id \\in Nodes) { r.other := <<ToString(id)>> }', true],
+    ['with (n \\in 1..2, m = n + 1) { r.other := {ToString(n), ToString(m)} }', false],
+    ['r.other := {ToString(Other), ToString(r)}', false],
     ['print <<ToString(self)>>', false],
   ])('is the text of an id in "%s": %s', async (statement, isWarned) => {
     const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');
     const { code, out, error } = await runIn(folderWith(files), 'check', 's.tla');
-    expect([code, (out + error).includes('The text of a model value')], error).toEqual([0, isWarned]);
+    expect([code, (out + error).includes('the text of a model value')], error).toEqual([0, isWarned]);
+  });
+
+  it.each([
+    ['count := count + 1; name := ToString(count)', false],
+    ['name := ToString(me)', true],
+    ['name := ToString(count); b: count := me', true],
+    ['net[self] := [name |-> ToString(me)]', true],
+    ['out := [name |-> ToString(me)]', false],
+  ])('reaches ToString through a variable in "%s": %s', async (statements, isWarned) => {
+    const files = specOf(
+      `archetype A(ref net[_], ref out) variables me = self, count = 0, name = ""; { a: ${statements} }
+      variables network = NewMailboxes(Nodes);
+      process (P \\in Nodes) == instance A(ref network[_], <<>>) mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`,
+      'CONSTANT Nodes',
+    );
+    const folder = folderWith({ ...files, 's.cfg': 'CONSTANT Nodes = {n1}' });
+    const { code, out, error } = await runIn(folder, 'check', 's.tla');
+    expect([code, (out + error).includes('the text of a model value')], error).toEqual([0, isWarned]);
   });
 
   itInBulk('gets that warning from run too', async () => {
