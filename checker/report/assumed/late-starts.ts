@@ -10,17 +10,17 @@ import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
-/** The first read of these resources may have to wait. */
-const slow: readonly unknown[] = [
-  'Endpoint',
-  'InputChannel',
-  'Task',
-  'Channel',
-  'IntervalChannel',
-  'TcpMailbox',
-  'RelaxedMailbox',
-  'FileSystem',
-  'Nested',
+/** The first read of any other resource may have to wait. */
+const prompt: readonly unknown[] = [
+  'SharedVariable',
+  'Immutable',
+  'Persistent',
+  'PersistentLog',
+  'Replicated',
+  'Crdt',
+  'Clock',
+  'FailureDetector',
+  'MailboxLength',
 ];
 
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
@@ -43,9 +43,10 @@ export function lateStartNotes(program: CheckedProgram): readonly Note[] {
 /** Undefined if a real process reads the same as the model does, whenever it starts. */
 function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
   const { model, mapping, declaration } = target;
-  // Only the host knows the resource behind a macro of the user's.
-  if (mapping.isOwnMacro === true || model === 'Dummy') return undefined;
-  if (slow.includes(mapping.macro))
+  // Without settings, the check describes no program that binds a macro of the user's.
+  const isUnbound = mapping.isOwnMacro === true && program.model.lowered.settings === undefined;
+  if (isUnbound || model === 'Dummy') return undefined;
+  if (mapping.macro !== undefined && !prompt.includes(model))
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
   const readers = program.processesOf(declaration);
