@@ -32,6 +32,7 @@ const doubts = {
   'call-id': 'real calls have other ids',
   'file-path': 'a path does not work on a disk',
   backlog: 'a sender may block at a full mailbox',
+  'no-reader': 'a message goes to a mailbox that no process reads',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

@@ -18,10 +18,13 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   suspicion: ['no progress'],
   race: ['no progress'],
   backlog: ['no progress'],
+  'no-reader': ['no progress'],
   excused: ['no progress'],
   'late-start': [...usually, 'no behaviour'],
   // The campaign's hosts send only the inputs of the model.
   'untyped-input': [],
+  // All its nodes have the same time.
+  'clock-skew': [],
   // Code that never ran counts only if a bound has cut it off.
   'never-ran': [],
 };

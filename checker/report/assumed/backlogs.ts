@@ -7,12 +7,13 @@
  *     collect: while (got < Jobs) { got := got + 1; sum := sum + net[self] };
  *
  * The rule looks for a loop that sends without reading. It then looks for a reader that sends back, directly or through
- * others, or that waits for something which the sender provides after the loop.
+ * others, that waits for something which the sender provides after the loop, or that leaves messages unread for ever.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
 import type { LoweredArchetype, ReadStep, Section, Step, WriteStep } from '../../../compiler/internals.ts';
-import { sameValue } from '../../../runtime/tla/index.ts';
+import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -21,6 +22,7 @@ import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow } from './control-flow.ts';
 import { operatorOf } from './data-flow.ts';
+import { hasReader } from './readers.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
@@ -32,13 +34,36 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       const readers = readersOf(program, mailboxes, burst.send, sender);
       const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
       const obstacle =
-        wait === undefined ? replyTo(program, mailboxes, sender, readers) : `its reader waits at ${wait}`;
+        wait === undefined
+          ? (replyTo(program, mailboxes, sender, readers) ?? lastingBacklog(program, sender, burst.send))
+          : `its reader waits at ${wait}`;
       if (obstacle === undefined) continue;
       texts.add(
         `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Read while you send, or limit the messages that are under way`,
       );
     }
   return [...texts].map((text) => note('backlog', text));
+}
+
+/** Describes a mailbox whose reader stops before the sender does. A bounded one blocks the sender in the model too. */
+function lastingBacklog(
+  program: CheckedProgram,
+  sender: ProgramParameter,
+  send: WriteStep,
+): string | undefined {
+  const ids = program
+    .processesOf(sender.declaration)
+    .map((one) => program.model.processes[one]?.self ?? false);
+  const target = constantIndexOf(program, send);
+  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
+  if (initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined))
+    return undefined;
+  const queue = program
+    .queuesOf(sender)
+    .filter(({ isStranded, mailbox }) => isStranded && hasReader(program, sender, mailbox))
+    .filter(({ mailbox }) => target === undefined || sameValue(mailbox, target))
+    .find((one) => ids.some((id) => sameValue(id, one.sender)));
+  return queue && `the reader of ${sender.variable.name}[${toTlaString(queue.mailbox)}] has stopped reading`;
 }
 
 /** The arguments through which processes may read what a statement sends. A constant index selects the process with that id. */

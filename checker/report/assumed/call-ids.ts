@@ -19,7 +19,7 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   const endpoints = program.parametersWith('Endpoint');
   if (endpoints.length === 0) return [];
   const uses = new IdUses(program, endpoints);
-  const use = program.expressions.find((node) => uses.takesIdAsNumber(node));
+  const use = [...program.expressions, ...program.formulas].find((node) => uses.takesIdAsNumber(node));
   if (use === undefined) return [];
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
   return [note('call-id', text)];

@@ -11,11 +11,14 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
+import { bodyOf } from '../../model/plan/plan.ts';
 import { programParameters } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
 import { inSilence } from '../outside-search.ts';
+import { queuesOf } from './stranded-messages.ts';
+import type { Queue } from './stranded-messages.ts';
 
 /** A read or a write of a `ref` parameter, in an archetype or in a procedure. */
 export interface Access {
@@ -29,6 +32,8 @@ export class CheckedProgram {
   private knownParameters: readonly ProgramParameter[] | undefined;
   private initialValues: readonly Value[] | undefined;
   private knownExpressions: readonly CoreArgument[] | undefined;
+  private knownFormulas: readonly CoreArgument[] | undefined;
+  private readonly queues = new Map<ProgramParameter['variable'], readonly Queue[]>();
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
   constructor(model: ExecutableModel) {
@@ -54,6 +59,16 @@ export class CheckedProgram {
     return this.knownExpressions;
   }
 
+  /** All parts of the invariants and properties, and of the definitions that they use. */
+  get formulas(): readonly CoreArgument[] {
+    const { spec, lowered } = this.model;
+    const claims = spec.bound.added.filter((_, position) =>
+      ['invariant', 'property'].includes(lowered.roles[position]?.role ?? ''),
+    );
+    this.knownFormulas ??= nodesBehind(spec, claims.map(bodyOf));
+    return this.knownFormulas;
+  }
+
   /** The definitions of the module, and those in a LET among `expressions`. */
   get definitions(): readonly CoreDefinition[] {
     const local = this.expressions.flatMap((node) => (node.kind === 'let' ? node.definitions : []));
@@ -75,6 +90,13 @@ export class CheckedProgram {
       firstInitialState(parts, engine.machine, engine.stepping),
     );
     return this.initialValues?.[slots.findIndex((slot) => slot.variable === variable.name)];
+  }
+
+  /** For an argument with mailboxes, the queues that have a message in some state. The first call searches the model. */
+  queuesOf(argument: ProgramParameter): readonly Queue[] {
+    const queues = this.queues.get(argument.variable) ?? queuesOf(this.model, argument);
+    this.queues.set(argument.variable, queues);
+    return queues;
   }
 
   /** The numbers of the processes that a declaration starts. */

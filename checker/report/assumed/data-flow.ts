@@ -47,7 +47,7 @@ export class DataFlow {
     const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
     const assignments = [
       ...program.steps.flatMap((step) => this.assignedBy(step, program)),
-      ...program.expressions.flatMap((node) => assignedIn(node, definitions)),
+      ...[...program.expressions, ...program.formulas].flatMap((node) => assignedIn(node, definitions)),
     ];
     for (let known = -1; known < this.holders.size;) {
       known = this.holders.size;
@@ -189,8 +189,10 @@ export function operandsOf(node: CoreArgument): readonly Core[] {
   return coreChildren(node).filter(isExpression);
 }
 
+export function isOrdering(node: CoreArgument): boolean {
+  return ['<', '>', '<=', '=<', '>=', '\\leq', '\\geq'].includes(operatorOf(node) ?? '');
+}
+
 export function isComparison(node: CoreArgument): boolean {
-  return ['=', '/=', '<', '>', '<=', '=<', '>=', '\\leq', '\\geq', '\\in', '\\notin'].includes(
-    operatorOf(node) ?? '',
-  );
+  return isOrdering(node) || ['=', '/=', '\\in', '\\notin'].includes(operatorOf(node) ?? '');
 }

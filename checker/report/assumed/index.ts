@@ -19,6 +19,7 @@ import { lateStartNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
+import { readerNotes } from './readers.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -39,6 +40,7 @@ const rules: readonly Rule[] = [
   callIdNotes,
   filePathNotes,
   backlogNotes,
+  readerNotes,
 ];
 
 /** The notes for a check that has found no violation. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseSettings } from '../../../../checker/index.ts';
-import { notesOf } from './specs.ts';
+import { notesOf, reportOf } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -63,11 +63,22 @@ describe('an initial value that reads a variable', () => {
   it.each([
     ['Replicated', '0', 'r', 1, 'may be stale'],
     ['FileSystem', '[p \\in {"f"} |-> [exists |-> TRUE, content |-> ""]]', 'r["f"]', 1, 'fails to start'],
+    ['Timer', 'NewTimer', 'r', 1, 'fails to start'],
   ])('is named for a %s that no process writes', async (macro, initial, read, count, cause) => {
     const index = read === 'r' ? '' : '[_]';
     const algorithm = tla`archetype A(ref r${index}) variables seen = ${read}; { a: skip; } variables v = ${initial};
       process (P \in 1..${count}) == instance A(ref v${index}) mapping v${index} via ${macro};`;
     expect(await notesOf('late-start', { algorithm })).toEqual([expect.stringContaining(cause)]);
+  });
+
+  it("is named behind a macro of the user's, unless the settings claim a resource that never waits", async () => {
+    const algorithm = `mapping macro Own { read { yield $variable; } write { yield $value; } }
+      archetype A(ref r) variables seen = r; { a: skip; } variables v = 0;
+      process (P = 1) == instance A(ref v) mapping v via Own;`;
+    const unclaimed = { algorithm, options: await withSettings('{}') };
+    expect(await notesOf('late-start', unclaimed)).toEqual([expect.stringContaining('fails to start')]);
+    const options = await withSettings('macros: { Own: SharedVariable }');
+    expect(await notesOf('late-start', { algorithm, options })).toEqual([]);
   });
 
   it('is named if a process of the same archetype writes it', async () => {
@@ -200,6 +211,22 @@ describe('a clock of several nodes', () => {
     },
   );
 
+  it.each(['a: await clock >= 1;', 'a: await (clock \\div 2) % 2 = self - 1;'])(
+    'is doubted if they act at an agreed time: %s',
+    async (code) => {
+      expect(await notesOf('clock-skew', sending(code))).toEqual([
+        expect.stringContaining('at a fixed time'),
+      ]);
+    },
+  );
+
+  it.each(['await clock - due >= 1;', 'await due > 0 /\\ clock >= due + 1;'])(
+    'needs no note for a timeout: %s',
+    async (code) => {
+      expect(await notesOf('clock-skew', sending(`a: due := clock; b: ${code}`))).toEqual([]);
+    },
+  );
+
   it('is doubted if a real time would overflow', async () => {
     expect(await notesOf('short-clock', sending('a: due := clock * 1000000;'))).toEqual([
       expect.stringContaining('2^53'),
@@ -244,6 +271,46 @@ describe('the ids of calls', () => {
   });
 });
 
+describe('the id of a call as its reply', () => {
+  const claiming = (invariant: string): Case => ({
+    algorithm: `archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.id] } }
+      variables calls = NewEndpoint({0}, 2); process (P = 1) == instance A(ref calls) mapping @1 via Endpoint;`,
+    units: tla`Tickets == {c.reply : c \in AnsweredCalls(calls)}`,
+    options: { invariants: [invariant] },
+  });
+
+  it('is doubted if a formula counts with it', async () => {
+    expect(await notesOf('call-id', claiming('Tickets = 1..Cardinality(Tickets)'))).toHaveLength(1);
+    expect(
+      await notesOf('call-id', claiming(tla`\A c \in AnsweredCalls(calls) : c.reply <= 2`)),
+    ).toHaveLength(1);
+  });
+
+  it('may be said to be unique', async () => {
+    const unique = 'Cardinality(Tickets) = Cardinality(AnsweredCalls(calls))';
+    expect(await notesOf('call-id', claiming(unique))).toEqual([]);
+  });
+});
+
+describe('the content of a file', () => {
+  const writing = (value: string): Case => ({
+    algorithm: `archetype A(ref files[_]) { a: files["f"] := ${value} }
+      process (P = Id) == instance A(NewFiles({"f"})) mapping @1[_] via FileSystem;`,
+    constants: 'Id, Nil',
+    config: 'CONSTANTS Id = n1 Nil = Nil',
+  });
+
+  it.each(['5', '<<"a">>', 'Nil'])('cannot be %s', async (value) => {
+    const { result, message } = await reportOf(writing(value));
+    expect(result).not.toBe('ok');
+    expect(message).toMatch(/Wrong type in a write to A.files[^]*FileSystem \(Spec.tla:\d+\)/);
+  });
+
+  it.each(['"text"', 'ToString(5)', 'self'])('may be %s', async (value) => {
+    expect((await reportOf(writing(value))).result).toBe('ok');
+  });
+});
+
 describe('the paths of files', () => {
   const having = (paths: string): Case => ({
     algorithm: tla`archetype A(ref files[_]) { a: with (path \in ${paths}) { files[path] := "" } } variables disk = NewFiles(${paths});
@@ -275,7 +342,7 @@ describe('a loop that sends', () => {
       variables first = NewMailboxes(1..2), second = NewMailboxes(1..2);
       fair process (B = 0) == instance Boss(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;
       fair process (W = 2) == instance Worker(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;`,
-    options: { properties: ['Termination'] },
+    options: { properties: ['<>(pc[0] = "Done")'] },
   });
   const waitsFirst = 'wait: m := orders[self]; work: m := jobs[self];';
 
@@ -314,11 +381,58 @@ describe('a loop that sends', () => {
   });
 
   it('needs no note for a broadcast, or if the reader takes either', async () => {
-    const takesEither = 'wait: either { m := orders[self] } or { m := jobs[self]; goto wait };';
-    const waitsLast = 'work: m := jobs[self]; wait: m := orders[self];';
+    const takesEither = 'wait: while (TRUE) { either { m := orders[self] } or { m := jobs[self] } };';
+    const waitsLast = 'work: m := jobs[self]; more: m := jobs[self]; wait: m := orders[self];';
     expect(await notesOf('backlog', sending('jobs[2] := sent', waitsLast))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[2] := sent', takesEither))).toEqual([]);
+  });
+});
+
+describe('a reader that stops', () => {
+  const reading = (code: string, mailboxes = 'NewMailboxes({2})'): Case => ({
+    algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent } }
+      archetype Find(ref net[_]) variables m = 0; { ${code} } variables network = ${mailboxes};
+      fair process (S = 1) == instance Scan(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (F = 2) == instance Find(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>(sent = 3)'] },
+  });
+  const upTo = (last: number): string => `look: while (m < ${last}) { m := net[self] };`;
+
+  it.each([
+    ['finishes', upTo(2)],
+    ['waits for ever', 'look: m := net[self]; wait: await m = 0; goto look;'],
+    ['spins', 'look: m := net[self]; spin: while (TRUE) { m := 1 - m };'],
+  ])('is doubted if it %s before it has read all that a loop sends', async (_, code) => {
+    expect(await notesOf('backlog', reading(code))).toEqual([
+      expect.stringContaining('the reader of network[2] has stopped reading'),
+    ]);
+  });
+
+  it('needs no note if it reads all, or if the model has a bound too', async () => {
+    expect(await notesOf('backlog', reading(upTo(3)))).toEqual([]);
+    expect(await notesOf('backlog', reading(upTo(2), 'NewBoundedMailboxes({2}, 1)'))).toEqual([]);
+  });
+});
+
+describe('a mailbox that no process reads', () => {
+  const sendingTo = (target: string, macro = 'TcpMailbox', environment = ''): Case => ({
+    algorithm: tla`archetype A(ref net[_]) variables to = ${target}; { a: net[to] := 1 }
+      archetype B(ref net[_]) variables m; { b: m := net[self] } variables network = NewMailboxes(1..3);
+      process (P = 1) == instance A(ref network[_]) mapping @1[_] via ${macro};
+      process (Q = 2) == instance B(ref network[_]) mapping @1[_] via ${macro}; ${environment}`,
+  });
+
+  it.each(['TcpMailbox', 'RelaxedMailbox'])('is doubted if a %s gets a message', async (macro) => {
+    expect(await notesOf('no-reader', sendingTo('3', macro))).toEqual([
+      expect.stringContaining('network[3] keeps the messages from process 1'),
+    ]);
+  });
+
+  it('needs no note without a message, or if an ordinary process may read it', async () => {
+    expect(await notesOf('no-reader', sendingTo('2'))).toEqual([]);
+    const environment = 'process (E = 3) { e: await Unread(network[3]) # {} }';
+    expect(await notesOf('no-reader', sendingTo('3', 'TcpMailbox', environment))).toEqual([]);
   });
 });
 

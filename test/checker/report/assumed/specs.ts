@@ -4,14 +4,23 @@ import { checked } from '../../checked.ts';
 export interface Case {
   /** The inside of the algorithm. */
   readonly algorithm: string;
+  /** The names of the constants, with commas between them. */
+  readonly constants?: string;
   /** Definitions after it. */
   readonly units?: string;
   readonly config?: string;
   readonly options?: Parameters<typeof checked>[2];
 }
 
-export function reportOf({ algorithm, units = '', config = '', options }: Case): Promise<CheckReport> {
-  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, Resources\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
+export function reportOf({
+  algorithm,
+  constants,
+  units = '',
+  config = '',
+  options,
+}: Case): Promise<CheckReport> {
+  const declaration = constants === undefined ? '' : ` CONSTANTS ${constants}`;
+  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, Resources${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
   return checked(spec, `CHECK_DEADLOCK FALSE ${config}`, options);
 }
 
