@@ -17,6 +17,8 @@ import {
 import type { Plain, Value } from '../tla/index.ts';
 import { isFieldAmong } from '../tla/new-stand-ins.ts';
 import { asChecked, currentStandIns, hasStandIns } from '../tla/stand-ins.ts';
+import { withNeededMarkers } from './marker-places.ts';
+import type { Place } from './marker-places.ts';
 
 /** An id, as flags, settings and lines name it. */
 export function nameOf(id: Value): string {
@@ -93,39 +95,32 @@ export class JsonReader {
     const read = (valueOf: TextReading): Value =>
       typed(plainOf(json, [], valueOf, this.standIns), what, schema);
     if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
-    const markersByPath = new Map<string, string>();
-    const withNames = (...sets: readonly ReadonlySet<string>[]): Value =>
-      read((text, fields) => {
-        if (this.markers.has(text)) markersByPath.set(fields.map(stepTo).join(''), text);
-        return sets.some((names) => names.has(text)) ? modelValue(text) : text;
+    const places = new Map<string, Place>();
+    /** The texts that the latest reading has left as strings, although a marker has their name. */
+    let namesakes: string[] = [];
+    const readWith = (ids: ReadonlySet<string>, isMarker: (place: Place) => boolean): Value => {
+      namesakes = [];
+      return read((text, fields) => {
+        if (!this.markers.has(text)) return ids.has(text) ? modelValue(text) : text;
+        const place = { path: fields.map(stepTo).join(''), text };
+        places.set(`${place.path} ${text}`, place);
+        if (isMarker(place)) return modelValue(text);
+        namesakes.push(text);
+        return text;
       });
-    const asMarkers = (): Value | undefined => {
-      try {
-        return withNames(this.ids, this.markers);
-      } catch {
-        return undefined;
-      }
     };
-    const preferred = evidence.prefersMarkers === true ? asMarkers() : undefined;
-    if (preferred !== undefined) return preferred;
-    const errors: unknown[] = [];
-    for (const sets of [[this.ids], [], [this.ids, this.markers]])
-      try {
-        const value = withNames(...sets);
-        const [text] = markersByPath.values();
-        if (text !== undefined && evidence.warn !== undefined && !sameValue(asMarkers() ?? value, value))
-          evidence.warn(
-            `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}.`,
-          );
-        return value;
-      } catch (error) {
-        errors.push(error);
-      }
-    // A text that should have been read as a marker is not the user's mistake, so the error of that reading counts.
-    const [first] = errors;
-    const isAtMarker =
-      first instanceof TlaValueError && markersByPath.has(first.path.replace(/\[\d+\]/g, ''));
-    throw isAtMarker ? errors.at(-1) : first;
+    const withAllMarkers = (): Value | undefined => unlessRefused(() => readWith(this.ids, () => true));
+    const value =
+      (evidence.prefersMarkers === true ? withAllMarkers() : undefined) ??
+      unlessRefused(() => readWith(this.ids, () => false)) ??
+      unlessRefused(() => readWith(new Set(), () => false)) ??
+      withNeededMarkers([...places.values()], (isMarker) => readWith(this.ids, isMarker));
+    const [text] = namesakes;
+    if (text !== undefined && evidence.warn !== undefined && !sameValue(withAllMarkers() ?? value, value))
+      evidence.warn(
+        `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}.`,
+      );
+    return value;
   }
 
   /** Like `value`, for a line. JSON has `null` for "nothing", so its refusal names the marker that the type takes there. */
@@ -227,16 +222,16 @@ function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined
   try {
     return schema.toValue(plain, what);
   } catch (error) {
-    const value = valueOrNothing(plain);
+    // The refusal of toValue is dropped, since its remedy knows nothing of the type.
+    const value = unlessRefused(() => toValue(plain as Plain));
     if (value === undefined || !schema.accepts(value)) throw error;
     return value;
   }
 }
 
-/** The refusal is dropped, since its remedy knows nothing of the type. */
-function valueOrNothing(plain: unknown): Value | undefined {
+function unlessRefused(read: () => Value): Value | undefined {
   try {
-    return toValue(plain as Plain);
+    return read();
   } catch {
     return undefined;
   }
