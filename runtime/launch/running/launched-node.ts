@@ -166,7 +166,8 @@ export class LaunchedNode implements NodeCalls {
     if (problem instanceof StoredStateError) return say(`${name}: warning: ${this.withAdvice(problem)}`);
     if (!(problem instanceof DroppedMessages)) return say(`${name}: warning: ${problem.message}`);
     const text = `${problem.problem} No running process reads it.`;
-    if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} Correct the id in the spec.`);
+    const remedy = 'Correct the id in the spec, or list it under the mailboxes of its node in the settings.';
+    if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} ${remedy}`);
     else say(`${name}: warning: ${text}`);
   }
 
