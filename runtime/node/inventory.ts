@@ -36,6 +36,8 @@ export interface Contents {
   readonly fileLines: readonly string[];
   /** The names of the constants that a file of settings gave, if any. */
   readonly constantsOfFile?: readonly string[];
+  /** The strings among the constants: those that stood for model values of the configuration, and the others. */
+  readonly strings?: { readonly standIns: readonly string[]; readonly others: readonly string[] };
 }
 
 export interface Inventory {

@@ -7,6 +7,8 @@ import { checkWithUnits, Source } from '../../compiler/internals.ts';
 import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { JsonReader } from '../../runtime/launch/json.ts';
 import { anyValue } from '../../runtime/schema/index.ts';
+import type { Schema as SchemaOf } from '../../runtime/schema/index.ts';
+import { oneOf, record, string, union } from '../../runtime/schema/builders.ts';
 import { modelValue, parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
 import { unpack } from '../archive.ts';
 import { itInBulk } from '../bulk.ts';
@@ -14,6 +16,8 @@ import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
 import { Run, start } from './run.ts';
 import { specOf } from './specs.ts';
+
+type Schema = SchemaOf<unknown>;
 
 /** The client compares an id with 0, which a string alone would not allow. */
 const ping = {
@@ -318,6 +322,63 @@ itInBulk('a line with a marker as its tag is refused for its real mistake', asyn
   const { lines } = await run.ends(1, '{"call":{"op":"Deposit","amount":"5"}}');
   expect(lines).toEqual([{ id: 1, error: expect.stringContaining('the value at .amount') }]);
 });
+
+describe('a line that needs one marker', () => {
+  const reader = new JsonReader(['Put', 'Get', 'Nil'].map(modelValue));
+  const [put, get, nil] = ['Put', 'Get', 'Nil'].map((name) => oneOf(modelValue(name))) as [
+    Schema,
+    Schema,
+    Schema,
+  ];
+  const requests = (val: Schema): Schema => union(record({ op: put, val }), record({ op: get }));
+
+  it.each(['Nil', 'Get', 'Put'])('keeps the text %s as a string where the type takes only that', (val) => {
+    const value = reader.value({ op: 'Put', val }, 'the call', requests(string));
+    expect(toTlaString(value)).toBe(`[op |-> Put, val |-> "${val}"]`);
+  });
+
+  it('keeps a text as a string where the type takes both, and warns', () => {
+    const warnings: string[] = [];
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(union(string, nil)), {
+      warn: (text) => warnings.push(text),
+    });
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> "Nil"]');
+    expect(warnings).toEqual([expect.stringMatching(/the text "Nil".* is read as a string/)]);
+  });
+
+  it('gets a second one where the type needs that', () => {
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(nil));
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> Nil]');
+  });
+});
+
+itInBulk(
+  "stored data are refused if another configuration changes the order or the text of the program's ids",
+  async () => {
+    const folder = folderWith({
+      ...specOf(
+        `archetype A(ref out) { a: out := First }
+      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+        'CONSTANT Shards First == CHOOSE one \\in Shards : TRUE',
+      ),
+      's.cfg': 'CONSTANT Shards = {west}',
+      's.yaml': 'archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n',
+    });
+    const words = 's.tla --settings s.yaml';
+    await new Run(folder, words).ends();
+    writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west, spare}');
+    await new Run(folder, words).ends();
+    for (const [config, acceptance] of [
+      ['{east, west}', 'standIns: ["east","west"]'],
+      ['{s1}', 'standIns: []'],
+    ] as const) {
+      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+      expect((await new Run(folder, words).ends(1)).error).toContain(acceptance);
+    }
+    writeFileSync(join(folder, 's.yaml'), 'standIns: []', { flag: 'a' });
+    await new Run(folder, words).ends();
+  },
+);
 
 describe('a text with the name of a marker', () => {
   const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });

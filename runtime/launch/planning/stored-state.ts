@@ -8,7 +8,9 @@ import type { SystemNode } from '../../node/index.ts';
 import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
 import type { Contents } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
+import { stringsIn } from '../../tla/leaves.ts';
 import { listed, Refusal } from '../refusal.ts';
+import { valuesAmong } from './constants.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
@@ -35,12 +37,13 @@ function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): read
 
 /** Call it before the node's first section. */
 export async function listContents(
-  { folder, keepsModelValues, settings }: Deployment,
+  deployment: Deployment,
   node: PlannedNode,
   { store }: SystemNode,
   isStored: StoredTest,
 ): Promise<void> {
   if (store === undefined) return;
+  const { folder, keepsModelValues, settings } = deployment;
   const earlier = storedDirectoryOf(folder, node.name)?.contents;
   const constants = constantsOfFile(settings, earlier);
   await writeContents(store, {
@@ -48,7 +51,39 @@ export async function listContents(
     formOfIds: keepsModelValues ? 'model values' : 'strings',
     fileLines: earlier?.fileLines ?? [],
     ...(constants.length > 0 && { constantsOfFile: constants }),
+    strings: stringsOf(deployment),
   });
+}
+
+function stringsOf({ constants, standIns }: Deployment): NonNullable<Contents['strings']> {
+  const all = new Set(Object.values(valuesAmong(constants)).flatMap(stringsIn));
+  return { standIns, others: [...all].filter((text) => !standIns.includes(text)) };
+}
+
+/**
+ * A string sorts and prints in another way if the configuration has a model value of its name. So a program that places its
+ * keys with CHOOSE would no longer find them after an edit of that file. Throws a Refusal, unless `standIns` accepts the change.
+ */
+export function requireSameStandIns(deployment: Deployment): void {
+  const { folder, settings } = deployment;
+  const { standIns, others } = stringsOf(deployment);
+  const given = settings.get<readonly string[]>('standIns');
+  const isAccepted =
+    given?.folder !== undefined &&
+    standIns.every((name) => given.value.includes(name)) &&
+    others.every((text) => !given.value.includes(text));
+  const changed = folder.directories.flatMap(({ contents }) => [
+    ...(contents?.strings?.standIns.filter((name) => others.includes(name)) ?? []),
+    ...(contents?.strings?.others.filter((text) => standIns.includes(text)) ?? []),
+  ]);
+  if (changed.length === 0 || isAccepted) return;
+  throw new Refusal(
+    [
+      `${relative('', folder.path)}: the configuration has gained or lost the model values ${listed(changed)} since these data were written. CHOOSE and ToString may then give other results, for example another server for a key.`,
+      '  Restore the configuration, and check other ids with --const or in a second file.',
+      `  If the data do not depend on that, set this key in the file of --settings: standIns: ${JSON.stringify(standIns)}`,
+    ].join('\n'),
+  );
 }
 
 /** The constants that a file of settings has given for a directory. A run without such a file leaves them as they were. */

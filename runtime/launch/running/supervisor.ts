@@ -10,7 +10,11 @@ import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
-import { forgottenSettingsWarnings, requireAllResumed } from '../planning/stored-state.ts';
+import {
+  forgottenSettingsWarnings,
+  requireAllResumed,
+  requireSameStandIns,
+} from '../planning/stored-state.ts';
 import { at, listed, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
 import { handingOver, Idleness } from './idleness.ts';
@@ -55,6 +59,7 @@ export async function supervise(
 ): Promise<Outcome> {
   const selection = select(deployment, flags);
   requireAllResumed(deployment);
+  requireSameStandIns(deployment);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
   const { record } = selection;
   const folders = new NewFolders();
