@@ -21,6 +21,7 @@ const doubts = {
   merging: 'the verdict on liveness trusts a VIEW or a SYMMETRY',
   'search-order': 'steps depend on the order of the search',
   'other-program': 'the settings start another program than was checked',
+  claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',

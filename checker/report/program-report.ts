@@ -34,6 +34,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const notes = [
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
+    ...notesOfKind('claim', crashes === undefined ? [] : ofClaimedCrashes(model, placement)),
   ];
   const overflow = lowered.capacities?.find(({ name }) => name === report.violated);
   const lines = hasPassed(report) ? notes.map(({ text }) => text) : [overflow?.advice ?? []].flat();
@@ -117,7 +118,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       (all) =>
         `${file} claims built-in resources for ${all}. The check used the spec's own macros, and did not test these claims.`,
     ),
-    ...(hasCrashes ? ofClaimedCrashes(model, placement) : []),
     ...sentence(
       leaveOut.map(({ name }) => name),
       (names) =>
@@ -177,6 +177,6 @@ function ofClaimedCrashes({ spec }: BuiltModel, { parameters }: Placement): read
     unspecified.map(({ variable, model }) => `${variable.name} (${model})`),
     (names) =>
       `The model does not say what a crash does to ${names}, such as losing messages. ` +
-      'Map through the built-in macro, or give your macro M an operator M_Restart.',
+      'Map through the built-in macro. An operator M_Restart for your macro M also works, but can validate only short runs.',
   );
 }

@@ -14,7 +14,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { PlannedPredicate } from '../plan/plan.ts';
-import { changesMemory, isStoredByClaim } from '../plan/program-plan.ts';
+import { changesMemory, isOutsideByClaim, isStoredByClaim } from '../plan/program-plan.ts';
 import type { PlannedUse, RestartPlan } from '../plan/restart-plan.ts';
 import type { ProcessPlace } from './machine.ts';
 import { ownersAmong } from './machine.ts';
@@ -222,8 +222,14 @@ class NodeFinder {
       stored.includes(variable) ||
       (durableVariables.has(variable) &&
         modelled.every((each) => each.variable !== variable || this.mayBeDisk(each.macro)));
+    const outside = this.resourcesOf(processes)
+      .filter(({ parameter }) => isOutsideByClaim(parameter))
+      .map(({ parameter }) => parameter.variable);
     const isVolatile = ({ variable, slot }: Pick<OwnedPart, 'variable' | 'slot'>): boolean =>
-      !isDurable(variable) && !inputs.has(variable) && modelled.every((each) => each.slot !== slot);
+      !isDurable(variable) &&
+      !inputs.has(variable) &&
+      !outside.includes(variable) &&
+      modelled.every((each) => each.slot !== slot);
     const { owned, shared } = this.ownership(processes);
     this.requireOwnBackups(shared.filter(({ use }) => isDurable(use.variable)));
     const reset = owned.filter(isVolatile);

@@ -106,3 +106,8 @@ export function isStoredByClaim({ model, mapping }: Pick<BoundParameter, 'model'
   const stores = ['Persistent', 'PersistentLog', 'FileSystem', 'Replicated'];
   return mapping.claim !== undefined && stores.includes(model ?? '');
 }
+
+/** True if a claim of the settings makes the variable a record of the world outside, which no crash takes back. */
+export function isOutsideByClaim({ model, mapping }: Pick<BoundParameter, 'model' | 'mapping'>): boolean {
+  return mapping.claim !== undefined && ['OutputChannel', 'Statements', 'Clock'].includes(model ?? '');
+}

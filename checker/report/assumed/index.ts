@@ -12,6 +12,7 @@ import type { Note } from '../notes.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
+import { claimedReadNotes } from './claimed-reads.ts';
 import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { filePathNotes } from './file-paths.ts';
@@ -41,6 +42,7 @@ const rules: readonly Rule[] = [
   filePathNotes,
   backlogNotes,
   readerNotes,
+  claimedReadNotes,
 ];
 
 /** The notes for a check that has found no violation. */

@@ -34,8 +34,9 @@ interface Vertex {
   successors: readonly Vertex[] | undefined;
 }
 
-/** The queues of a global variable that have a message in some state. */
-export function queuesOf(model: ExecutableModel, { variable }: ProgramParameter): readonly Queue[] {
+/** The queues that have a message in some state. None for a macro of the user's, whose state may have any form. */
+export function queuesOf(model: ExecutableModel, { variable, mapping }: ProgramParameter): readonly Queue[] {
+  if (mapping.claim !== undefined) return [];
   const slot = model.slots.findIndex((one) => one.variable === variable.name);
   try {
     return outsideSearch(model, () => new QueueSearch(model, slot).result()) ?? [];

@@ -436,6 +436,56 @@ describe('a mailbox that no process reads', () => {
   });
 });
 
+describe('a claimed macro', () => {
+  const anyMessage = tla`with (m \in $variable) { $variable := $variable \ {m}; yield m }`;
+  const receiving = async (code: string, read = anyMessage, claim = 'TcpMailbox'): Promise<Case> => ({
+    algorithm: tla`mapping macro Soup { read { ${read} } write { yield $variable \cup {$value} } }
+      archetype A(ref net[_]) variables got = 0; { a: net[self] := 1; net[self] := 2; b: ${code} }
+      variables network = [id \in {1} |-> {}];
+      fair process (P = 1) == instance A(ref network[_]) mapping network[_] via Soup;`,
+    options: { ...(await withSettings(`macros: { Soup: ${claim} }`)), properties: ['Termination'] },
+  });
+
+  it.each([
+    'with (m = net[self]) { await m = 2 }',
+    'got := net[self]; await got > 1;',
+    'if (net[self] = 1) { await FALSE }',
+    'either { await net[self] = 2 } or { await FALSE }',
+  ])('is doubted if a guard chooses its message: %s', async (code) => {
+    expect(await notesOf('claim', await receiving(code))).toEqual([
+      expect.stringMatching(/the guard at Spec.tla:5:\d+ can choose what Soup reads from network/),
+    ]);
+  });
+
+  it('needs no note for a test, for a guard on something else, or for a read without a choice', async () => {
+    const largest = tla`yield CHOOSE m \in $variable : m = 2`;
+    expect(await notesOf('claim', await receiving('if (net[self] = 2) { got := 1 }'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await got = 0; got := net[self];'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await net[self] = 2;', largest))).toEqual([]);
+  });
+
+  it('is doubted with restarts if it does not say what a crash loses', async () => {
+    const given = await receiving('got := net[self];');
+    expect(await notesOf('claim', { ...given, options: { ...given.options, restarts: 1 } })).toEqual([
+      expect.stringContaining('does not say what a crash does to network'),
+    ]);
+  });
+
+  it('keeps its outputs across a crash, so that a repeated one shows', async () => {
+    const { result } = await reportOf({
+      algorithm: `mapping macro Out { read { assert FALSE; } write { yield Append($variable, $value) } }
+        archetype A(ref out) { a: out := 1 } variables lines = <<>>;
+        process (P = 1) == instance A(ref lines) mapping lines via Out;`,
+      options: {
+        ...(await withSettings('macros: { Out: OutputChannel }')),
+        restarts: 1,
+        invariants: ['Len(lines) <= 1'],
+      },
+    });
+    expect(result).toBe('invariant');
+  });
+});
+
 describe('the capacity of a mailbox', () => {
   const claiming = (invariant: string): Case => ({
     algorithm: tla`archetype Producer(ref net[_]) variables sent = 0; { p: while (sent < 4) { sent := sent + 1; net[2] := sent } }
