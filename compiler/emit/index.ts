@@ -35,7 +35,7 @@ export type {
 export { beginningRoots } from './model/roots.ts';
 export type { NotedChoice } from './program/section-context.ts';
 export { archetypeExpressions, stepExpressions, stepsWithin } from './definitions.ts';
-export { withCalled } from './program/called-procedures.ts';
+export { withCalled, withPassedOn } from './program/called-procedures.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';

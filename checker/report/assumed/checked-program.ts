@@ -1,5 +1,11 @@
 /** The facts about a spec's archetypes that several rules need. */
-import { coreNodes, stepExpressions, stepsWithin, withCalled } from '../../../compiler/internals.ts';
+import {
+  coreNodes,
+  stepExpressions,
+  stepsWithin,
+  withCalled,
+  withPassedOn,
+} from '../../../compiler/internals.ts';
 import type {
   CoreArgument,
   CoreDefinition,
@@ -31,6 +37,7 @@ export class CheckedProgram {
   readonly model: ExecutableModel;
   private knownParameters: readonly ProgramParameter[] | undefined;
   private initialValues: readonly Value[] | undefined;
+  private knownSteps: readonly Step[] | undefined;
   private knownExpressions: readonly CoreArgument[] | undefined;
   private knownFormulas: readonly CoreArgument[] | undefined;
   private readonly queues = new Map<ProgramParameter['variable'], readonly Queue[]>();
@@ -50,7 +57,10 @@ export class CheckedProgram {
   /** The statements of all archetypes that run, and of their procedures. */
   get steps(): readonly Step[] {
     const declarations = new Set(this.parameters.map(({ declaration }) => declaration));
-    return [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))].flatMap(allStepsOf);
+    this.knownSteps ??= [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))].flatMap(
+      allStepsOf,
+    );
+    return this.knownSteps;
   }
 
   /** All parts of the expressions in those statements, and in the definitions that they use. */
@@ -159,22 +169,9 @@ export class CheckedProgram {
 
   /** The argument's parameter, and the parameters of the procedures that it is passed on to. */
   symbolsOf(argument: ProgramParameter): ReadonlySet<object> {
-    const symbols = this.symbols.get(argument) ?? this.passedOn(argument);
+    const symbols =
+      this.symbols.get(argument) ?? withPassedOn(argument.parameter, this.bodiesOf(argument.declaration));
     this.symbols.set(argument, symbols);
-    return symbols;
-  }
-
-  private passedOn({ parameter, declaration }: ProgramParameter): ReadonlySet<object> {
-    const bodies = this.bodiesOf(declaration);
-    const calls = bodies.flatMap(allStepsOf).filter((step) => step.kind === 'call');
-    const symbols = new Set<object>([parameter]);
-    for (const symbol of symbols)
-      for (const { procedure, args } of calls) {
-        const params = bodies.find(({ name }) => name === procedure)?.params ?? [];
-        for (const [position, argument] of args.entries())
-          if (argument.kind === 'reference' && argument.parameter === symbol)
-            symbols.add(params[position] as object);
-      }
     return symbols;
   }
 }

@@ -18,6 +18,24 @@ export function withCalled(
   return reached;
 }
 
+/** A `ref` parameter, and the parameters of the procedures that the bodies pass it on to. */
+export function withPassedOn(parameter: object, bodies: readonly LoweredArchetype[]): ReadonlySet<object> {
+  const steps = stepsWithin(bodies.flatMap(({ sections }) => sections.flatMap(({ body }) => body)));
+  const calls = steps.filter((step) => step.kind === 'call');
+  const reached = new Set([parameter]);
+  // Iterating over a Set also visits the elements added on the way.
+  for (const symbol of reached)
+    for (const { procedure, args } of calls) {
+      const params =
+        bodies.find(({ kind, name }) => kind === 'procedure' && name === procedure)?.params ?? [];
+      for (const [position, target] of params.entries()) {
+        const argument = args[position];
+        if (argument?.kind === 'reference' && argument.parameter === symbol) reached.add(target);
+      }
+    }
+  return reached;
+}
+
 /**
  * Drops the procedures that only plain processes can run. No archetype calls them, and they or their callees use
  * something that cannot be compiled, such as process variables.

@@ -13,6 +13,7 @@ import type {
 import { isOfLibrary } from '../../resolve/index.ts';
 import { spanText } from '../../source/index.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
+import { withPassedOn } from '../program/called-procedures.ts';
 import { shortText } from '../program/site-table.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { standardName } from '../types/value-types.ts';
@@ -146,16 +147,9 @@ export function parametersVia(
       if (names.includes(macro)) found.set(archetypeOf(instance, algorithm).params[at], macro);
     });
   if (procedures.length === 0) return found;
-  const calls = stepsWithin(
-    [...archetypes, ...procedures].flatMap(({ sections }) => sections.flatMap(({ body }) => body)),
-  ).filter((step) => step.kind === 'call');
-  // Iterating over a Map also visits the entries added on the way.
-  for (const [parameter, macro] of found)
-    for (const { procedure, args } of calls)
-      args.forEach((one, at) => {
-        if (one.kind === 'reference' && one.parameter === parameter)
-          found.set(procedures.find(({ name }) => name === procedure)?.params[at], macro);
-      });
+  for (const [parameter, macro] of [...found])
+    for (const symbol of withPassedOn(parameter as object, [...archetypes, ...procedures]))
+      found.set(symbol, macro);
   return found;
 }
 
