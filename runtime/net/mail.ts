@@ -12,6 +12,8 @@ export function isAdmitted(peer: PeerIdentity | undefined, admits: Admits | unde
 
 /** The sending end of one mailbox of one process. */
 export interface OutgoingChannel {
+  /** True while a message that has been reserved or sent has not arrived. A channel that may drop messages does not tell. */
+  readonly holdsMessages?: boolean;
   /** False if the buffer is full. Subscribers are then notified when it has room. */
   hasRoom(): boolean;
   /** Reserves room for a message. Always succeeds, so that a section that has started writing can finish. */
@@ -55,6 +57,10 @@ export abstract class BufferedChannel implements OutgoingChannel {
 
   constructor(buffer: SendBuffer) {
     this.buffer = buffer;
+  }
+
+  get holdsMessages(): boolean {
+    return this.buffer.messages > 0;
   }
 
   abstract send(payload: Uint8Array): void;

@@ -252,9 +252,14 @@ export class Mailboxes<T = Plain> extends Resource {
   }
 
   override writeAt(attempt: Attempt, id: Value, value: Value): boolean {
-    const isUrgent = this.options.isUrgent?.(value) === true && this.locals.get(id) === undefined;
-    if (!isUrgent) return super.writeAt(attempt, id, value);
-    return (this.urgent.get(id) ?? this.openRemote(id, this.urgent)).write(attempt, value);
+    const local = this.locals.get(id);
+    if (local === undefined) {
+      const group = this.options.isUrgent?.(value) === true ? this.urgent : this.usual;
+      return (group.get(id) ?? this.openRemote(id, group)).write(attempt, value);
+    }
+    // Messages from before the mailbox was opened may still be in a channel, and this one must not overtake them.
+    const earlier = this.usual.get(id);
+    return (earlier?.holdsMessages === true ? earlier : local).write(attempt, value);
   }
 
   /**

@@ -38,6 +38,10 @@ export class RemoteMailbox extends Resource {
     this.unsubscribe = channel.subscribe(() => this.wake());
   }
 
+  get holdsMessages(): boolean {
+    return this.channel.holdsMessages === true;
+  }
+
   override commit(scope: CommitScope & Witness): void {
     if (this.written.length === 0) return;
     const { channel, messages } = this;

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import { until } from '../../../waiting.ts';
-import { closeAll, lengthOf, pair, receive, send } from './world.ts';
+import { closeAll, hub, lengthOf, open, pair, receive, send } from './world.ts';
 
 afterEach(closeAll);
 
@@ -29,6 +29,25 @@ describe('back-pressure of TCP mailboxes', () => {
     await until(() => parked.woken);
     expect(write()).toBe(true);
     expect(await receive(world, world.far, 2)).toBe(5);
+  });
+
+  it('keeps the order of the messages to a mailbox that its own set opens late', async () => {
+    const world = await pair(newTcpMailboxes);
+    const own = await hub();
+    const mailboxes = newTcpMailboxes({
+      hub: own,
+      local: [],
+      addressOf: () => own.address,
+      receiveChanSize: 2,
+      sendChanSize: 9,
+    });
+    open.push(mailboxes, own);
+    send(world, mailboxes, 3, 1, 2, 3, 4);
+    mailboxes.openLocal(3);
+    const attempt = world.harness.attempt();
+    expect([mailboxes.readAt(attempt, 3), mailboxes.writeAt(attempt, 3, 5)]).toEqual([1, true]);
+    attempt.commitNow();
+    for (const expected of [2, 3, 4, 5]) expect(await receive(world, mailboxes, 3)).toBe(expected);
   });
 
   it('lets a section exceed the capacity after its first write', async () => {
