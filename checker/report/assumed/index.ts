@@ -13,6 +13,7 @@ import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
+import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { filePathNotes } from './file-paths.ts';
@@ -49,6 +50,12 @@ const rules: readonly Rule[] = [
 export function assumedNotes(model: BuiltModel): readonly Note[] {
   const program = programOf(model);
   return program === undefined ? [] : rules.flatMap((rule) => rule(program));
+}
+
+/** A note for a test of the time that the model never sees change. It is the last resort, since it names no failure. */
+export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
+  const program = programOf(model);
+  return program === undefined ? [] : clockEndNotes(program);
 }
 
 /** The notes for a counterexample, which may use a behaviour that the spec does not list. */

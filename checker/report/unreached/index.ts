@@ -6,6 +6,7 @@ import { callsInInitialValues } from '../../model/plan/time-uses.ts';
 import type { SearchStatistics } from '../../search/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
+import { unchangedTestNotes } from '../assumed/index.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { effectOf, outsideSearch } from '../outside-search.ts';
@@ -66,10 +67,12 @@ export function reachedBy(
 
   const isClock = ({ kind }: ModelBound): boolean => kind === 'clock';
   const hasClock = boundsOf(model).some(isClock);
-  if (hasClock && !unreached.some(({ bounds }) => bounds.some(isClock)))
-    notes.push(...scouts.notesOf((copy) => new LateFailures(copy, isClock), 1 / 3));
+  const isCutOff = unreached.some(({ bounds }) => bounds.some(isClock));
+  if (hasClock && !isCutOff) notes.push(...scouts.notesOf((copy) => new LateFailures(copy, isClock), 1 / 3));
   if (hasClock && model.parts.waiting.checksProgress)
     notes.push(...scouts.notesOf((copy) => new ClosingWaits(copy)));
+  if (hasClock && !isCutOff && !notes.some(({ kind }) => kind === 'short-clock'))
+    notes.push(...unchangedTestNotes(model));
   const isSmall = ({ isOfMailboxes }: Bound): boolean => isOfMailboxes === true;
   const hasSmallMailboxes =
     boundsOf(model).some(isSmall) && callsInInitialValues(model.spec, 'NewBoundedMailboxes').length > 0;

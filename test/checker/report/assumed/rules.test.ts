@@ -241,6 +241,36 @@ describe('a clock of several nodes', () => {
   });
 });
 
+describe('the end of a clock', () => {
+  const testing = (test: string): Case => ({
+    algorithm: `archetype A(ref clock) variables start = 0, isLate = FALSE; { a: start := clock; b: isLate := ${test} }
+      process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`,
+  });
+
+  it.each([
+    'clock - start > 2',
+    'clock >= start + 3',
+    'start + 2 < clock',
+    'start + 3 > clock',
+    'clock - 2 <= start',
+    'LET Since(time) == time - start IN Since(clock) > 1 + 1',
+  ])('is doubted if it comes before %s changes', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([
+      expect.stringContaining('needs the time 3, but the clock ends at 2'),
+    ]);
+  });
+
+  it.each([
+    'clock - start >= 2',
+    'start + 1 < clock',
+    'start + 2 > clock',
+    '(clock - start) * 1000 > 1500',
+    'self + 1 > 5',
+  ])('needs no note for %s', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([]);
+  });
+});
+
 describe('the ids of calls', () => {
   const serving = (code: string): Case => ({
     algorithm: tla`archetype A(ref api) variables c, id = 0, n = 0, waiting = <<>>; { a: c := api; b: ${code}; }

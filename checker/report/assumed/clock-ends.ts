@@ -1,0 +1,69 @@
+/**
+ * With `NewClock(2)`, the test `clock - start > 2` is false in every state of the model, and true in the program a little
+ * later. If the test is part of an expression, all code runs, and no coverage shows the gap.
+ *
+ * This rule finds the comparisons of a time with a constant beyond the clock's end. unreached/late-failures.ts looks for the
+ * delays that are computed, or that only exceed the end together.
+ */
+import { anyCore, isExpression } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
+import { asClock } from '../../model/machine/clocks.ts';
+import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import { placeTextOf } from './checked-program.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import type { DataFlow } from './data-flow.ts';
+import { timesFrom } from './times.ts';
+
+/** `a > b` and `a <= b` change one tick later than `a >= b` and `a < b`. */
+const changingAfterEqual: readonly unknown[] = ['>', '<=', '=<', '\\leq'];
+
+export function clockEndNotes(program: CheckedProgram): readonly Note[] {
+  const clocks = program.parametersWith('Clock');
+  const ends = clocks.flatMap((clock) =>
+    elementsOf(program.initialValueOf(clock) ?? false, clock.parameter.arity).flatMap(
+      ([, state]) => asClock(state)?.end ?? [],
+    ),
+  );
+  if (ends.length === 0) return [];
+  const end = Math.max(...ends);
+  const times = timesFrom(program, clocks);
+  for (const node of program.expressions.filter(isOrdering)) {
+    const change = timeOfChange(program, times, node);
+    if (change === undefined || change <= end) continue;
+    const text = `Never changed: the test at ${placeTextOf(node.span)} needs the time ${change}, but the clock ends at ${end}. Raise that end`;
+    return [note('short-clock', text)];
+  }
+  return [];
+}
+
+/** The earliest time at which a comparison such as `clock >= start + 5` can change. Undefined for any other form. */
+function timeOfChange(
+  program: CheckedProgram,
+  times: DataFlow,
+  comparison: CoreArgument,
+): number | undefined {
+  const { spec } = program.model;
+  const [left, right] = operandsOf(comparison) as readonly [Core, Core];
+  const hasTime = (core: Core): boolean => anyCore(core, (node) => isExpression(node) && times.carries(node));
+  /** The constant part of a sum. */
+  const offsetOf = (core: Core): number => {
+    const value = constantOf(spec, core);
+    if (typeof value === 'number') return value;
+    const [first = 0, second = 0] = ['+', '-'].includes(operatorOf(core) ?? '')
+      ? operandsOf(core).map(offsetOf)
+      : [];
+    return operatorOf(core) === '-' ? first - second : first + second;
+  };
+  const isScaled = nodesBehind(spec, [left, right]).some(
+    (node) => operatorOf(node) === '*' && isExpression(node) && constantOf(spec, node) === undefined,
+  );
+  const difference = offsetOf(right) - offsetOf(left);
+  const growing = difference > 0 ? left : right;
+  if (isScaled || difference === 0 || !hasTime(growing)) return undefined;
+  const isLate = changingAfterEqual.includes(operatorOf(comparison)) === difference > 0;
+  return Math.abs(difference) + (isLate ? 1 : 0);
+}
