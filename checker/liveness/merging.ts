@@ -49,8 +49,9 @@ export function* doubtAboutSymmetry(
     partsOfFormula(formula)
       .flatMap(({ bound = [] }) => bound.map(({ value }) => value))
       .find(isPermuted);
-  for (const { name, formula } of checked.properties) {
-    const value = permutedIn(formula);
+  for (const { name, formula, whole } of checked.properties) {
+    // The remainder of a property, as after a deployment, has lost the values of its quantifiers.
+    const value = permutedIn(whole ?? formula);
     if (value !== undefined)
       return `Property ${name} follows ${toTlaString(value)} through a behaviour, but SYMMETRY exchanges it with other values`;
   }

@@ -13,6 +13,12 @@ export function classKeyOf(model: Model, state: State): string {
   return `${fingerprint.low | 0} ${fingerprint.high | 0}`;
 }
 
+/** True if the VIEW alone merges two states. Those that only a SYMMETRY merges can differ in a formula about one value. */
+export function haveSameView(model: Model, one: State, other: State): boolean {
+  const viewed = model.withoutSymmetry?.() ?? model;
+  return model.hasView && classKeyOf(viewed, one) === classKeyOf(viewed, other);
+}
+
 /** True if a step satisfies each CONSTRAINT and ACTION_CONSTRAINT. May throw TlaEvaluationError. */
 export function isInsideConstraints(model: Model, before: State, after: State): boolean {
   return (

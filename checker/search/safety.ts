@@ -69,13 +69,21 @@ export function isStatePredicate(formula: Formula): boolean {
   return testOf(formula) !== undefined;
 }
 
-/** Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. */
+/**
+ * Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. Each keeps the values of the
+ * quantifiers around it, because a SYMMETRY is wrong for a conjunct that follows one of its values.
+ */
 export function conjunctsOf(formula: Formula): Formula[] {
-  if (formula.kind === 'and') return formula.operands.flatMap(conjunctsOf);
-  if (formula.kind !== 'always') return [formula];
-  return conjunctsOf(formula.operand).map((operand) =>
-    operand.kind === 'always' ? operand : { kind: 'always', operand },
-  );
+  if (formula.kind !== 'and' && formula.kind !== 'always') return [formula];
+  const conjuncts =
+    formula.kind === 'and'
+      ? formula.operands.flatMap(conjunctsOf)
+      : conjunctsOf(formula.operand).map((operand): Formula =>
+          operand.kind === 'always' ? operand : { kind: 'always', operand },
+        );
+  const { bound } = formula;
+  if (bound === undefined) return conjuncts;
+  return conjuncts.map((conjunct) => ({ ...conjunct, bound: [...bound, ...(conjunct.bound ?? [])] }));
 }
 
 /** Splits every property into safety checks and a temporal remainder. */

@@ -1,4 +1,5 @@
 import type { BuiltModel, Formula, State } from '../model/index.ts';
+import { partsOfFormula } from '../model/index.ts';
 import { Progression } from '../model/progression.ts';
 
 /**
@@ -18,7 +19,11 @@ export function continuationOf(model: BuiltModel, states: readonly State[]): Bui
       formula: remainder(property.formula),
       whole: property.formula,
     })),
-    assumedFormulas: model.assumedFormulas.map(remainder),
+    assumedFormulas: model.assumedFormulas.map((formula) => ({
+      ...remainder(formula),
+      // Under SYMMETRY, the check must still know if this is fairness to a single value.
+      bound: partsOfFormula(formula).flatMap(({ bound = [] }) => bound),
+    })),
     // These are claims about the whole state space.
     postconditions: [],
     possible: [],

@@ -3,6 +3,7 @@ import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { Formula, Model, State } from '../model/index.ts';
 import {
   classKeyOf,
+  haveSameView,
   isInsideConstraints,
   leavesOf,
   retracing,
@@ -28,9 +29,9 @@ interface Example {
  * Follows real steps through the classes of `merged`. `successors` has the real successor of each of its steps. Returns
  * undefined unless that gives a fair behaviour which violates the formula.
  *
- * A VIEW may hide a counter that grows in each round. If the loop is a counterexample in its first round, and still is
- * one after MOST_ROUNDS, the result ends after the first, with `reached`. The later rounds may leave the constraints,
- * which bound the search and not the spec.
+ * A VIEW may hide a counter that grows in each round. If the loop is a counterexample when its view first recurs, and
+ * still is one after MOST_ROUNDS, the result ends at that first time, with `reached`. The later rounds may leave the
+ * constraints, which bound the search and not the spec.
  */
 export function realBehaviour(
   model: Model,
@@ -49,17 +50,22 @@ export function realBehaviour(
 
     const loop = examples.slice(end.backTo);
     const startOf = (round: number): number => end.backTo + round * loop.length;
+    let first: Path | undefined;
     let last: Path | undefined;
     for (let round = 1; round <= MOST_ROUNDS && (last === undefined || isOpen(last)); round += 1) {
-      if (!walk.follows(loop, model.hasView && round > 1)) return undefined;
+      if (!walk.follows(loop, first !== undefined)) return undefined;
       const reached = walk.states[startOf(round)] as State;
       const starts = Array.from({ length: round }, (_, earlier) => startOf(earlier));
-      const backTo = starts.find((start) => sameState(walk.states[start] as State, reached));
-      last = walk.lasso(backTo ?? startOf(round - 1), startOf(round));
+      const backTo =
+        starts.find((start) => sameState(walk.states[start] as State, reached)) ??
+        starts.findLast((start) => haveSameView(model, walk.states[start] as State, reached));
+      if (backTo === undefined) continue;
+      last = walk.lasso(backTo, startOf(round));
+      first ??= last;
     }
-    if (last === undefined || confirmed(last) === undefined) return undefined;
+    if (first === undefined || last === undefined || confirmed(last) === undefined) return undefined;
     if (!isOpen(last) && walk.isInside) return last;
-    return model.hasView ? confirmed(walk.lasso(startOf(0), startOf(1))) : undefined;
+    return confirmed(first);
   });
 }
 

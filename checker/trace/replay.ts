@@ -1,6 +1,6 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { safetyPartOf } from '../liveness/index.ts';
-import { awaitsCrash, classKeyOf, readsUnsent, retracing, sameState } from '../model/index.ts';
+import { awaitsCrash, haveSameView, readsUnsent, retracing, sameState } from '../model/index.ts';
 import { isCounterexample } from './real-behaviour.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair, lassoOf, starvedBy } from './lasso.ts';
@@ -228,9 +228,7 @@ function endOf(
     if (!isStep(model, step, end.step)) return [];
     const loop = { kind: 'lasso', backTo: end.backTo, step } as const;
     if (sameState(state, target)) return [loop];
-    return model.hasView && classKeyOf(model, state) === classKeyOf(model, target)
-      ? [{ ...loop, reached: state }]
-      : [];
+    return haveSameView(model, state, target) ? [{ ...loop, reached: state }] : [];
   });
   // A trace does not record the state after its last step, so several may fit.
   return (

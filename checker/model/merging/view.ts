@@ -86,9 +86,12 @@ function disjunctsOf(tree: TransitionTree): readonly PlannedTransition[] {
 
 /** Returns the labels that are not steady. */
 function followAlgorithm({ layout }: ModelParts, flow: HiddenFlow): readonly string[] {
-  for (const { instance } of layout.declarations)
+  for (const { instance, body } of layout.declarations) {
     for (const argument of instance?.args ?? [])
       if (argument.kind === 'variable') flow.forbidAlias(argument.variable);
+    // An argument such as `0` gives a `ref` parameter a variable of its own, which only reads and writes reach.
+    for (const parameter of body.params) if (parameter.ref) flow.forbidAlias(parameter);
+  }
   // A call saves the variables of its procedure on the stack.
   for (const { params, variables } of layout.procedures)
     for (const symbol of [...params, ...variables.map((variable) => variable.symbol)])

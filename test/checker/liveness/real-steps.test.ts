@@ -136,8 +136,31 @@ Spec == side = 0 /\ served = FALSE /\ dirty = 0 /\ [][Flip \/ Serve]_vars /\ WF_
 Claim == <>served
 View == <<side, served>>`);
 
+/** The lamp blinks until its fifth use. Only the mapping macro and the archetype can reach the counter of those. */
+function blinking(step: string, mapping: string): string {
+  return moduleOf(tla`(* --mpcal Spec {
+mapping macro Wear { read { $variable := IF $variable < 5 THEN $variable + 1 ELSE 5; yield $variable } write { yield $value } }
+archetype Blink(ref on, ref uses) { blink: while (TRUE) { ${step} } }
+variables lamp = FALSE;
+fair process (blinker = 1) == instance Blink(ref lamp, 0) ${mapping}; } *)
+Claim == []<>lamp
+View == <<lamp, pc>>`);
+}
+
 /** The fourth element is the verdict of a second search. */
 const misleading: readonly (readonly [...Case, result: string])[] = [
+  [
+    'a step reads the hidden variable of a ref parameter',
+    blinking('if (uses < 5) { uses := uses + 1; on := ~on } else { on := FALSE }', ''),
+    view,
+    'property',
+  ],
+  [
+    'a mapping macro reads the hidden variable of a ref parameter',
+    blinking(tla`on := uses < 5 /\ ~on`, 'mapping @2 via Wear'),
+    view,
+    'property',
+  ],
   [
     'the property reads a hidden variable',
     retry(cyclic, 'WF_vars(Send)', tla`<>[](tries < 1 \/ phase = "done")`),
@@ -351,6 +374,54 @@ it('a note says if a loop returns only to the same view', async () => {
   const { trace, notes } = await check(retry('= tries + 1'), view);
   expect(trace).toMatchObject({ states: { length: 1 }, end: { kind: 'lasso', backTo: 0 } });
   expect(notes).toEqual([expect.stringMatching(/returns to the VIEW of state 1.*They cannot end the loop$/)]);
+});
+
+describe('a property that follows one value of a SYMMETRY', () => {
+  /** The holder may keep the token for ever. The two stored states have different holders, so no cycle seems to show it. */
+  const keeping = (claim: string): string =>
+    moduleOf(tla`CONSTANT Ids VARIABLES holder, phase
+vars == <<holder, phase>>
+Pass == phase' = 1 - phase /\ holder' \in Ids \ {holder}
+Keep == phase' = 1 - phase /\ UNCHANGED holder
+Spec == holder \in Ids /\ phase = 0 /\ [][Pass \/ Keep]_vars /\ WF_vars(Pass \/ Keep)
+Claim == ${claim}
+Symmetry == Permutations(Ids)`);
+
+  it.each([
+    tla`\A i \in Ids : []<>(holder = i)`,
+    tla`\A i \in Ids : [](holder # i => <>(holder = i))`,
+    tla`\A i \in Ids : <>(holder = i) /\ <>(phase = 1)`,
+    tla`\A i \in Ids : \A k \in 0..1 : phase = k ~> holder = i`,
+    tla`[](\A i \in Ids : []<>(holder = i))`,
+  ])('is not trusted, also if it splits into conjuncts: %s', async (claim) => {
+    expect((await check(keeping(claim), symmetry)).result).toBe('property');
+  });
+
+  /** The token must move in each step, and the VIEW hides a counter of the steps. */
+  const passing = (claim: string): string =>
+    moduleOf(tla`CONSTANT Ids VARIABLES holder, count
+vars == <<holder, count>>
+Pass == holder' \in Ids \ {holder} /\ count' = count + 1
+Spec == holder \in Ids /\ count = 0 /\ [][Pass]_vars /\ WF_vars(Pass)
+Claim == ${claim}
+View == holder
+Symmetry == Permutations(Ids)`);
+
+  it('is not violated by a loop that returns only to a renamed view', async () => {
+    const report = await check(passing(tla`\A i \in Ids : []<>(holder = i)`), `${symmetry} ${view}`);
+    expect(report.result).toBe('ok');
+  });
+
+  it('has a loop that goes on until the view itself recurs', async () => {
+    const report = await check(
+      passing(tla`\A i \in Ids : <>(holder = i /\ holder # i)`),
+      `${symmetry} ${view}`,
+    );
+    expect(report).toMatchObject({
+      result: 'property',
+      trace: { states: { length: 2 }, end: { backTo: 0 } },
+    });
+  });
 });
 
 describe('a SYMMETRY of many values', () => {

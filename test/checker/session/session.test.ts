@@ -167,6 +167,20 @@ describe('a check from a state', () => {
     expect((await dialWith(`PROPERTY ${property}`).check(path)).result).toBe(result);
   });
 
+  it('does not trust fairness to single values of a SYMMETRY after some steps', async () => {
+    const token = `CONSTANT Ids VARIABLES holder, stopped
+vars == <<holder, stopped>>
+Pass(i) == ~stopped /\\ holder = i /\\ holder' \\in Ids \\ {i} /\\ UNCHANGED stopped
+Stop(i) == ~stopped /\\ holder = i /\\ stopped' = TRUE /\\ UNCHANGED holder
+Next == \\E i \\in Ids : Pass(i) \\/ Stop(i)
+Spec == holder \\in Ids /\\ stopped = FALSE /\\ [][Next]_vars /\\ \\A i \\in Ids : WF_vars(Pass(i)) /\\ WF_vars(Stop(i))
+Stops == <>stopped
+Orders == Permutations(Ids)`;
+    const config =
+      'SPECIFICATION Spec PROPERTY Stops CONSTANT Ids = {a, b} SYMMETRY Orders CHECK_DEADLOCK FALSE';
+    expect((await new Client(textsOf(token, config)).check([0, 0])).result).toBe('property');
+  });
+
   it('places the loop of a lasso after the steps so far', async () => {
     const client = dialWith('PROPERTY OneThenThree');
     const finding = await client.check([1, 0]);
