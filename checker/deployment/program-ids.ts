@@ -2,8 +2,8 @@
  * A model has the id `a1` as a model value, and the program of a file of settings has the string `"a1"`. So a function on
  * ids would reach `migrate` as a Map in the check, but as an object in the run. This file gives it the program's data.
  */
-import { recordsWithStandIns } from '../../compiler/internals.ts';
-import { migratedState } from '../../runtime/kernel/durable-state/migration.ts';
+import { recordsWithStandIns, variableTypesOf } from '../../compiler/internals.ts';
+import { digestOfTypes, migratedState } from '../../runtime/kernel/durable-state/migration.ts';
 import type { Resumer } from '../../runtime/kernel/durable-state/migration.ts';
 import type { StoredState } from '../../runtime/kernel/index.ts';
 import { standInsOf } from '../../runtime/launch/planning/stand-ins.ts';
@@ -17,6 +17,7 @@ import { newStandIns } from '../../runtime/tla/new-stand-ins.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { StandIns } from '../../runtime/tla/stand-ins.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { TypeChecks } from '../model/machine/type-checks.ts';
 import type { Process } from './processes.ts';
 import type { Release } from './release.ts';
 
@@ -26,10 +27,9 @@ export function migrationAsInRun(
   later: Release,
   [from, to]: readonly [Process, Process],
 ): Resumer['migratedState'] {
-  const { settings } = later.model.lowered;
-  if (settings === undefined) return undefined;
+  if (later.model.lowered.settings === undefined) return undefined;
   const releases = [earlier, later];
-  const names = new Set(settings.keepsModelValues === true ? [] : releases.flatMap(standInsIn));
+  const names = stringsInRun(earlier, later);
   const records = releases.flatMap(({ model }) => recordsWithStandIns(model.lowered.bound.spec, names));
   const standIns = newStandIns(names, records);
   const schemas = schemasOf(later, buildersWith(standIns));
@@ -49,6 +49,35 @@ export function migrationAsInRun(
   };
 }
 
+/**
+ * The types by which `run` judges a stored state. A model lets the `none` of `Nobody = none` pass as a string, but a run
+ * keeps that model value, and refuses it. Undefined for a check without settings, or a spec without types.
+ */
+export function typesAsInRun(
+  earlier: Release,
+  later: Release,
+): Pick<Resumer, 'schemas' | 'types'> | undefined {
+  const { lowered, parts, engine } = later.model;
+  const { typeSets } = parts.program;
+  if (lowered.settings === undefined || typeSets === undefined) return undefined;
+  const given = lowered.settings.constants.flatMap(({ name }) =>
+    [earlier, later].flatMap((release) => constantsOf(release)[name] ?? []),
+  );
+  const replaced = new Set([...stringsInRun(earlier, later), ...given.flatMap(modelValueNamesIn)]);
+  const { schemas } = new TypeChecks(engine.machine, typeSets, ({ name }) => replaced.has(name));
+  return { schemas, types: typesDigestOf(later) };
+}
+
+/** A program stores this with each state, and takes that state back untested while it stays the same. */
+export function typesDigestOf(release: Release): string | undefined {
+  const variableTypes = variableTypesOf(release.model.lowered.bound.spec);
+  const constants = constantsOf(release);
+  return digestOfTypes(
+    { ...(variableTypes && { variableTypes }), constantNames: Object.keys(constants) },
+    Object.values(constants),
+  );
+}
+
 /** The constants whose ids the settings replace. The check cannot know the kind of the real ones. */
 export function replacedIds(release: Release): readonly string[] {
   const values = constantsOf(release);
@@ -58,6 +87,12 @@ export function replacedIds(release: Release): readonly string[] {
   return (
     release.model.lowered.settings?.constants.flatMap(({ name }) => (hasIds(values[name]) ? name : [])) ?? []
   );
+}
+
+/** The names of the model values that a run has as strings. */
+function stringsInRun(earlier: Release, later: Release): ReadonlySet<string> {
+  const keepsAll = later.model.lowered.settings?.keepsModelValues === true;
+  return new Set(keepsAll ? [] : [earlier, later].flatMap(standInsIn));
 }
 
 function constantsOf({ model }: Release): Readonly<Record<string, Value>> {

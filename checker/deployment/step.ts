@@ -14,7 +14,7 @@ import { Environment } from './environment.ts';
 import { Refusal } from './failures.ts';
 import { DeploymentProblem } from './processes.ts';
 import type { Process } from './processes.ts';
-import { migrationAsInRun } from './program-ids.ts';
+import { migrationAsInRun, typesAsInRun, typesDigestOf } from './program-ids.ts';
 import { launchedIn } from './release.ts';
 import type { Release, StoredSites } from './release.ts';
 import { TaskInputs } from './task-inputs.ts';
@@ -49,6 +49,8 @@ export class DeploymentStep {
   /** By the text of each stored state so far, the state from which its process resumes. */
   readonly fitted = new Map<string, FittingState>();
   private readonly resumers = new Map<Process, Resumer>();
+  /** The digest of the earlier release's types. */
+  private readonly storedTypes: string | undefined;
 
   /** Throws DeploymentProblem. */
   constructor(earlier: Release, later: Release, { fromVersion, isRollback = false }: StepOptions = {}) {
@@ -64,9 +66,12 @@ export class DeploymentStep {
     this.environment = new Environment(earlier, later, this.pairs);
     this.inputs = new TaskInputs(this);
     const version = isRollback ? this.fromVersion : later.version;
+    const typesOfRun = typesAsInRun(earlier, later);
+    this.storedTypes = typesOfRun && typesDigestOf(earlier);
     for (const [from, to] of this.pairs.filter(([each]) => each.isDurable))
       this.resumers.set(to, {
         ...to.resumer(later.initial[0] as SlotValues, { version, isInstance: later.isInstance(to) }),
+        ...typesOfRun,
         isLaunched: launchedIn(later.model).includes(to.declaration.body.name),
         migratedState: later.migrate && migrationAsInRun(earlier, later, [from, to]),
       });
@@ -167,7 +172,7 @@ export class DeploymentStep {
   }
 
   private fitting(state: StoredState<Value>, process: Process): FittingState {
-    const value = valueOf(state);
+    const value = valueOf(state, this.storedTypes);
     const key = toTlaString(value);
     const known = this.fitted.get(key);
     if (known !== undefined) return known;
@@ -227,7 +232,10 @@ function requireSuccessor({ name, isDurable, declaration }: Process, to: Process
 }
 
 /** The inverse of `storedStateOf`. */
-function valueOf({ variables, calls, tasks, ...state }: StoredState<Value>): Value {
+function valueOf(
+  { variables, calls, tasks, ...state }: StoredState<Value>,
+  types: string | undefined,
+): Value {
   const frames = calls.map(({ sites = [], ...call }) =>
     makeRecordFromObject({
       ...call,
@@ -237,5 +245,10 @@ function valueOf({ variables, calls, tasks, ...state }: StoredState<Value>): Val
     }),
   );
   const lists = { calls: makeTupleFrom(frames), tasks: makeTupleFrom([...tasks]) };
-  return makeRecordFromObject({ ...state, variables: makeRecordFromObject(variables), ...lists });
+  return makeRecordFromObject({
+    ...state,
+    variables: makeRecordFromObject(variables),
+    ...lists,
+    ...(types !== undefined && { types }),
+  });
 }

@@ -41,7 +41,7 @@ export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
 export { SpecTypes } from './types/derive.ts';
-export { specDigest } from './spec-digest.ts';
+export { specDigest, variableTypesOf } from './spec-digest.ts';
 export { modelLabel, withDistinctLabels } from './model/distinct-labels.ts';
 export { readyToEmit } from './on-demand.ts';
 export { assumptionsOf } from './system/assumptions.ts';

@@ -66,3 +66,46 @@ it('a state of a higher version fails the deployment of a run, and makes a host 
   const { result, notes } = await checkIn(folderWith(steps), {}, { ...lowered, single: ['A'] });
   expect([result, notes.join()]).toEqual(['ok', expect.stringContaining('its version 3 is lowered to 2')]);
 });
+
+/** The variable `who` begins with a constant's value, and has the type STRING in the new spec. */
+function checkWho(
+  constant: string,
+  yaml: string,
+  earlierType: string,
+  deployment: Deployment,
+): Promise<CheckReport> {
+  const folder = folderWith('');
+  const specWith = (type: string): string => `---- MODULE s ----
+CONSTANTS Accounts, First, Nobody
+(* --mpcal s {
+\\* @values A.who: ${type}
+archetype A() variables who = ${constant}; { a: skip; } ${one} } *)
+====`;
+  writeFileSync(join(folder, 'old/s.tla'), specWith(earlierType));
+  writeFileSync(join(folder, 's.tla'), specWith('STRING'));
+  writeFileSync(join(folder, 's.cfg'), 'CONSTANTS Accounts = {a1, a2} First = a1 Nobody = none');
+  return checkWith(yaml, folder, deployment);
+}
+
+it.each([
+  ['First', '', 'ok'],
+  ['First', 'keepModelValues: true', 'error'],
+  ['Nobody', '', 'error'],
+  ['Nobody', 'constants: { Nobody: nobody }', 'ok'],
+])(
+  'the model value of %s is a string only if the run with "%s" has one: %s',
+  async (constant, yaml, result) => {
+    const migrating = { fromVersion: 1, version: 2, migrate: (stored: StoredState) => stored };
+    const reports = [
+      await checkWho(constant, yaml, 'STRING', migrating),
+      await checkWho(constant, yaml, `{${constant}}`, {}),
+    ];
+    expect(reports.map((report) => report.result)).toEqual([result, result]);
+    if (result === 'error')
+      for (const { message } of reports) expect(message).toContain('but must be a string');
+  },
+);
+
+it('a run takes back a model value that it has stored under the same types and version', async () => {
+  expect((await checkWho('Nobody', '', 'STRING', {})).result).toBe('ok');
+});

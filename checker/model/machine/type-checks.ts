@@ -44,16 +44,21 @@ export type TypeSets = (
 export class TypeChecks {
   readonly code: TypeSets;
   private readonly machine: Machine;
+  private readonly mayStandIn: (value: ModelValue) => boolean;
   private readonly sets: ReturnType<TypeSets>;
   private readonly ofReferences = new Map<string | undefined, readonly AccessTypes[]>();
   private readonly ofVariables = new Map<string | undefined, TypeSet>();
   private primitives: ReadonlyMap<ModelValue, readonly string[]> | undefined;
 
-  constructor(machine: Machine, code: TypeSets) {
+  /** `mayStandIn` is false for a model value that the program is known to have too. That is no string or integer. */
+  constructor(machine: Machine, code: TypeSets, mayStandIn: (value: ModelValue) => boolean = () => true) {
     this.machine = machine;
     this.code = code;
+    this.mayStandIn = mayStandIn;
     const orStandIn = <T>(base: Schema<T>, primitive: string): Schema<T> =>
-      new WithStandIns(base as CheckedType<T>, (value) => this.standsFor(value).includes(primitive));
+      new WithStandIns(base as CheckedType<T>, mayStandIn, (value) =>
+        this.standsFor(value).includes(primitive),
+      );
     this.sets = code(machine, {
       ...builders,
       string: orStandIn(builders.string, 'string'),
@@ -139,7 +144,8 @@ export class TypeChecks {
     try {
       return test(value);
     } catch (error) {
-      const isStandIn = value instanceof ModelValue && this.standsFor(value).length > 0;
+      const isStandIn =
+        value instanceof ModelValue && this.mayStandIn(value) && this.standsFor(value).length > 0;
       if (isStandIn && error instanceof TlaEvaluationError) return true;
       throw error;
     }
@@ -193,11 +199,17 @@ function modelValuesIn(values: readonly Value[]): readonly ModelValue[] {
 /** STRING, Nat or Int, with the model values that stand for its elements. The rest is the base's. */
 class WithStandIns<T> extends CheckedType<T> {
   private readonly base: CheckedType<T>;
+  private readonly mayStandIn: (value: ModelValue) => boolean;
   private readonly isStandIn: (value: ModelValue) => boolean;
 
-  constructor(base: CheckedType<T>, isStandIn: (value: ModelValue) => boolean) {
+  constructor(
+    base: CheckedType<T>,
+    mayStandIn: (value: ModelValue) => boolean,
+    isStandIn: (value: ModelValue) => boolean,
+  ) {
     super();
     this.base = base;
+    this.mayStandIn = mayStandIn;
     this.isStandIn = isStandIn;
   }
 
@@ -206,7 +218,8 @@ class WithStandIns<T> extends CheckedType<T> {
   }
 
   override check(value: Value): Mismatch | undefined {
-    if (!(value instanceof ModelValue) || value === defaultInitValue) return this.base.check(value);
+    if (!(value instanceof ModelValue) || value === defaultInitValue || !this.mayStandIn(value))
+      return this.base.check(value);
     if (this.isStandIn(value)) return undefined;
     const remedy = `If ${value.name} stands for one, annotate the constant that holds it.`;
     return new Mismatch(() => `${this.mismatch(value).problem()} ${remedy}`);

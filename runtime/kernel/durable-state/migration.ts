@@ -60,7 +60,7 @@ export const adoptedMark = '&';
 
 /** Changes with the types of a module's variables. Undefined if there are none, or if that cannot be told. */
 export function digestOfTypes(
-  { variableTypes, constantNames }: MPCalModule,
+  { variableTypes, constantNames }: Pick<MPCalModule, 'variableTypes' | 'constantNames'>,
   constants: readonly Value[],
 ): string | undefined {
   if (variableTypes === undefined) return undefined;
