@@ -21,6 +21,7 @@ const doubts = {
   merging: 'the verdict on liveness trusts a VIEW or a SYMMETRY',
   'search-order': 'steps depend on the order of the search',
   'other-program': 'the settings start another program than was checked',
+  claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
@@ -32,6 +33,7 @@ const doubts = {
   'call-id': 'real calls have other ids',
   'file-path': 'a path does not work on a disk',
   backlog: 'a sender may block at a full mailbox',
+  'no-reader': 'a message goes to a mailbox that no process reads',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

@@ -7,6 +7,8 @@ import { checkWithUnits, Source } from '../../compiler/internals.ts';
 import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { JsonReader } from '../../runtime/launch/json.ts';
 import { anyValue } from '../../runtime/schema/index.ts';
+import type { Schema as SchemaOf } from '../../runtime/schema/index.ts';
+import { oneOf, record, string, union } from '../../runtime/schema/builders.ts';
 import { modelValue, parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
 import { unpack } from '../archive.ts';
 import { itInBulk } from '../bulk.ts';
@@ -14,6 +16,8 @@ import { folderWith } from '../cli/check-spec.ts';
 import { runIn } from '../cli/harness.ts';
 import { Run, start } from './run.ts';
 import { specOf } from './specs.ts';
+
+type Schema = SchemaOf<unknown>;
 
 /** The client compares an id with 0, which a string alone would not allow. */
 const ping = {
@@ -271,12 +275,34 @@ describe('a string with the name of a model value', () => {
     ['r.other := {ToString(self), "all"}', true],
     ['r.other := [id \\in Nodes |-> ToString(id)]', true],
     ['r.other := "to " \\o ToString(self)', false],
-    ['r.other := ToString(r.other)', false],
+    ['r.other := ToString(r.other)', true],
+    ['with (me = self) { r.other := ToString(me) }', true],
+    ['with (id \\in Nodes) { r.other := <<ToString(id)>> }', true],
+    ['with (n \\in 1..2, m = n + 1) { r.other := {ToString(n), ToString(m)} }', false],
+    ['r.other := {ToString(Other), ToString(r)}', false],
     ['print <<ToString(self)>>', false],
   ])('is the text of an id in "%s": %s', async (statement, isWarned) => {
     const files = filesWith(statement, 'Nodes = {n1} Last = n2 Other = 0');
     const { code, out, error } = await runIn(folderWith(files), 'check', 's.tla');
-    expect([code, (out + error).includes('The text of a model value')], error).toEqual([0, isWarned]);
+    expect([code, (out + error).includes('the text of a model value')], error).toEqual([0, isWarned]);
+  });
+
+  it.each([
+    ['count := count + 1; name := ToString(count)', false],
+    ['name := ToString(me)', true],
+    ['name := ToString(count); b: count := me', true],
+    ['net[self] := [name |-> ToString(me)]', true],
+    ['out := [name |-> ToString(me)]', false],
+  ])('reaches ToString through a variable in "%s": %s', async (statements, isWarned) => {
+    const files = specOf(
+      `archetype A(ref net[_], ref out) variables me = self, count = 0, name = ""; { a: ${statements} }
+      variables network = NewMailboxes(Nodes);
+      process (P \\in Nodes) == instance A(ref network[_], <<>>) mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`,
+      'CONSTANT Nodes',
+    );
+    const folder = folderWith({ ...files, 's.cfg': 'CONSTANT Nodes = {n1}' });
+    const { code, out, error } = await runIn(folder, 'check', 's.tla');
+    expect([code, (out + error).includes('the text of a model value')], error).toEqual([0, isWarned]);
   });
 
   itInBulk('gets that warning from run too', async () => {
@@ -296,6 +322,63 @@ itInBulk('a line with a marker as its tag is refused for its real mistake', asyn
   const { lines } = await run.ends(1, '{"call":{"op":"Deposit","amount":"5"}}');
   expect(lines).toEqual([{ id: 1, error: expect.stringContaining('the value at .amount') }]);
 });
+
+describe('a line that needs one marker', () => {
+  const reader = new JsonReader(['Put', 'Get', 'Nil'].map(modelValue));
+  const [put, get, nil] = ['Put', 'Get', 'Nil'].map((name) => oneOf(modelValue(name))) as [
+    Schema,
+    Schema,
+    Schema,
+  ];
+  const requests = (val: Schema): Schema => union(record({ op: put, val }), record({ op: get }));
+
+  it.each(['Nil', 'Get', 'Put'])('keeps the text %s as a string where the type takes only that', (val) => {
+    const value = reader.value({ op: 'Put', val }, 'the call', requests(string));
+    expect(toTlaString(value)).toBe(`[op |-> Put, val |-> "${val}"]`);
+  });
+
+  it('keeps a text as a string where the type takes both, and warns', () => {
+    const warnings: string[] = [];
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(union(string, nil)), {
+      warn: (text) => warnings.push(text),
+    });
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> "Nil"]');
+    expect(warnings).toEqual([expect.stringMatching(/the text "Nil".* is read as a string/)]);
+  });
+
+  it('gets a second one where the type needs that', () => {
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(nil));
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> Nil]');
+  });
+});
+
+itInBulk(
+  "stored data are refused if another configuration changes the order or the text of the program's ids",
+  async () => {
+    const folder = folderWith({
+      ...specOf(
+        `archetype A(ref out) { a: out := First }
+      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+        'CONSTANT Shards First == CHOOSE one \\in Shards : TRUE',
+      ),
+      's.cfg': 'CONSTANT Shards = {west}',
+      's.yaml': 'archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n',
+    });
+    const words = 's.tla --settings s.yaml';
+    await new Run(folder, words).ends();
+    writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west, spare}');
+    await new Run(folder, words).ends();
+    for (const [config, acceptance] of [
+      ['{east, west}', 'standIns: ["east","west"]'],
+      ['{s1}', 'standIns: []'],
+    ] as const) {
+      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+      expect((await new Run(folder, words).ends(1)).error).toContain(acceptance);
+    }
+    writeFileSync(join(folder, 's.yaml'), 'standIns: []', { flag: 'a' });
+    await new Run(folder, words).ends();
+  },
+);
 
 describe('a text with the name of a marker', () => {
   const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });

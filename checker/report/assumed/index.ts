@@ -12,6 +12,7 @@ import type { Note } from '../notes.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
+import { claimedReadNotes } from './claimed-reads.ts';
 import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { filePathNotes } from './file-paths.ts';
@@ -19,6 +20,7 @@ import { lateStartNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
+import { readerNotes } from './readers.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -39,6 +41,8 @@ const rules: readonly Rule[] = [
   callIdNotes,
   filePathNotes,
   backlogNotes,
+  readerNotes,
+  claimedReadNotes,
 ];
 
 /** The notes for a check that has found no violation. */
