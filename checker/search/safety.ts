@@ -74,16 +74,14 @@ export function isStatePredicate(formula: Formula): boolean {
  * quantifiers around it, because a SYMMETRY is wrong for a conjunct that follows one of its values.
  */
 export function conjunctsOf(formula: Formula): Formula[] {
-  if (formula.kind !== 'and' && formula.kind !== 'always') return [formula];
-  const conjuncts =
-    formula.kind === 'and'
-      ? formula.operands.flatMap(conjunctsOf)
-      : conjunctsOf(formula.operand).map((operand): Formula =>
-          operand.kind === 'always' ? operand : { kind: 'always', operand },
-        );
-  const { bound } = formula;
-  if (bound === undefined) return conjuncts;
-  return conjuncts.map((conjunct) => ({ ...conjunct, bound: [...bound, ...(conjunct.bound ?? [])] }));
+  const { bound = [] } = formula;
+  const withBound = (conjunct: Formula): Formula =>
+    bound.length === 0 ? conjunct : { ...conjunct, bound: [...bound, ...(conjunct.bound ?? [])] };
+  if (formula.kind === 'and') return formula.operands.flatMap(conjunctsOf).map(withBound);
+  if (formula.kind !== 'always') return [formula];
+  return conjunctsOf(formula.operand).map((operand) =>
+    withBound(operand.kind === 'always' ? operand : { kind: 'always', operand }),
+  );
 }
 
 /** Splits every property into safety checks and a temporal remainder. */

@@ -181,6 +181,17 @@ Orders == Permutations(Ids)`;
     expect((await new Client(textsOf(token, config)).check([0, 0])).result).toBe('property');
   });
 
+  it('does not trust a SYMMETRY for the rest of a property about single values', async () => {
+    const token = String.raw`CONSTANT Ids VARIABLES holder, phase
+vars == <<holder, phase>>
+Next == phase' = 1 - phase /\ (holder' \in Ids \ {holder} \/ UNCHANGED holder)
+Spec == holder \in Ids /\ phase = 0 /\ [][Next]_vars /\ WF_vars(Next)
+Shared == \A i \in Ids : []<>(holder = i) /\ []<>(phase = 1)
+Orders == Permutations(Ids)`;
+    const config = 'SPECIFICATION Spec PROPERTY Shared CONSTANT Ids = {a, b} SYMMETRY Orders';
+    expect((await new Client(textsOf(token, config)).check([0, 0])).result).toBe('property');
+  });
+
   it('places the loop of a lasso after the steps so far', async () => {
     const client = dialWith('PROPERTY OneThenThree');
     const finding = await client.check([1, 0]);
