@@ -17,6 +17,8 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
+import { algorithmFairness } from '../../model/machine/fairness.ts';
+import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import { programParameters } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -77,6 +79,18 @@ export class CheckedProgram {
     );
     this.knownFormulas ??= nodesBehind(spec, claims.map(bodyOf));
     return this.knownFormulas;
+  }
+
+  /** The fairness of steps. A model with variables beside its algorithm has the algorithm's only as a formula. */
+  get fairness(): ExecutableModel['fairness'] {
+    const { fairness, parts, steps } = this.model;
+    const { layout, sections, population, plan } = parts;
+    const isAssumed = plan.specification.assumptions
+      .flatMap(partsOfPlan)
+      .some(({ kind }) => kind === 'algorithmFairness');
+    return isAssumed
+      ? [...fairness, ...algorithmFairness(layout, sections, population.places, steps)]
+      : fairness;
   }
 
   /** The definitions of the module, and those in a LET among `expressions`. */

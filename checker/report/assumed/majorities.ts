@@ -13,7 +13,7 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
   const { model } = program;
   if (model.parts.waiting.checksLiveness !== true || model.placement === undefined) return [];
   const { nodes } = model.placement;
-  const fairSteps = model.fairness.flatMap(({ steps }) => [...steps]);
+  const fairSteps = program.fairness.flatMap(({ steps }) => [...steps]);
   const fair = new Set(fairSteps.map((step) => (model.steps[step] as ModelStep).process));
   const replicated = program.parametersWith('Replicated');
   return [...new Set(replicated.map(({ variable }) => variable))].flatMap((variable) => {

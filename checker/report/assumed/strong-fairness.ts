@@ -32,7 +32,7 @@ const remedy =
 export function strongFairnessNotes(program: CheckedProgram): readonly Note[] {
   const { model } = program;
   if (model.parts.waiting.checksLiveness !== true) return [];
-  const steps = model.fairness.flatMap(({ strong, steps }) => (strong ? [...steps] : []));
+  const steps = program.fairness.flatMap(({ strong, steps }) => (strong ? [...steps] : []));
   const texts = new Set(steps.flatMap((step) => textOfStep(program, model.steps[step] as ModelStep) ?? []));
   const [first] = texts.size > 0 ? texts : textsOfFormulas(program);
   return first === undefined ? [] : [note('strong-fairness', `${first} ${remedy}`)];

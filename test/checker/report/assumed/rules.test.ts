@@ -149,6 +149,13 @@ describe('strong fairness', () => {
     expect(await notesOf('strong-fairness', given)).toEqual([expect.stringContaining('only weak fairness')]);
   });
 
+  it('is doubted in a spec with a variable beside the algorithm', async () => {
+    const units = tla`VARIABLE g
+      Both == Spec /\ g = 0 /\ [][Next /\ g' = 1 - g]_<<vars, g>>`;
+    const given = { ...lock('fair+', '', 'SharedVariable'), units, config: 'SPECIFICATION Both' };
+    expect(await notesOf('strong-fairness', given)).toHaveLength(1);
+  });
+
   it('needs no note if the property also holds with weak fairness', async () => {
     const options = { properties: ['[]<>(owner # 0)'] };
     expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options })).toEqual([]);
