@@ -35,7 +35,7 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
       const obstacle =
         wait === undefined
-          ? (replyTo(program, mailboxes, sender, readers) ?? lastingBacklog(program, sender, burst.send))
+          ? (replyTo(program, mailboxes, sender, readers) ?? lastingBacklog(program, sender, burst))
           : `its reader waits at ${wait}`;
       if (obstacle === undefined) continue;
       texts.add(
@@ -49,7 +49,7 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
 function lastingBacklog(
   program: CheckedProgram,
   sender: ProgramParameter,
-  send: WriteStep,
+  { send, later }: Burst,
 ): string | undefined {
   const ids = program
     .processesOf(sender.declaration)
@@ -58,9 +58,13 @@ function lastingBacklog(
   const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
   if (initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined))
     return undefined;
+  // An unread "done" after the loop fills no buffer.
+  const lastCount = later.filter(
+    ({ variable, write }) => variable === sender.variable && mayMeet(program, send, write),
+  ).length;
   const queue = program
     .queuesOf(sender)
-    .filter(({ isStranded, mailbox }) => isStranded && hasReader(program, sender, mailbox))
+    .filter(({ strandedCount, mailbox }) => strandedCount > lastCount && hasReader(program, sender, mailbox))
     .filter(({ mailbox }) => target === undefined || sameValue(mailbox, target))
     .find((one) => ids.some((id) => sameValue(id, one.sender)));
   return queue && `the reader of ${sender.variable.name}[${toTlaString(queue.mailbox)}] has stopped reading`;
@@ -214,9 +218,9 @@ function waitsInstead(
 }
 
 /** False if the two accesses have different constant indices. */
-function mayMeet(program: CheckedProgram, write: WriteStep, read: ReadStep): boolean {
+function mayMeet(program: CheckedProgram, write: WriteStep, other: WriteStep | ReadStep): boolean {
   const written = constantIndexOf(program, write);
-  const wanted = constantIndexOf(program, read);
+  const wanted = constantIndexOf(program, other);
   return written === undefined || wanted === undefined || sameValue(written, wanted);
 }
 

@@ -19,7 +19,9 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   const endpoints = program.parametersWith('Endpoint');
   if (endpoints.length === 0) return [];
   const uses = new IdUses(program, endpoints);
-  const use = [...program.expressions, ...program.formulas].find((node) => uses.takesIdAsNumber(node));
+  // A formula such as `current \in 0..MaxCalls` only describes the model, unless callers see the ids in their replies.
+  const formulas = program.expressions.some((node) => uses.isReplyWithId(node)) ? program.formulas : [];
+  const use = [...program.expressions, ...formulas].find((node) => uses.takesIdAsNumber(node));
   if (use === undefined) return [];
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
   return [note('call-id', text)];
@@ -42,6 +44,12 @@ class IdUses {
     this.counts = new DataFlow(program, {
       decide: (core) => (core.kind === 'field' ? false : arithmetic.includes(operatorOf(core)) || undefined),
     });
+  }
+
+  isReplyWithId(node: CoreArgument): boolean {
+    const reply =
+      node.kind === 'record' ? node.fields.find(({ name }) => name === 'reply')?.value : undefined;
+    return reply !== undefined && (this.ids.carries(reply) || this.ids.carriesInField(reply));
   }
 
   takesIdAsNumber(node: CoreArgument): boolean {

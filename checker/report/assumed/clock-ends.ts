@@ -14,12 +14,13 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { isOrdering, operandsOf, operatorOf } from './data-flow.ts';
-import type { DataFlow } from './data-flow.ts';
+import { DataFlow, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 /** `a > b` and `a <= b` change one tick later than `a >= b` and `a < b`. */
 const changingAfterEqual: readonly unknown[] = ['>', '<=', '=<', '\\leq'];
+/** The kinds of expression that give a stored value. */
+const holding: readonly unknown[] = ['name', 'temporary', 'field'];
 
 export function clockEndNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
@@ -31,8 +32,9 @@ export function clockEndNotes(program: CheckedProgram): readonly Note[] {
   if (ends.length === 0) return [];
   const end = Math.max(...ends);
   const times = timesFrom(program, clocks);
+  const sums = new DataFlow(program, { decide: (core) => operatorOf(core) === '+' || undefined });
   for (const node of program.expressions.filter(isOrdering)) {
-    const change = timeOfChange(program, times, node);
+    const change = timeOfChange(program, times, sums, node);
     if (change === undefined || change <= end) continue;
     const text = `Never changed: the test at ${placeTextOf(node.span)} needs the time ${change}, but the clock ends at ${end}. Raise that end`;
     return [note('short-clock', text)];
@@ -44,6 +46,7 @@ export function clockEndNotes(program: CheckedProgram): readonly Note[] {
 function timeOfChange(
   program: CheckedProgram,
   times: DataFlow,
+  sums: DataFlow,
   comparison: CoreArgument,
 ): number | undefined {
   const { spec } = program.model;
@@ -63,7 +66,11 @@ function timeOfChange(
   );
   const difference = offsetOf(right) - offsetOf(left);
   const growing = difference > 0 ? left : right;
-  if (isScaled || difference === 0 || !hasTime(growing)) return undefined;
+  // After `until := clock + Ttl`, that variable may exceed the clock's end, so `until - clock > Margin` needs no later time.
+  const hasHeadStart = nodesBehind(spec, [growing]).some(
+    (node) => isExpression(node) && holding.includes(node.kind) && sums.carries(node),
+  );
+  if (isScaled || hasHeadStart || difference === 0 || !hasTime(growing)) return undefined;
   const isLate = changingAfterEqual.includes(operatorOf(comparison)) === difference > 0;
   return Math.abs(difference) + (isLate ? 1 : 0);
 }

@@ -7,8 +7,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { isOrdering, operandsOf, operatorOf } from './data-flow.ts';
-import type { DataFlow } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 const acrossNodes: readonly unknown[] = ['TcpMailbox', 'RelaxedMailbox', 'Replicated', 'Crdt'];
@@ -60,7 +59,7 @@ function sendingOfTime(
     .find(({ value }) => times.carries(value) || times.carriesInField(value))?.span;
 }
 
-/** The place of an expression such as `clock >= Noon` or `clock \div Slot`, if several nodes evaluate one. */
+/** The place of a test such as `clock >= Noon` or `(clock \div Slot) % 2 = self`, if several nodes evaluate one. */
 function agreedTime(
   program: CheckedProgram,
   clocks: readonly ProgramParameter[],
@@ -73,10 +72,12 @@ function agreedTime(
     const isNever = Number(constantOf(spec, core)) <= 0;
     return isConstant && !isNever;
   };
+  const slots = slotsFrom(program, times);
   const usesAbsoluteTime = (node: CoreArgument): boolean => {
     const operands = operandsOf(node);
-    if (!operands.some((operand) => times.carries(operand))) return false;
-    return divisions.includes(operatorOf(node)) || (isOrdering(node) && operands.some(isFixed));
+    if (operands.some((operand) => times.carries(operand))) return isOrdering(node) && operands.some(isFixed);
+    // Two slots are compared as two times are, for example in seconds.
+    return isComparison(node) && operands.filter((operand) => slots.carries(operand)).length === 1;
   };
   const uses = clocks.flatMap(({ declaration }) => {
     const expressions = program.bodiesOf(declaration).flatMap(allStepsOf).flatMap(stepExpressions);
@@ -85,6 +86,20 @@ function agreedTime(
   });
   const processes = uses.flatMap(({ declaration }) => program.processesOf(declaration));
   return nodesWith(program, processes) < 2 ? undefined : uses[0]?.span;
+}
+
+/** Finds the quotients and remainders of a time, and what they select, as in `Leaders[(clock \div Slot) % 2 + 1]`. */
+function slotsFrom(program: CheckedProgram, times: DataFlow): DataFlow {
+  return new DataFlow(program, {
+    decide(core, slots) {
+      if (core.kind === 'functionApplication')
+        return core.args.some((one) => slots.carries(one)) || undefined;
+      const operands = operandsOf(core);
+      if (operatorOf(core) === '+') return operands.some((one) => slots.carries(one));
+      if (!divisions.includes(operatorOf(core))) return undefined;
+      return operands.some((one) => times.carries(one) || slots.carries(one));
+    },
+  });
 }
 
 function mayChange(node: CoreArgument): boolean {

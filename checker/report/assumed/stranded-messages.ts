@@ -8,7 +8,7 @@
 import { elements, fieldOf, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import { isInsideConstraints } from '../../model/index.ts';
+import { classKeyOf, isInsideConstraints } from '../../model/index.ts';
 import type { State } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -21,8 +21,8 @@ const MOST_STATES = 1000;
 export interface Queue {
   readonly mailbox: Value;
   readonly sender: Value;
-  /** True if some state has messages in it that no later step can read. */
-  readonly isStranded: boolean;
+  /** The most messages that it has in a state from which no later step can read them. */
+  readonly strandedCount: number;
 }
 
 interface Vertex {
@@ -52,7 +52,7 @@ class QueueSearch {
   private readonly slot: number;
   private readonly vertices = new Map<string, Vertex>();
   private readonly pending: Vertex[] = [];
-  private readonly queues = new Map<string, Omit<Queue, 'isStranded'>>();
+  private readonly queues = new Map<string, Omit<Queue, 'strandedCount'>>();
 
   constructor(model: ExecutableModel, slot: number) {
     this.model = model;
@@ -67,7 +67,7 @@ class QueueSearch {
     for (const state of starts) this.vertexOf(state);
     for (let count = 0; count < MOST_STATES && this.pending.length > 0; count += 1)
       this.expand(this.pending.pop() as Vertex);
-    return [...this.queues].map(([key, queue]) => ({ ...queue, isStranded: this.isStranded(key) }));
+    return [...this.queues].map(([key, queue]) => ({ ...queue, strandedCount: this.strandedCount(key) }));
   }
 
   private expand(vertex: Vertex): void {
@@ -81,13 +81,19 @@ class QueueSearch {
   }
 
   private vertexOf(state: State): Vertex {
-    const key = state.join();
+    const key = this.keyOf(state);
     const known = this.vertices.get(key);
     if (known !== undefined) return known;
     const vertex = { state, lengths: this.lengthsIn(state), predecessors: [], successors: undefined };
     this.vertices.set(key, vertex);
     this.pending.push(vertex);
     return vertex;
+  }
+
+  /** A variable that a VIEW hides may grow without end. The lengths count even if the VIEW hides them too. */
+  private keyOf(state: State): string {
+    if (!this.model.hasView) return state.join();
+    return [classKeyOf(this.model, state), ...this.lengthsIn(state)].join();
   }
 
   private lengthsIn(state: State): ReadonlyMap<string, number> {
@@ -103,7 +109,7 @@ class QueueSearch {
     return lengths;
   }
 
-  private isStranded(queue: string): boolean {
+  private strandedCount(queue: string): number {
     const lengthIn = ({ lengths }: Vertex): number => lengths.get(queue) ?? 0;
     const all = [...this.vertices.values()];
     const mayRead = new Set(
@@ -111,6 +117,6 @@ class QueueSearch {
     );
     // Iterating over a Set also visits the elements added on the way.
     for (const { predecessors } of mayRead) for (const vertex of predecessors) mayRead.add(vertex);
-    return all.some((vertex) => lengthIn(vertex) > 0 && !mayRead.has(vertex));
+    return Math.max(0, ...all.filter((vertex) => !mayRead.has(vertex)).map(lengthIn));
   }
 }

@@ -211,14 +211,14 @@ describe('a clock of several nodes', () => {
     },
   );
 
-  it.each(['a: await clock >= 1;', 'a: await (clock \\div 2) % 2 = self - 1;'])(
-    'is doubted if they act at an agreed time: %s',
-    async (code) => {
-      expect(await notesOf('clock-skew', sending(code))).toEqual([
-        expect.stringContaining('at a fixed time'),
-      ]);
-    },
-  );
+  it.each([
+    'a: await clock >= 1;',
+    'a: due := self - 1; b: await clock % 2 = due;',
+    'a: await (clock \\div 2) % 2 = self - 1;',
+    'a: due := clock \\div 2; b: await <<1, 2>>[(due % 2) + 1] = self;',
+  ])('is doubted if they act at an agreed time: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([expect.stringContaining('at a fixed time')]);
+  });
 
   it.each(['await clock - due >= 1;', 'await due > 0 /\\ clock >= due + 1;'])(
     'needs no note for a timeout: %s',
@@ -226,6 +226,13 @@ describe('a clock of several nodes', () => {
       expect(await notesOf('clock-skew', sending(`a: due := clock; b: ${code}`))).toEqual([]);
     },
   );
+
+  it.each([
+    'a: due := clock \\div 1000;',
+    'a: due := clock + (clock % 2); b: await due # 0 /\\ clock >= due;',
+  ])('needs no note for a time in seconds, or for a jitter: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([]);
+  });
 
   it('is doubted if a real time would overflow', async () => {
     expect(await notesOf('short-clock', sending('a: due := clock * 1000000;'))).toEqual([
@@ -269,6 +276,16 @@ describe('the end of a clock', () => {
   ])('needs no note for %s', async (test) => {
     expect(await notesOf('short-clock', testing(test))).toEqual([]);
   });
+
+  it.each(['until - clock <= 3', 'clock + 3 >= until', 'tokens + (clock - start) > 5'])(
+    'needs no note if a variable makes %s change in time',
+    async (test) => {
+      const algorithm = `archetype A(ref clock) variables start = 0, until = 0, tokens = 3, isLate = FALSE; {
+          a: start := clock; until := clock + 4; tokens := tokens + 1; b: isLate := ${test} }
+        process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
+      expect(await notesOf('short-clock', { algorithm })).toEqual([]);
+    },
+  );
 });
 
 describe('the ids of calls', () => {
@@ -314,6 +331,15 @@ describe('the id of a call as its reply', () => {
     expect(
       await notesOf('call-id', claiming(tla`\A c \in AnsweredCalls(calls) : c.reply <= 2`)),
     ).toHaveLength(1);
+  });
+
+  it('may have a bound in a type invariant if no reply has it', async () => {
+    const notes = await notesOf('call-id', {
+      algorithm: `archetype A(ref api) variables current = 0; { a: current := api.id; b: api := [id |-> current, reply |-> 0] }
+        process (P = 1) == instance A(NewEndpoint({0}, 2)) mapping @1 via Endpoint;`,
+      options: { invariants: [tla`current \in 0..2`] },
+    });
+    expect(notes).toEqual([]);
   });
 
   it('may be said to be unique', async () => {
@@ -420,8 +446,8 @@ describe('a loop that sends', () => {
 });
 
 describe('a reader that stops', () => {
-  const reading = (code: string, mailboxes = 'NewMailboxes({2})'): Case => ({
-    algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent } }
+  const reading = (code: string, mailboxes = 'NewMailboxes({2})', ending = ''): Case => ({
+    algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent }; ${ending} }
       archetype Find(ref net[_]) variables m = 0; { ${code} } variables network = ${mailboxes};
       fair process (S = 1) == instance Scan(ref network[_]) mapping @1[_] via TcpMailbox;
       fair process (F = 2) == instance Find(ref network[_]) mapping @1[_] via TcpMailbox;`,
@@ -437,6 +463,22 @@ describe('a reader that stops', () => {
     expect(await notesOf('backlog', reading(code))).toEqual([
       expect.stringContaining('the reader of network[2] has stopped reading'),
     ]);
+  });
+
+  it('may leave a message from after the loop unread', async () => {
+    const ending = 'done: net[2] := 0';
+    expect(await notesOf('backlog', reading(upTo(3), undefined, ending))).toEqual([]);
+    expect(await notesOf('backlog', reading(upTo(2), undefined, ending))).toHaveLength(1);
+  });
+
+  it('is found under a VIEW, without following a hidden variable further than the check has', async () => {
+    const { algorithm } = reading(upTo(2));
+    const notes = await notesOf('backlog', {
+      algorithm: `${algorithm} process (G = 3) variables ghost = 2; { grow: while (TRUE) { ghost := ghost * 2 } }`,
+      config: 'VIEW Visible PROPERTY AllSent',
+      units: 'Visible == <<network, pc, sent, m>> AllSent == <>(sent = 3)',
+    });
+    expect(notes).toHaveLength(1);
   });
 
   it('needs no note if it reads all, or if the model has a bound too', async () => {
