@@ -36,8 +36,8 @@ export interface Contents {
   readonly fileLines: readonly string[];
   /** The names of the constants that a file of settings gave, if any. */
   readonly constantsOfFile?: readonly string[];
-  /** The strings among the constants: those that stood for model values of the configuration, and the others. */
-  readonly strings?: { readonly standIns: readonly string[]; readonly others: readonly string[] };
+  /** The strings among the constants: those that stood for model values, and digests of the others, which may be secret. */
+  readonly strings?: { readonly standIns: readonly string[]; readonly digests: readonly string[] };
 }
 
 export interface Inventory {

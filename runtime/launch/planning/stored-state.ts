@@ -2,6 +2,7 @@
  * Compares a run with the inventories of its data folder. Other settings or an edited spec could leave stored state behind,
  * and the run would then start from the initial values as if it had resumed.
  */
+import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
@@ -43,7 +44,7 @@ export async function listContents(
   isStored: StoredTest,
 ): Promise<void> {
   if (store === undefined) return;
-  const { folder, keepsModelValues, settings } = deployment;
+  const { folder, keepsModelValues, settings, standIns } = deployment;
   const earlier = storedDirectoryOf(folder, node.name)?.contents;
   const constants = constantsOfFile(settings, earlier);
   await writeContents(store, {
@@ -51,13 +52,19 @@ export async function listContents(
     formOfIds: keepsModelValues ? 'model values' : 'strings',
     fileLines: earlier?.fileLines ?? [],
     ...(constants.length > 0 && { constantsOfFile: constants }),
-    strings: stringsOf(deployment),
+    strings: { standIns, digests: otherStringsOf(deployment).map(digestOf) },
   });
 }
 
-function stringsOf({ constants, standIns }: Deployment): NonNullable<Contents['strings']> {
+/** The strings among the constants that stand for no model value. */
+function otherStringsOf({ constants, standIns }: Deployment): readonly string[] {
   const all = new Set(Object.values(valuesAmong(constants)).flatMap(stringsIn));
-  return { standIns, others: [...all].filter((text) => !standIns.includes(text)) };
+  return [...all].filter((text) => !standIns.includes(text));
+}
+
+/** It is short, since it only has to tell a few names apart. */
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }
 
 /**
@@ -65,8 +72,8 @@ function stringsOf({ constants, standIns }: Deployment): NonNullable<Contents['s
  * keys with CHOOSE would no longer find them after an edit of that file. Throws a Refusal, unless `standIns` accepts the change.
  */
 export function requireSameStandIns(deployment: Deployment): void {
-  const { folder, settings } = deployment;
-  const { standIns, others } = stringsOf(deployment);
+  const { folder, settings, standIns } = deployment;
+  const others = otherStringsOf(deployment);
   const given = settings.get<readonly string[]>('standIns');
   const isAccepted =
     given?.folder !== undefined &&
@@ -74,7 +81,7 @@ export function requireSameStandIns(deployment: Deployment): void {
     others.every((text) => !given.value.includes(text));
   const changed = folder.directories.flatMap(({ contents }) => [
     ...(contents?.strings?.standIns.filter((name) => others.includes(name)) ?? []),
-    ...(contents?.strings?.others.filter((text) => standIns.includes(text)) ?? []),
+    ...standIns.filter((name) => contents?.strings?.digests.includes(digestOf(name))),
   ]);
   if (changed.length === 0 || isAccepted) return;
   throw new Refusal(
