@@ -20,8 +20,10 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   if (endpoints.length === 0) return [];
   const uses = new IdUses(program, endpoints);
   // A formula such as `current \in 0..MaxCalls` only describes the model, unless callers see the ids in their replies.
-  const formulas = program.expressions.some((node) => uses.isReplyWithId(node)) ? program.formulas : [];
-  const use = [...program.expressions, ...formulas].find((node) => uses.takesIdAsNumber(node));
+  const repliesWithId = program.expressions.some((node) => uses.isReplyWithId(node));
+  const use =
+    program.expressions.find((node) => uses.takesIdAsNumber(node)) ??
+    program.formulas.find((node) => (repliesWithId ? uses.takesIdAsNumber(node) : comparesReplyWithId(node)));
   if (use === undefined) return [];
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
   return [note('call-id', text)];
@@ -86,6 +88,13 @@ class IdUses {
       ...steps.flatMap((step) => (step.kind === 'set' && step.target === core.symbol ? [step.value] : [])),
     ];
   }
+}
+
+/** `call.reply = call.id` holds in the model if the replies count the calls. */
+function comparesReplyWithId(node: CoreArgument): boolean {
+  const fields = isComparison(node) ? operandsOf(node).filter((operand) => operand.kind === 'field') : [];
+  const records = new Set(fields.map(({ record }) => (record.kind === 'name' ? record.symbol : record)));
+  return records.size === 1 && ['id', 'reply'].every((name) => fields.some((field) => field.name === name));
 }
 
 /** A sequence, or a function such as `[i \in 1..n |-> 0]`. */
