@@ -37,7 +37,6 @@ import { SectionRunner } from './machine/section-runner.ts';
 import { StepOracle } from './machine/step-oracle.ts';
 import type { WaitSettings } from './machine/waits.ts';
 import type { SlotValues } from './model.ts';
-import { withFileTypes } from './plan/file-types.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
 import type { NotedActions } from './plan/noted-calls.ts';
 import { bodyOf } from './plan/plan.ts';
@@ -120,7 +119,7 @@ export class CompiledSpec implements MachineSpec {
   private readonly constantCode = new WeakMap<Core, PhaseResult<LoadedProgram | undefined>>();
 
   constructor(given: BoundSpec, settings: SpecSettings) {
-    const bound = { ...given, ...readyToEmit(withFileTypes(withDistinctLabels(given.spec)), given.added) };
+    const bound = { ...given, ...readyToEmit(withDistinctLabels(given.spec), given.added) };
     const { algorithm, variables, operators } = bound.spec;
     this.bound = bound;
     this.settings = settings;

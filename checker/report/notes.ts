@@ -32,6 +32,7 @@ const doubts = {
   'clock-skew': 'the clocks of the nodes may differ',
   'call-id': 'real calls have other ids',
   'file-path': 'a path does not work on a disk',
+  'file-content': 'a file gets a value that is no string',
   backlog: 'a sender may block at a full mailbox',
   'no-reader': 'a message goes to a mailbox that no process reads',
   'task-error': 'a task may fail with another error',

@@ -16,6 +16,7 @@ import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
+import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
 import { lateStartNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
@@ -41,6 +42,7 @@ const rules: readonly Rule[] = [
   largeTimeNotes,
   callIdNotes,
   filePathNotes,
+  fileContentNotes,
   backlogNotes,
   readerNotes,
   claimedReadNotes,

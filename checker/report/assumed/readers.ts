@@ -2,12 +2,13 @@
  * `NewMailboxes(ids)` has a mailbox for each id. A program has one only where a process reads it. It drops a message to any
  * other id, and `mpcal-ts run` fails for that loss.
  */
-import { domain, elements, isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { domain, elements, isFunctionLike, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { readersOf } from './stranded-messages.ts';
 
 export function readerNotes(program: CheckedProgram): readonly Note[] {
   const mailboxes = [...program.parametersWith('TcpMailbox'), ...program.parametersWith('RelaxedMailbox')];
@@ -24,15 +25,6 @@ export function readerNotes(program: CheckedProgram): readonly Note[] {
   });
 }
 
-/** A process that runs on no node stands for a part that is written by hand, and may read any mailbox. */
-export function hasReader({ model }: CheckedProgram, { variable }: ProgramParameter, id: Value): boolean {
-  const { placement } = model;
-  const running = placement?.nodes.flat() ?? [];
-  if (running.length < model.processes.length) return true;
-  return (placement?.resources ?? []).some(
-    ({ parameter, indices }) =>
-      parameter.variable === variable &&
-      parameter.mapping.uses.includes('r') &&
-      (indices?.some((index) => sameValue(index, id)) ?? true),
-  );
+export function hasReader({ model }: CheckedProgram, argument: ProgramParameter, id: Value): boolean {
+  return readersOf(model, argument, id)?.length !== 0;
 }

@@ -1,21 +1,14 @@
 /**
  * Finds the messages that stay in a mailbox for ever, whatever happens next. A model holds them for free. A program drops
  * them if the mailbox has no reader, and otherwise keeps them in a buffer that can fill up.
- *
- * The search is depth-first, so that it soon gets to the end of a behaviour, and it expands a fixed number of states. A state
- * beyond those, or beyond a constraint, is taken to read every mailbox.
  */
-import { elements, fieldOf, toTlaString } from '../../../runtime/tla/index.ts';
+import { elements, fieldOf, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import { classKeyOf, isInsideConstraints } from '../../model/index.ts';
-import type { State } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
-import { outsideSearch } from '../outside-search.ts';
-
-const MOST_STATES = 1000;
+import { firstStates } from './first-states.ts';
+import type { Vertex } from './first-states.ts';
 
 /** The messages from one process to one mailbox. */
 export interface Queue {
@@ -25,98 +18,67 @@ export interface Queue {
   readonly strandedCount: number;
 }
 
-interface Vertex {
-  readonly state: State;
-  /** For each queue that has messages, their number. */
-  readonly lengths: ReadonlyMap<string, number>;
-  readonly predecessors: Vertex[];
-  /** Undefined unless all of them are known. */
-  successors: readonly Vertex[] | undefined;
-}
-
 /** The queues that have a message in some state. None for a macro of the user's, whose state may have any form. */
-export function queuesOf(model: ExecutableModel, { variable, mapping }: ProgramParameter): readonly Queue[] {
-  if (mapping.claim !== undefined) return [];
-  const slot = model.slots.findIndex((one) => one.variable === variable.name);
-  try {
-    return outsideSearch(model, () => new QueueSearch(model, slot).result()) ?? [];
-  } catch (error) {
-    // With a VIEW or a SYMMETRY, this search may meet states that the check has not.
-    if (isFailureOfSpec(error)) return [];
-    throw error;
-  }
-}
-
-class QueueSearch {
-  private readonly model: ExecutableModel;
-  private readonly slot: number;
-  private readonly vertices = new Map<string, Vertex>();
-  private readonly pending: Vertex[] = [];
-  private readonly queues = new Map<string, Omit<Queue, 'strandedCount'>>();
-
-  constructor(model: ExecutableModel, slot: number) {
-    this.model = model;
-    this.slot = slot;
-  }
-
-  result(): readonly Queue[] {
-    const starts: State[] = [];
-    this.model.initialStates((state) => {
-      if (starts.length < MOST_STATES) starts.push(state.slice());
-    });
-    for (const state of starts) this.vertexOf(state);
-    for (let count = 0; count < MOST_STATES && this.pending.length > 0; count += 1)
-      this.expand(this.pending.pop() as Vertex);
-    return [...this.queues].map(([key, queue]) => ({ ...queue, strandedCount: this.strandedCount(key) }));
-  }
-
-  private expand(vertex: Vertex): void {
-    const { model } = this;
-    const states: State[] = [];
-    model.successors(vertex.state, (next) => states.push(next.slice()));
-    const inside = states.filter((next) => isInsideConstraints(model, vertex.state, next));
-    const successors = inside.map((next) => this.vertexOf(next));
-    for (const successor of successors) successor.predecessors.push(vertex);
-    if (inside.length === states.length) vertex.successors = successors;
-  }
-
-  private vertexOf(state: State): Vertex {
-    const key = this.keyOf(state);
-    const known = this.vertices.get(key);
-    if (known !== undefined) return known;
-    const vertex = { state, lengths: this.lengthsIn(state), predecessors: [], successors: undefined };
-    this.vertices.set(key, vertex);
-    this.pending.push(vertex);
-    return vertex;
-  }
-
-  /** A variable that a VIEW hides may grow without end. The lengths count even if the VIEW hides them too. */
-  private keyOf(state: State): string {
-    if (!this.model.hasView) return state.join();
-    return [classKeyOf(this.model, state), ...this.lengthsIn(state)].join();
-  }
-
-  private lengthsIn(state: State): ReadonlyMap<string, number> {
-    const lengths = new Map<string, number>();
-    for (const [indices, contents] of elementsOf(this.model.valuesOf(state)[this.slot] as Value, 1))
+export function queuesOf(model: ExecutableModel, argument: ProgramParameter): readonly Queue[] {
+  if (argument.mapping.claim !== undefined) return [];
+  const slot = model.slots.findIndex((one) => one.variable === argument.variable.name);
+  const vertices = firstStates(model, slot);
+  const queues = new Map<string, { mailbox: Value; sender: Value; lengths: Map<Vertex, number> }>();
+  for (const vertex of vertices)
+    for (const [indices, contents] of elementsOf(vertex.values[slot] as Value, 1))
       for (const queue of elements(fieldOf(contents, 'unread'))) {
         const mailbox = indices[0] as Value;
         const sender = fieldOf(queue, 'from');
         const key = `${toTlaString(sender)} to ${toTlaString(mailbox)}`;
-        this.queues.set(key, { mailbox, sender });
-        lengths.set(key, elementsOf(fieldOf(queue, 'messages'), 1).length);
+        const known = queues.get(key) ?? { mailbox, sender, lengths: new Map<Vertex, number>() };
+        known.lengths.set(vertex, elementsOf(fieldOf(queue, 'messages'), 1).length);
+        queues.set(key, known);
       }
-    return lengths;
-  }
+  return [...queues.values()].map(({ mailbox, sender, lengths }) => {
+    const readers = readersOf(model, argument, mailbox);
+    const hasFinished = ({ values }: Vertex): boolean =>
+      readers?.every((reader) => labelOf(model, values, reader) === 'Done') ?? false;
+    return { mailbox, sender, strandedCount: strandedCount(vertices, lengths, hasFinished) };
+  });
+}
 
-  private strandedCount(queue: string): number {
-    const lengthIn = ({ lengths }: Vertex): number => lengths.get(queue) ?? 0;
-    const all = [...this.vertices.values()];
-    const mayRead = new Set(
-      all.filter((vertex) => vertex.successors?.some((next) => lengthIn(next) < lengthIn(vertex)) ?? true),
-    );
-    // Iterating over a Set also visits the elements added on the way.
-    for (const { predecessors } of mayRead) for (const vertex of predecessors) mayRead.add(vertex);
-    return Math.max(0, ...all.filter((vertex) => !mayRead.has(vertex)).map(lengthIn));
-  }
+/**
+ * The processes that read a mailbox. Undefined if some process runs on no node: it stands for a part that is written by hand,
+ * and may read any mailbox.
+ */
+export function readersOf(
+  { placement, processes }: ExecutableModel,
+  { variable }: ProgramParameter,
+  mailbox: Value,
+): readonly number[] | undefined {
+  if (placement === undefined || placement.nodes.flat().length < processes.length) return undefined;
+  return placement.resources
+    .filter(({ parameter }) => parameter.variable === variable && parameter.mapping.uses.includes('r'))
+    .filter(({ indices }) => indices?.some((index) => sameValue(index, mailbox)) ?? true)
+    .map(({ process }) => process);
+}
+
+function labelOf({ slots }: ExecutableModel, values: Vertex['values'], process: number): Value | undefined {
+  return values[slots.findIndex((slot) => slot.variable === 'pc' && slot.process === process)];
+}
+
+/** A state whose successors are unknown may lead to a read, unless all readers have finished. */
+function strandedCount(
+  vertices: readonly Vertex[],
+  lengths: ReadonlyMap<Vertex, number>,
+  haveReadersFinished: (vertex: Vertex) => boolean,
+): number {
+  const lengthIn = (vertex: Vertex): number => lengths.get(vertex) ?? 0;
+  const mayRead = new Set(
+    vertices.filter(
+      (vertex) =>
+        vertex.successors?.some((next) => lengthIn(next) < lengthIn(vertex)) ?? !haveReadersFinished(vertex),
+    ),
+  );
+  // Iterating over a Set also visits the elements added on the way.
+  for (const { predecessors } of mayRead) for (const vertex of predecessors) mayRead.add(vertex);
+  return vertices.reduce(
+    (most, vertex) => (mayRead.has(vertex) ? most : Math.max(most, lengthIn(vertex))),
+    0,
+  );
 }

@@ -349,6 +349,15 @@ describe('the id of a call as its reply', () => {
     expect(notes).toEqual([]);
   });
 
+  it('is doubted if a formula equates it with a reply that counts the calls', async () => {
+    const given = claiming(tla`\A c \in AnsweredCalls(calls) : c.reply = c.id`);
+    const algorithm = given.algorithm
+      .replace('{ a:', 'variables n = 0; { a:')
+      .replace('api := [id |-> c.id, reply |-> c.id]', 'n := n + 1; api := [id |-> c.id, reply |-> n]');
+    expect(await notesOf('call-id', { ...given, algorithm })).toHaveLength(1);
+    expect(await notesOf('call-id', given)).toEqual([]);
+  });
+
   it('may be said to be unique', async () => {
     const unique = 'Cardinality(Tickets) = Cardinality(AnsweredCalls(calls))';
     expect(await notesOf('call-id', claiming(unique))).toEqual([]);
@@ -363,14 +372,19 @@ describe('the content of a file', () => {
     config: 'CONSTANTS Id = n1 Nil = Nil',
   });
 
-  it.each(['5', '<<"a">>', 'Nil'])('cannot be %s', async (value) => {
-    const { result, message } = await reportOf(writing(value));
-    expect(result).not.toBe('ok');
-    expect(message).toMatch(/Wrong type in a write to A.files[^]*FileSystem \(Spec.tla:\d+\)/);
+  it.each([
+    ['1 + 1', 'the value at Spec.tla:4:'],
+    ['<<"a">>', 'the value at Spec.tla:4:'],
+    ['CHOOSE n \\in {5} : TRUE', '5.'],
+    ['Nil', 'Nil.'],
+  ])('is doubted if it is %s', async (value, content) => {
+    expect(await notesOf('file-content', writing(value))).toEqual([
+      expect.stringContaining(`can hold ${content}`),
+    ]);
   });
 
   it.each(['"text"', 'ToString(5)', 'self'])('may be %s', async (value) => {
-    expect((await reportOf(writing(value))).result).toBe('ok');
+    expect(await notesOf('file-content', writing(value))).toEqual([]);
   });
 });
 
@@ -486,6 +500,13 @@ describe('a reader that stops', () => {
       units: 'Visible == <<network, pc, sent, m>> AllSent == <>(sent = 3)',
     });
     expect(notes).toHaveLength(1);
+  });
+
+  it('is doubted if it finishes while a constraint cuts the sender short', async () => {
+    const { algorithm } = reading(upTo(2));
+    const endless = { algorithm: algorithm.replace('sent < 3', 'TRUE'), units: 'Few == sent <= 5' };
+    const given = { ...endless, config: 'CONSTRAINT Few', options: { properties: ['[](m <= 2)'] } };
+    expect(await notesOf('backlog', given)).toHaveLength(1);
   });
 
   it('needs no note if it reads all, or if the model has a bound too', async () => {

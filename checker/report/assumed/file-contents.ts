@@ -1,0 +1,60 @@
+/**
+ * The model of a file holds any value, but a real one only a string. A wrong content is a doubt and no error, because the
+ * configuration may have `Values = {1, 2}` where the program has strings.
+ */
+import { isFunctionLike, isModelValue } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { abbreviate } from '../../../runtime/tla/errors.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import { allStepsOf, placeTextOf } from './checked-program.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { operatorOf } from './data-flow.ts';
+import { firstStates } from './first-states.ts';
+
+const otherKinds: readonly unknown[] = ['integer', 'boolean', 'tuple', 'set', 'record', 'function'];
+const givingNumbers: readonly unknown[] = ['+', '-', '*', '%', '\\div', 'Len', 'Cardinality'];
+
+export function fileContentNotes(program: CheckedProgram): readonly Note[] {
+  const texts = new Set<string>();
+  for (const files of program.parametersWith('FileSystem')) {
+    if (files.mapping.claim !== undefined || !files.mapping.uses.includes('w')) continue;
+    const content = wrongInCode(program, files) ?? wrongInStates(program, files);
+    if (content !== undefined)
+      texts.add(
+        `Assumed: a file of ${files.variable.name} can hold ${content}. A real file holds only a string, and the write fails. Write a string, for example with ToString`,
+      );
+  }
+  return [...texts].map((text) => note('file-content', text));
+}
+
+function wrongInCode(program: CheckedProgram, files: ProgramParameter): string | undefined {
+  const write = program
+    .bodiesOf(files.declaration)
+    .flatMap(allStepsOf)
+    .filter((step) => step.kind === 'write')
+    .filter((step) => program.writtenBy([step], files.declaration).every((target) => target === files))
+    .filter((step) => program.symbolsOf(files).has(step.parameter))
+    .find(({ value }) => otherKinds.includes(value.kind) || givingNumbers.includes(operatorOf(value)));
+  return write && `the value at ${placeTextOf(write.value.span)}`;
+}
+
+function wrongInStates(
+  { model }: CheckedProgram,
+  { variable, parameter }: ProgramParameter,
+): string | undefined {
+  const slots = [...model.slots.keys()].filter((slot) => model.slots[slot]?.variable === variable.name);
+  const { constants } = model.spec.bound.spec;
+  // A model value stands for a string, unless it is a marker such as `Nil = Nil`.
+  const isText = (content: Value): boolean =>
+    typeof content === 'string' ||
+    (isModelValue(content) && constants.every(({ name }) => name !== content.name));
+  for (const { values } of firstStates(model, slots[0] as number))
+    for (const [, file] of slots.flatMap((slot) => elementsOf(values[slot] as Value, parameter.arity))) {
+      const content = isFunctionLike(file) ? file.get('content') : undefined;
+      if (content !== undefined && !isText(content)) return abbreviate(content);
+    }
+  return undefined;
+}

@@ -1,0 +1,68 @@
+/**
+ * Some rules need to see values, such as the messages in a mailbox. They look at the first states of a depth-first search,
+ * which soon gets to the end of a behaviour. It expands a fixed number of states, so all machines see the same ones.
+ */
+import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { ExecutableModel } from '../../model/executable-model.ts';
+import { classKeyOf, isInsideConstraints } from '../../model/index.ts';
+import type { SlotValues, State } from '../../model/index.ts';
+import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
+import { outsideSearch } from '../outside-search.ts';
+
+const MOST_STATES = 1000;
+
+export interface Vertex {
+  readonly values: SlotValues;
+  readonly predecessors: Vertex[];
+  /** Undefined unless all of them are known. Some may lie beyond the search, or beyond a constraint. */
+  successors: readonly Vertex[] | undefined;
+}
+
+/**
+ * Gives no states for a spec whose steps have effects.
+ * @param slot The variable of interest. States that differ in it stay apart, even if a VIEW hides it.
+ */
+export function firstStates(model: ExecutableModel, slot: number): readonly Vertex[] {
+  const vertices = new Map<string, Vertex>();
+  const pending: (readonly [State, Vertex])[] = [];
+
+  const vertexOf = (state: State): Vertex => {
+    const values = model.valuesOf(state).slice();
+    const key = model.hasView
+      ? `${classKeyOf(model, state)} ${toTlaString(values[slot] ?? false)}`
+      : state.join();
+    const known = vertices.get(key);
+    if (known !== undefined) return known;
+    const vertex = { values, predecessors: [], successors: undefined };
+    vertices.set(key, vertex);
+    pending.push([state, vertex]);
+    return vertex;
+  };
+
+  const expand = (state: State, vertex: Vertex): void => {
+    const states: State[] = [];
+    model.successors(state, (next) => states.push(next.slice()));
+    const inside = states.filter((next) => isInsideConstraints(model, state, next));
+    const successors = inside.map(vertexOf);
+    for (const successor of successors) successor.predecessors.push(vertex);
+    if (inside.length === states.length) vertex.successors = successors;
+  };
+
+  const search = (): void => {
+    const starts: State[] = [];
+    model.initialStates((state) => {
+      if (starts.length < MOST_STATES) starts.push(state.slice());
+    });
+    for (const state of starts) vertexOf(state);
+    for (let count = 0; count < MOST_STATES && pending.length > 0; count += 1)
+      expand(...(pending.pop() as readonly [State, Vertex]));
+  };
+
+  try {
+    outsideSearch(model, search);
+  } catch (error) {
+    // With a VIEW or a SYMMETRY, this search may meet states that the check has not.
+    if (!isFailureOfSpec(error)) throw error;
+  }
+  return [...vertices.values()];
+}
