@@ -20,6 +20,14 @@ export interface Life {
   readonly id: string;
   /** The time for which it has been listening. */
   readonly ageMilliseconds: number;
+  /** Its time of day. Undefined if its clock has none. */
+  readonly unixMilliseconds: number | undefined;
+}
+
+/** Such an account, and the moment at which it arrived here. */
+export interface Sighting {
+  readonly life: Life;
+  readonly moment: Moment;
 }
 
 /**
@@ -27,7 +35,8 @@ export interface Life {
  *
  * There are two proofs. Each hub passes on the ids that it has heard of, ahead of its messages. So if a restarted worker
  * writes to a front, and the front to us, we know the worker's new id before we answer. That needs no clock. For causes
- * that no hub carries, such as a user who restarts a node and then calls another, a life reports its age.
+ * that no hub carries, such as a user who restarts a node and then calls another, a life reports its age and
+ * its time of day.
  */
 export class KnownLives {
   /** The id of this life. */
@@ -56,7 +65,11 @@ export class KnownLives {
 
   get ownLife(): Life {
     const now = this.clock.nowMilliseconds();
-    return { id: this.own, ageMilliseconds: Math.floor(now - (this.startMilliseconds ?? now)) };
+    return {
+      id: this.own,
+      ageMilliseconds: Math.floor(now - (this.startMilliseconds ?? now)),
+      unixMilliseconds: this.clock.unixMilliseconds?.(),
+    };
   }
 
   learn(id: string): void {
@@ -93,18 +106,42 @@ export class KnownLives {
     };
   }
 
-  /** Returns a test that is true only if `life`, which has just reported its age, had started at a moment. */
-  startOf(life: Life): (moment: Moment) => boolean {
-    const now = this.now();
-    const position = this.positions.get(life.id) ?? Infinity;
-    return (moment) => {
-      if (moment.lives >= position) return true;
-      // The monotonic clock may stand still while a machine sleeps, and the time of day may be set back.
-      const elapsed = Math.max(
-        now.milliseconds - moment.milliseconds,
-        now.unixMilliseconds - moment.unixMilliseconds,
-      );
-      return elapsed < life.ageMilliseconds * (1 - driftShare);
-    };
+  /** True only if `successor`, which has taken the place of `former`, had started at a moment. */
+  hadStarted(successor: Sighting, moment: Moment, former: Sighting | undefined): boolean {
+    if (this.knewOf(successor, moment)) return true;
+    const elapsed = Math.max(elapsedHere(moment, successor), elapsedThere(moment, former, successor));
+    return isOlderThan(successor.life, elapsed);
   }
+
+  /** Like `hadStarted`, but it trusts our own clocks. So it is also true if they have stood still for long enough. */
+  seemsStarted(successor: Sighting, moment: Moment): boolean {
+    return this.knewOf(successor, moment) || isOlderThan(successor.life, elapsedHere(moment, successor));
+  }
+
+  private knewOf({ life }: Sighting, moment: Moment): boolean {
+    return moment.lives >= (this.positions.get(life.id) ?? Infinity);
+  }
+}
+
+function isOlderThan(life: Life, elapsedMilliseconds: number): boolean {
+  return elapsedMilliseconds < life.ageMilliseconds * (1 - driftShare);
+}
+
+/** The time from a moment to a later sighting, by our own clocks. */
+function elapsedHere(moment: Moment, { moment: later }: Sighting): number {
+  // The monotonic clock may stand still while a machine sleeps, and the time of day may be set back.
+  return Math.max(later.milliseconds - moment.milliseconds, later.unixMilliseconds - moment.unixMilliseconds);
+}
+
+/**
+ * An upper bound on the same time by the peer's clock, which runs on while all of ours stand still, as in a suspended
+ * virtual machine. Say the former life reported 12:00, the moment was ten minutes later by our clock, and the successor
+ * reports 12:15. Then at most five minutes have passed since the moment, whatever our own time of day is.
+ */
+function elapsedThere(moment: Moment, former: Sighting | undefined, successor: Sighting): number {
+  const later = successor.life.unixMilliseconds;
+  if (former?.life.unixMilliseconds === undefined || later === undefined) return Infinity;
+  const earliest = former.life.unixMilliseconds + (moment.milliseconds - former.moment.milliseconds);
+  // A time of day is rounded down to whole milliseconds.
+  return later + 1 - earliest;
 }

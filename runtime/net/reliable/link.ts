@@ -13,7 +13,7 @@ import { NetworkError } from '../errors.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionText, readIntroduction } from '../wire/introduction.ts';
-import type { Life, Moment } from '../lives/known-lives.ts';
+import type { Moment, Sighting } from '../lives/known-lives.ts';
 import { sendNotices } from '../lives/notices.ts';
 import { SendBuffer } from '../mail.ts';
 import type { Admits, OutgoingChannel } from '../mail.ts';
@@ -65,8 +65,8 @@ export class ReliableLink {
   /** Messages in the buffers of all channels, reservations not counted. */
   private waiting = 0;
   private link = '';
-  /** The id of the receiver's life. Undefined before the first welcome, and for an older version. */
-  private life: string | undefined = undefined;
+  /** The receiver's life, from the welcome that began this link. Undefined before that, and for an older version. */
+  private receiver: Sighting | undefined = undefined;
   /** The moments of the last hello, and of the last hello or message that the receiver has answered. */
   private greeted: Moment | undefined = undefined;
   private answered: Moment | undefined = undefined;
@@ -241,24 +241,26 @@ export class ReliableLink {
   /** Starts over, because the receiver has no record of this link. */
   private startAnew(link: string): void {
     const life = lifeInLink(link);
-    const lost = this.countDoubtful(life);
+    const successor = life && { life, moment: this.context.lives.now() };
+    const lost = this.countDoubtful(successor);
     this.context.counters.messagesLostToRestart += lost;
     this.acknowledge(this.firstUnacknowledged + lost - 1);
     this.queueAgain();
-    this.life = life?.id;
+    this.receiver = successor;
     this.beginLink(link);
   }
 
-  /** The number of the oldest messages in flight that a process may have delivered before `life` took over. */
-  private countDoubtful(life: Life | undefined): number {
-    const { inFlight, answered } = this;
+  /** The number of the oldest messages in flight that a process may have delivered before `successor` took over. */
+  private countDoubtful(successor: Sighting | undefined): number {
+    const { inFlight, answered, receiver } = this;
+    const { lives } = this.context;
     // The same life has only evicted its record of this link.
-    if (life === undefined || life.id === this.life) return inFlight.length;
-    const hadStarted = this.context.lives.startOf(life);
+    if (successor === undefined || successor.life.id === receiver?.life.id) return inFlight.length;
     // Behind a proxy, the old process may have gone on beside the new one.
-    if (answered !== undefined && hadStarted(answered)) return inFlight.length;
+    if (answered !== undefined && lives.seemsStarted(successor, answered)) return inFlight.length;
     let count = inFlight.length;
-    while (count > 0 && hadStarted((inFlight.at(count - 1) as InFlight).written)) count -= 1;
+    while (count > 0 && lives.hadStarted(successor, (inFlight.at(count - 1) as InFlight).written, receiver))
+      count -= 1;
     return count;
   }
 
@@ -347,7 +349,7 @@ export class ReliableLink {
   private sendData(wire: Wire): void {
     const { frame } = wire;
     const { counters, lives } = this.context;
-    if (this.life !== undefined) sendNotices(this.context, this.dialer.duplex as Duplex);
+    if (this.receiver !== undefined) sendNotices(this.context, this.dialer.duplex as Duplex);
     const written = lives.recently();
     let isPressed = false;
     frame.begin(frameKinds.data);

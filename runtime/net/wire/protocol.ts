@@ -86,13 +86,16 @@ export function readWelcome(reader: ByteReader): Welcome {
 
 /** The receiver's id for a new link. Older senders treat it as opaque, so it can also carry the receiver's life. */
 export function newLinkId(environment: NetEnvironment, life: Life): string {
-  return `${randomId(environment)}/${life.id}/${life.ageMilliseconds}`;
+  const timeOfDay = life.unixMilliseconds === undefined ? '' : Math.floor(life.unixMilliseconds);
+  return `${randomId(environment)}/${life.id}/${life.ageMilliseconds}/${timeOfDay}`;
 }
 
 /** The life in the `link` of a welcome. Undefined for an older version. */
 export function lifeInLink(link: string): Life | undefined {
-  const [, id, age] = /^\w+\/(\w+)\/(\d+) /.exec(link) ?? [];
-  return id === undefined ? undefined : { id, ageMilliseconds: Number(age) };
+  const [, id, age, timeOfDay] = /^\w+\/(\w+)\/(\d+)\/(\d+)? /.exec(link) ?? [];
+  if (id === undefined) return undefined;
+  const unixMilliseconds = timeOfDay === undefined ? undefined : Number(timeOfDay);
+  return { id, ageMilliseconds: Number(age), unixMilliseconds };
 }
 
 /** 64 random bits as text. */

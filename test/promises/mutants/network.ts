@@ -449,7 +449,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'restart-cause-ignored',
     promise: 'A TCP message that is sent after its receiver has restarted arrives.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['if (moment.lives >= position) return true;', 'if (position < 0) return true;'],
+    edit: ['if (this.knewOf(successor, moment)) return true;', ''],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -461,7 +461,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'restart-age-ignored',
     promise: 'A TCP message that is sent after its receiver has restarted arrives.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['elapsed < life.ageMilliseconds * (1 - driftShare)', 'elapsed < 0'],
+    edit: ['life.ageMilliseconds * (1 - driftShare)', '0'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -485,7 +485,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'sleep-overlooked',
     promise: 'No message goes to both lives of its receiver.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['now.unixMilliseconds - moment.unixMilliseconds', '0'],
+    edit: ['later.unixMilliseconds - moment.unixMilliseconds', '0'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -494,10 +494,22 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'suspension-overlooked',
+    promise: 'No message goes to both lives of its receiver.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['return later + 1 - earliest;', 'return 0;'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats nothing that it wrote before all its clocks stood still for %i ms',
+      ],
+    ],
+  },
+  {
     name: 'overlap-overlooked',
     promise: 'No message goes to both lives of its receiver.',
     file: 'runtime/net/reliable/link.ts',
-    edit: ['answered !== undefined && hadStarted(answered)', 'answered === undefined'],
+    edit: ['answered !== undefined && lives.seemsStarted(successor, answered)', 'answered === undefined'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',

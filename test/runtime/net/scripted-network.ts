@@ -1,6 +1,7 @@
 import { formatAddress } from '../../../runtime/net/address.ts';
 import type { Address } from '../../../runtime/net/address.ts';
 import type { Connection, Listener, NetEnvironment, Transport } from '../../../runtime/net/transport.ts';
+import { epochMilliseconds } from '../../../simulation/clocks.ts';
 import { soundRoute } from '../../../simulation/connection.ts';
 import type { Route, SimulatedConnection } from '../../../simulation/connection.ts';
 import { SimulatedNetwork } from '../../../simulation/network.ts';
@@ -20,6 +21,7 @@ export class ScriptedTime extends VirtualTime {
     this.environment = {
       clock: {
         nowMilliseconds: () => this.nowMilliseconds(),
+        unixMilliseconds: () => Math.floor(epochMilliseconds + this.nowMilliseconds()),
         setTimer: (delayMilliseconds, action) => {
           this.timersSet += 1;
           return this.setTimer(delayMilliseconds, action);

@@ -1,18 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import type { Hub } from '../../../../runtime/net/hub.ts';
+import type { NetEnvironment } from '../../../../runtime/net/transport.ts';
+import { epochMilliseconds } from '../../../../simulation/clocks.ts';
 import { HubWorld, inboxCalling, sendText, TextInbox } from '../hub-world.ts';
 
 const store = 'store:1';
 const front = 'front:1';
 const worker = 'worker:1';
+const hourMilliseconds = 3_600_000;
 
 interface Life {
   readonly hub: Hub;
   readonly texts: string[];
 }
 
-async function startWorker(world: HubWorld): Promise<Life> {
-  const hub = await world.hub(worker);
+async function startWorker(world: HubWorld, environment = world.time.environment): Promise<Life> {
+  const hub = await world.hub(worker, { environment });
   const inbox = new TextInbox();
   hub.register(2, inbox);
   return { hub, texts: inbox.texts };
@@ -109,33 +112,124 @@ describe('a reliable link whose receiver has restarted unnoticed', () => {
     world.time.advance(1_000);
     expect(fresh.texts).toEqual(['next']);
   });
+});
+
+/** The clocks of one machine. A test sets their errors. */
+class Clocks {
+  monotonicErrorMilliseconds = 0;
+  timeOfDayErrorMilliseconds: number;
+  readonly environment: NetEnvironment;
+
+  constructor({ time }: HubWorld, timeOfDayErrorMilliseconds = 0) {
+    this.timeOfDayErrorMilliseconds = timeOfDayErrorMilliseconds;
+    const clock = {
+      ...time.environment.clock,
+      nowMilliseconds: () => time.nowMilliseconds() + this.monotonicErrorMilliseconds,
+      unixMilliseconds: () =>
+        Math.floor(epochMilliseconds + time.nowMilliseconds() + this.timeOfDayErrorMilliseconds),
+    };
+    this.environment = { ...time.environment, clock };
+  }
+
+  /** Takes the last milliseconds back from both clocks. */
+  standStill(milliseconds: number): void {
+    this.monotonicErrorMilliseconds -= milliseconds;
+    this.timeOfDayErrorMilliseconds -= milliseconds;
+  }
+}
+
+interface ClockFaults {
+  /** Default: the clocks of the world. */
+  readonly oldWorker?: NetEnvironment;
+  readonly newWorker?: NetEnvironment;
+  /** Runs while the link is idle. */
+  beforeCrash?(): void;
+  /** Runs 20 seconds after the restart, before the store sends again. */
+  afterRestart?(): void;
+}
+
+/**
+ * The old worker reads the message "read", and crashes without an acknowledgement. Its successor starts a second later.
+ * After 20 more, the store writes "after" to the dead connection. Later it reconnects, and sends "next".
+ * Returns the messages that the successor gets.
+ */
+async function acrossRestart(world: HubWorld, own: Clocks, faults: ClockFaults): Promise<string[]> {
+  const sender = await world.hub(store, { environment: own.environment });
+  const old = await startWorker(world, faults.oldWorker);
+  const channel = world.reliable(sender, worker, 2, { writeTimeoutMilliseconds: Infinity });
+  sendText(channel, 'first');
+  world.time.advance(hourMilliseconds);
+  faults.beforeCrash?.();
+  sendText(channel, 'read');
+  world.time.run(() => old.texts.length === 2);
+  world.network.isFrozen = true;
+  world.network.forgetListener(worker);
+  world.time.advance(1_000);
+  const fresh = await startWorker(world, faults.newWorker);
+  world.time.advance(20_000);
+  faults.afterRestart?.();
+  sendText(channel, 'after');
+  world.time.advance(100);
+  expect(sender.counters.messagesOut).toBe(3);
+  world.network.cutAll();
+  world.network.isFrozen = false;
+  world.time.advance(5_000);
+  sendText(channel, 'next');
+  world.time.advance(5_000);
+  return fresh.texts;
+}
+
+describe.each([0, hourMilliseconds, -hourMilliseconds])(
+  'a sender whose time of day is off by %i ms',
+  (error) => {
+    it('repeats only the message that followed the restart', async () => {
+      const world = new HubWorld();
+      expect(await acrossRestart(world, new Clocks(world, error), {})).toEqual(['after', 'next']);
+    });
+
+    it.each([1_100, 10_000, 19_000])(
+      'repeats nothing that it wrote before all its clocks stood still for %i ms',
+      async (milliseconds) => {
+        const world = new HubWorld();
+        const own = new Clocks(world, error);
+        const texts = await acrossRestart(world, own, { afterRestart: () => own.standStill(milliseconds) });
+        expect(texts).toEqual(['after', 'next']);
+      },
+    );
+
+    it('is not misled by a time of day that was set forward before its clocks stood still', async () => {
+      const world = new HubWorld();
+      const own = new Clocks(world, error);
+      const texts = await acrossRestart(world, own, {
+        beforeCrash: () => (own.timeOfDayErrorMilliseconds += 10_000),
+        afterRestart: () => own.standStill(10_000),
+      });
+      expect(texts).toEqual(['after', 'next']);
+    });
+  },
+);
+
+describe('a sender whose receiver restarts with a clock that is behind', () => {
+  it('goes by its own clocks', async () => {
+    const world = new HubWorld();
+    const newWorker = new Clocks(world, -hourMilliseconds).environment;
+    expect(await acrossRestart(world, new Clocks(world), { newWorker })).toEqual(['after', 'next']);
+  });
 
   it('repeats nothing that it wrote before its own machine slept', async () => {
     const world = new HubWorld();
-    const { environment } = world.time;
-    let sleptMilliseconds = 0;
-    const clock = {
-      ...environment.clock,
-      nowMilliseconds: () => world.time.nowMilliseconds() - sleptMilliseconds,
-      unixMilliseconds: () => world.time.nowMilliseconds(),
-    };
-    const sender = await world.hub(store, { environment: { ...environment, clock } });
-    const old = await startWorker(world);
-    const channel = world.reliable(sender, worker, 2, { writeTimeoutMilliseconds: Infinity });
-    sendText(channel, 'first');
-    world.time.advance(600_000);
-    sendText(channel, 'read');
-    world.time.run(() => old.texts.length === 2);
-    world.network.isFrozen = true;
-    world.network.forgetListener(worker);
-    world.time.advance(1_000);
-    const fresh = await startWorker(world);
-    world.time.advance(60_000);
-    sleptMilliseconds = 60_000;
-    world.network.cutAll();
-    world.network.isFrozen = false;
-    sendText(channel, 'next');
-    world.time.advance(5_000);
-    expect(fresh.texts).toEqual(['next']);
+    const own = new Clocks(world);
+    const texts = await acrossRestart(world, own, {
+      newWorker: new Clocks(world, -hourMilliseconds).environment,
+      afterRestart: () => (own.monotonicErrorMilliseconds -= 20_000),
+    });
+    expect(texts).toEqual(['after', 'next']);
   });
+});
+
+it.each(['oldWorker', 'newWorker'])('time proves nothing if the %s reports no time of day', async (life) => {
+  const world = new HubWorld();
+  const { nowMilliseconds, setTimer } = world.time.environment.clock;
+  const environment = { ...world.time.environment, clock: { nowMilliseconds, setTimer } };
+  expect(await acrossRestart(world, new Clocks(world), { [life]: environment })).toEqual(['next']);
 });
