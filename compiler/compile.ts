@@ -102,7 +102,7 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   checkArguments('compile', source, options, {
     ...frontEndRules,
-    fileName: true,
+    fileName: rule.text("a name such as 'spec.ts'"),
     pathFromMap: true,
     checksSyntax: true,
   });

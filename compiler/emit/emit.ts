@@ -20,8 +20,8 @@ export interface EmitOptions {
    * that cannot load ts-morph.
    */
   readonly checksSyntax?: boolean;
-  /** The base name of the output file, such as `raftkvs.ts`. The source map goes beside it. */
-  readonly fileName: string;
+  /** The base name of the output file. The source map goes beside it. Default: `raftkvs.ts` for `raftkvs.tla`. */
+  readonly fileName?: string | undefined;
   /** Returns a source's path relative to the source map. By default the map uses bare file names. */
   readonly pathFromMap?: ((sourceName: string) => string) | undefined;
 }
@@ -48,7 +48,7 @@ export function emitTypeScript(
   const types = new SpecTypes(spec);
   const diagnostics = [...unsupportedConstructs(spec, unavailable), ...types.diagnostics];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
-  const { fileName, pathFromMap } = options;
+  const { fileName = `${fileNameOf(main).replace(/\.tla$/u, '')}.ts`, pathFromMap } = options;
   const passages = modulePassages(spec, types, main, digest);
   const typescript = `${textOf(passages)}\n//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
   if (options.checksSyntax !== false) assertSyntax(fileName, typescript, options.checksSyntax);
