@@ -133,8 +133,7 @@ export class JsonReader {
     try {
       return this.value(json, what, schema, evidence);
     } catch (error) {
-      const isNull = error instanceof TlaValueError && error.problem.startsWith('is null');
-      const forms = isNull && schema !== undefined ? this.markersForNull(json, schema) : [];
+      const forms = schema !== undefined && hasNull(json) ? this.markersForNull(json, schema) : [];
       if (forms.length === 0) throw error;
       throw new TypeError(`${reasonOf(error)} Instead of null, write ${forms.join(' or ')}.`, {
         cause: error,
@@ -188,6 +187,10 @@ export class JsonReader {
     warn(`${doubt} It is read as the model value. ${remedy}`);
     return modelValue(text);
   }
+}
+
+function hasNull(json: unknown): boolean {
+  return json === null || (typeof json === 'object' && Object.values(json).some(hasNull));
 }
 
 function namesake(what: string, text: string): string {

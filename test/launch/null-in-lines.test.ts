@@ -18,3 +18,12 @@ it.each([
 ])('the marker for null is given by %s', (_, guest, message) => {
   expect(() => reader.line({ guest: null }, 'the call', schema.record({ guest }), {})).toThrow(message);
 });
+
+it('no marker is suggested for a line that is wrong apart from its null', () => {
+  const type = schema.record({
+    guest: schema.union(schema.natural, schema.oneOf(nil)),
+    nights: schema.natural,
+  });
+  for (const guest of [null, 1])
+    expect(() => reader.line({ guest, nights: -1 }, 'the call', type, {})).toThrow(/^(?!.*Instead of null)/s);
+});
