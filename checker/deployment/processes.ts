@@ -52,6 +52,8 @@ export interface Binding {
 export type Sites = readonly (readonly string[])[];
 
 export interface Task {
+  /** The reference parameter through which the process uses it. */
+  readonly parameter: string;
   readonly slot: number;
   readonly indices: readonly Value[];
   readonly value: Value;
@@ -200,12 +202,17 @@ export class Process {
           );
         const users = crash === undefined || arity === 0 ? [] : elements(crash.crashAt(indices).users);
         if (users.length === 0 || users.some((id) => sameValue(id, this.self)))
-          tasks.set(name + indices.map((key) => `[${toTlaString(key)}]`).join(''), { slot, indices, value });
+          tasks.set(taskName(name, indices), { parameter: name, slot, indices, value });
       };
       visit(state[slot] as Value, []);
     }
     return tasks;
   }
+}
+
+/** The name under which a program stores a task, such as `pay["a1"]`. */
+export function taskName(parameter: string, indices: readonly Value[]): string {
+  return parameter + indices.map((index) => `[${toTlaString(index)}]`).join('');
 }
 
 function isIdle(task: Value): boolean {

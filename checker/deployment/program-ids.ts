@@ -10,13 +10,13 @@ import { standInsOf } from '../../runtime/launch/planning/stand-ins.ts';
 import * as builders from '../../runtime/schema/builders.ts';
 import { atFirstUse } from '../../runtime/schema/simple-types.ts';
 import type { LateSet } from '../../runtime/schema/simple-types.ts';
-import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, withStrings } from '../../runtime/tla/leaves.ts';
 import { newStandIns } from '../../runtime/tla/new-stand-ins.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { StandIns } from '../../runtime/tla/stand-ins.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { taskName } from './processes.ts';
 import type { Process } from './processes.ts';
 import type { Release } from './release.ts';
 
@@ -102,9 +102,9 @@ function taskNames(
   process: Process,
   names: ReadonlySet<string>,
 ): readonly (readonly [ofModel: string, ofProgram: string])[] {
-  return Array.from(process.tasksIn(initial[0] as SlotValues), ([name, { indices }]) => {
-    const path = indices.map((index) => `[${toTlaString(withStrings(index, names))}]`);
-    return [name, name.replace(/\[.*/s, '') + path.join('')];
+  return Array.from(process.tasksIn(initial[0] as SlotValues), ([name, { parameter, indices }]) => {
+    const indicesInProgram = indices.map((index) => withStrings(index, names));
+    return [name, taskName(parameter, indicesInProgram)];
   });
 }
 
