@@ -5,8 +5,7 @@ import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './binding.ts';
 import { clear } from './clear.ts';
 import type { StepObserver } from './config.ts';
-import { deciderAmong } from './decider.ts';
-import type { Decider } from './decider.ts';
+import { Decider, deciderAmong } from './decider.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError } from './errors.ts';
@@ -49,10 +48,14 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   /** If it is set, any attempt that touches a resource may be undone, like one that is vetoed. */
   protected abstract readonly screen: InputScreen | undefined;
   protected phase: Phase = 'new';
+  /** True from `run` until the initial values have committed. A resource that votes late or vetoes can delay that. */
+  protected isStarting = false;
   protected stopRequested = false;
   protected underWay: Run | undefined = undefined;
   /** The store of the context's durable changes. */
   protected store: DurableStore | undefined = undefined;
+  /** Set when a resource registers a durable change. */
+  protected hasStoredChange = false;
   protected readonly pending = new PendingEffects((error) => {
     if (!this.isDeciding || error instanceof DurabilityError) this.failOutside(error);
     else {
@@ -147,6 +150,14 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     }
     clear(this.touched);
     clear(this.effects);
+  }
+
+  /** Takes the deciders out of an attempt that has only read them, so that it needs no majority. Its reads may be stale. */
+  protected excuseDeciders(): void {
+    for (const resource of this.touched.splice(0)) {
+      if (!(resource instanceof Decider)) this.touched.push(resource);
+      else if (resource.owner === undefined) resource.abort();
+    }
   }
 
   // --- commit ---
@@ -250,7 +261,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
-    this.observer?.committing(this, this.touched);
+    const observer = this.isStarting ? undefined : this.observer;
+    observer?.committing(this, this.touched);
     try {
       for (let i = 0; i < this.touched.length; i++) {
         const answer = (this.touched[i] as Resource).commit(this);
@@ -261,7 +273,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       void Promise.allSettled(pending ?? []);
       return this.breakOff(error);
     } finally {
-      this.observer?.committed();
+      observer?.committed();
     }
     if (pending === undefined) this.leave(next);
     else this.whileLocked(this.leaveAfter(pending, next));
@@ -392,6 +404,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
         `${this.archetype.name}(${toTlaString(this.self)}) writes a durable resource but belongs to no durability domain: add withDurability`,
       );
     }
+    this.hasStoredChange = true;
     this.store.markDirty(participant);
   }
 

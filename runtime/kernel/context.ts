@@ -239,19 +239,27 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       else this.makeReady();
       return;
     }
+    this.isStarting = true;
+    this.hasStoredChange = false;
+    this.computeInitialValues();
+  }
+
+  /** The initial values are an attempt of their own. So a read takes its input for good, or is undone. */
+  protected computeInitialValues(): void {
     // A clock gives one reading to each evaluation, so the initial values need their own.
     this.evaluation = this.takeMark();
+    this.beginAttempt(this.savesFrame);
+    let failure: ArchetypeError | undefined;
     try {
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
       const cause = error === blockedRead ? new ContextConfigError(initialValueWaits) : error;
-      this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause));
-      return;
+      failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
-    if (this.keeper?.instance !== undefined || this.keeper?.isMigrated === true)
-      this.keeper.save(this.frame, this.label, this);
-    this.makeReady();
+    this.excuseDeciders();
+    if (failure === undefined) this.commitAttempt(this.label);
+    else this.failAttempt(failure);
   }
 
   protected end(error: unknown): void {
@@ -282,7 +290,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     }
     this.phase = 'running';
     try {
-      this.evaluate();
+      if (this.isStarting) this.computeInitialValues();
+      else this.evaluate();
     } catch (error) {
       this.breakOff(error);
     }
@@ -443,19 +452,29 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   protected saveState(next: number): void {
-    this.keeper?.save(this.nextFrame ?? this.frame, next, this);
+    const { keeper } = this;
+    if (keeper === undefined) return;
+    // A restart before the first step computes the initial values again, unless their reads have changed the disk.
+    if (this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasStoredChange)
+      return;
+    keeper.save(this.nextFrame ?? this.frame, next, this);
   }
 
   protected advanceTo(next: number): void {
+    if (this.isStarting) this.isStarting = false;
+    else this.leaveLabel(next);
+    this.endSection();
+    if (next === DONE || this.stopRequested) this.end(undefined);
+    else this.makeReady();
+  }
+
+  private leaveLabel(next: number): void {
     this.chooser.committed();
     this.refusal = undefined;
     if (this.nextFrame !== undefined) this.frame = this.nextFrame;
     (this.activity[this.label] as LabelActivity).commits += 1;
     this.endWait();
     this.label = next;
-    this.endSection();
-    if (next === DONE || this.stopRequested) this.end(undefined);
-    else this.makeReady();
   }
 
   private endSection(): void {

@@ -140,9 +140,19 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     this.isResuming = home !== undefined && home.variable.value !== false;
     if (keeper?.instance !== undefined) keeper.stamp = recorder.stamp;
     const ended = super.run();
+    if (this.isStarting && !this.isEnded()) this.afterSection(() => this.noteStarted());
+    else this.noteStarted();
+    return ended;
+  }
+
+  protected override computeInitialValues(): void {
+    this.recorder.beginAttempt('');
+    super.computeInitialValues();
+  }
+
+  private noteStarted(): void {
     if (this.currentLabel !== undefined) this.beginLog();
     this.isResuming = false;
-    return ended;
   }
 
   private beginLog(): void {
@@ -208,7 +218,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   protected override retry(): void {
-    this.recorder.abort();
+    if (!this.isStarting) this.recorder.abort();
     super.retry();
   }
 
@@ -218,6 +228,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   protected override commitTouched(next: number): void {
+    // The log begins with the reads of the initial values, which are no event.
+    if (this.isStarting) return super.commitTouched(next);
     this.holdsEffects ||= this.dependsOnStores !== undefined || this.touched.some(({ mayVeto }) => mayVeto);
     this.clock = this.recorder.commit(
       next === DONE ? `${this.archetype.name}.Done` : (this.sections[next] as MPCalCriticalSection).name,

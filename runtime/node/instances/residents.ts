@@ -135,6 +135,9 @@ export class Residents implements RecordHome, StayHome {
   async start(record: InstanceRecord, self: InstanceId, input: Record<string, Value>): Promise<void> {
     const stay = new Stay(self, input, record, this);
     const run = this.run(stay);
+    // A resource may take its time to vote on the reads of the initial values.
+    if (record.standing === undefined && stay.context.currentLabel !== undefined)
+      await new Promise<void>((resolve) => stay.context.afterSection(resolve));
     if (record.standing === undefined) await run.finally(() => stay.leaving);
   }
 
