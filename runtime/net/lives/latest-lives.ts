@@ -1,7 +1,6 @@
+import { RecentSenders } from '../recent-senders.ts';
 import type { Duplex } from '../wire/duplex.ts';
 
-/** The senders that a receiver remembers. Beyond that, it forgets the one that connected the longest ago. */
-const senderLimit = 65_536;
 const formerLimit = 8;
 
 interface Sender {
@@ -22,16 +21,11 @@ interface Sender {
  * connection that it has sent on has a lower `serial` here than those of its successor.
  */
 export class LatestLives {
-  private readonly senders = new Map<string, Sender>();
+  private readonly senders = new RecentSenders<Sender>();
 
   /** Notes who sends on a connection. Returns a test of whether a later life has come. */
   note({ wire, serial }: Duplex, name: string, life: string): () => boolean {
-    // No peer can end the connection of another by using its name.
-    const key = JSON.stringify([name, wire.peer]);
-    const sender = this.senders.get(key) ?? { life, serial, former: [], isShared: false };
-    this.senders.delete(key);
-    this.senders.set(key, sender);
-    if (this.senders.size > senderLimit) this.senders.delete(this.senders.keys().next().value as string);
+    const sender = this.senders.connected(name, wire.peer, { life, serial, former: [], isShared: false });
     if (life === sender.life) sender.serial = Math.max(sender.serial, serial);
     else if (serial < sender.serial) retire(sender, life);
     else {

@@ -1,10 +1,9 @@
 import { encodeValue, isTuple, makeTuple } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { RecentSenders } from '../recent-senders.ts';
 import { frameKinds, successionChannel } from '../wire/protocol.ts';
 import type { Wire } from '../wire/wire.ts';
 
-/** The links that a receiver remembers. Beyond that, it forgets the one that connected the longest ago. */
-const linkLimit = 65_536;
 const longestLinkId = 32;
 
 /**
@@ -24,7 +23,7 @@ export function sendSuccession(wire: Wire, linkId: string, connection: number): 
  * those of its successor, and their messages would then be out of order.
  */
 export class Successions {
-  private readonly links = new Map<string, { latest: number }>();
+  private readonly links = new RecentSenders<{ latest: number }>();
 
   /** Reads the id from `sendSuccession`. Returns a test of whether a later connection has come; undefined for a wrong id. */
   note({ peer }: Wire, id: Value): (() => boolean) | undefined {
@@ -32,13 +31,8 @@ export class Successions {
     const [linkId, connection] = pair !== undefined && isTuple(pair) ? pair : [];
     if (typeof linkId !== 'string' || linkId.length > longestLinkId || typeof connection !== 'number')
       return undefined;
-    // No peer can end the connection of another by using its id.
-    const key = JSON.stringify([linkId, peer]);
-    const link = this.links.get(key) ?? { latest: connection };
+    const link = this.links.connected(linkId, peer, { latest: connection });
     link.latest = Math.max(link.latest, connection);
-    this.links.delete(key);
-    this.links.set(key, link);
-    if (this.links.size > linkLimit) this.links.delete(this.links.keys().next().value as string);
     return () => link.latest > connection;
   }
 }

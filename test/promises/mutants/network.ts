@@ -237,8 +237,8 @@ export const networkMutants: readonly CodeMutant[] = [
   {
     name: 'succession-any-peer',
     promise: 'No peer can end the connection of another.',
-    file: 'runtime/net/relaxed/succession.ts',
-    edit: ['[linkId, peer]', '[linkId]'],
+    file: 'runtime/net/recent-senders.ts',
+    edit: ['[name, peer]', '[name]'],
     caughtBy: [
       ['runtime/net/relaxed/link.test.ts', 'only the same peer can supersede a connection of a relaxed link'],
     ],
@@ -546,7 +546,7 @@ export const networkMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/net/lives/sender-restart.test.ts',
-        'a node without an address is recognised by its data, and not by its id',
+        'a node without an address is recognised by its data or its name, and not by its id',
       ],
     ],
   },
