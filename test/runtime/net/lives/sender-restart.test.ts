@@ -132,17 +132,24 @@ describe('two running processes with one name', () => {
 });
 
 it.each([
-  ['one', ['old', 'new']],
-  [undefined, ['old', 'new', 'late']],
+  ['one', {}, ['old', 'new']],
+  [undefined, { name: 'till-3' }, ['old', 'new']],
+  [undefined, {}, ['old', 'new', 'late']],
 ])(
-  'a node without an address is recognised by its data, and not by its id',
-  async (incarnation, expected) => {
+  'a node without an address is recognised by its data or its name, and not by its id',
+  async (incarnation, hubOptions, expected) => {
     const { world, texts } = await withBoard();
     const environment = { ...world.time.environment, print: () => undefined };
     const hubs: Hub[] = [];
     for (const text of ['old', 'new']) {
       const storage = Object.assign(newMemoryStorage(), { incarnation });
-      const { hub } = await openNode({ self: 'client', environment, transport: world.network, storage });
+      const { hub } = await openNode({
+        self: 'client',
+        environment,
+        transport: world.network,
+        storage,
+        hub: hubOptions,
+      });
       hubs.push(hub);
       sendText(world.relaxed(hub, board, 2), text);
       world.time.advance(60);
