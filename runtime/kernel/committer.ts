@@ -152,6 +152,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     clear(this.effects);
   }
 
+  // --- commit ---
+
   /** Takes the deciders out of an attempt that has only read them, so that it needs no majority. Its reads may be stale. */
   protected excuseDeciders(): void {
     for (const resource of this.touched.splice(0)) {
@@ -159,8 +161,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       else if (resource.owner === undefined) resource.abort();
     }
   }
-
-  // --- commit ---
 
   protected commitAttempt(next: number): void {
     this.vote(this.touched, next);
