@@ -69,12 +69,18 @@ export function isStatePredicate(formula: Formula): boolean {
   return testOf(formula) !== undefined;
 }
 
-/** Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. */
+/**
+ * Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. Each keeps the values of the
+ * quantifiers around it, because a SYMMETRY is wrong for a conjunct that follows one of its values.
+ */
 export function conjunctsOf(formula: Formula): Formula[] {
-  if (formula.kind === 'and') return formula.operands.flatMap(conjunctsOf);
+  const { bound = [] } = formula;
+  const withBound = (conjunct: Formula): Formula =>
+    bound.length === 0 ? conjunct : { ...conjunct, bound: [...bound, ...(conjunct.bound ?? [])] };
+  if (formula.kind === 'and') return formula.operands.flatMap(conjunctsOf).map(withBound);
   if (formula.kind !== 'always') return [formula];
   return conjunctsOf(formula.operand).map((operand) =>
-    operand.kind === 'always' ? operand : { kind: 'always', operand },
+    withBound(operand.kind === 'always' ? operand : { kind: 'always', operand }),
   );
 }
 

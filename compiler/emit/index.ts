@@ -35,13 +35,13 @@ export type {
 export { beginningRoots } from './model/roots.ts';
 export type { NotedChoice } from './program/section-context.ts';
 export { archetypeExpressions, stepExpressions, stepsWithin } from './definitions.ts';
-export { withCalled } from './program/called-procedures.ts';
+export { withCalled, withPassedOn } from './program/called-procedures.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
 export { SpecTypes } from './types/derive.ts';
-export { specDigest } from './spec-digest.ts';
+export { specDigest, variableTypesOf } from './spec-digest.ts';
 export { modelLabel, withDistinctLabels } from './model/distinct-labels.ts';
 export { readyToEmit } from './on-demand.ts';
 export { assumptionsOf } from './system/assumptions.ts';

@@ -149,6 +149,13 @@ describe('strong fairness', () => {
     expect(await notesOf('strong-fairness', given)).toEqual([expect.stringContaining('only weak fairness')]);
   });
 
+  it('is doubted in a spec with a variable beside the algorithm', async () => {
+    const units = tla`VARIABLE g
+      Both == Spec /\ g = 0 /\ [][Next /\ g' = 1 - g]_<<vars, g>>`;
+    const given = { ...lock('fair+', '', 'SharedVariable'), units, config: 'SPECIFICATION Both' };
+    expect(await notesOf('strong-fairness', given)).toHaveLength(1);
+  });
+
   it('needs no note if the property also holds with weak fairness', async () => {
     const options = { properties: ['[]<>(owner # 0)'] };
     expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options })).toEqual([]);
@@ -238,6 +245,36 @@ describe('a clock of several nodes', () => {
       await notesOf('clock-skew', sending('a: due := clock; b: await clock >= due; net[3 - self] := 1;')),
     ).toEqual([]);
     expect(await notesOf('clock-skew', sending('a: net[3 - self] := clock;', 'NewClock(1)'))).toEqual([]);
+  });
+});
+
+describe('the end of a clock', () => {
+  const testing = (test: string): Case => ({
+    algorithm: `archetype A(ref clock) variables start = 0, isLate = FALSE; { a: start := clock; b: isLate := ${test} }
+      process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`,
+  });
+
+  it.each([
+    'clock - start > 2',
+    'clock >= start + 3',
+    'start + 2 < clock',
+    'start + 3 > clock',
+    'clock - 2 <= start',
+    'LET Since(time) == time - start IN Since(clock) > 1 + 1',
+  ])('is doubted if it comes before %s changes', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([
+      expect.stringContaining('needs the time 3, but the clock ends at 2'),
+    ]);
+  });
+
+  it.each([
+    'clock - start >= 2',
+    'start + 1 < clock',
+    'start + 2 > clock',
+    '(clock - start) * 1000 > 1500',
+    'self + 1 > 5',
+  ])('needs no note for %s', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([]);
   });
 });
 
@@ -433,6 +470,56 @@ describe('a mailbox that no process reads', () => {
     expect(await notesOf('no-reader', sendingTo('2'))).toEqual([]);
     const environment = 'process (E = 3) { e: await Unread(network[3]) # {} }';
     expect(await notesOf('no-reader', sendingTo('3', 'TcpMailbox', environment))).toEqual([]);
+  });
+});
+
+describe('a claimed macro', () => {
+  const anyMessage = tla`with (m \in $variable) { $variable := $variable \ {m}; yield m }`;
+  const receiving = async (code: string, read = anyMessage, claim = 'TcpMailbox'): Promise<Case> => ({
+    algorithm: tla`mapping macro Soup { read { ${read} } write { yield $variable \cup {$value} } }
+      archetype A(ref net[_]) variables got = 0; { a: net[self] := 1; net[self] := 2; b: ${code} }
+      variables network = [id \in {1} |-> {}];
+      fair process (P = 1) == instance A(ref network[_]) mapping network[_] via Soup;`,
+    options: { ...(await withSettings(`macros: { Soup: ${claim} }`)), properties: ['Termination'] },
+  });
+
+  it.each([
+    'with (m = net[self]) { await m = 2 }',
+    'got := net[self]; await got > 1;',
+    'if (net[self] = 1) { await FALSE }',
+    'either { await net[self] = 2 } or { await FALSE }',
+  ])('is doubted if a guard chooses its message: %s', async (code) => {
+    expect(await notesOf('claim', await receiving(code))).toEqual([
+      expect.stringMatching(/the guard at Spec.tla:5:\d+ can choose what Soup reads from network/),
+    ]);
+  });
+
+  it('needs no note for a test, for a guard on something else, or for a read without a choice', async () => {
+    const largest = tla`yield CHOOSE m \in $variable : m = 2`;
+    expect(await notesOf('claim', await receiving('if (net[self] = 2) { got := 1 }'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await got = 0; got := net[self];'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await net[self] = 2;', largest))).toEqual([]);
+  });
+
+  it('is doubted with restarts if it does not say what a crash loses', async () => {
+    const given = await receiving('got := net[self];');
+    expect(await notesOf('claim', { ...given, options: { ...given.options, restarts: 1 } })).toEqual([
+      expect.stringContaining('does not say what a crash does to network'),
+    ]);
+  });
+
+  it('keeps its outputs across a crash, so that a repeated one shows', async () => {
+    const { result } = await reportOf({
+      algorithm: `mapping macro Out { read { assert FALSE; } write { yield Append($variable, $value) } }
+        archetype A(ref out) { a: out := 1 } variables lines = <<>>;
+        process (P = 1) == instance A(ref lines) mapping lines via Out;`,
+      options: {
+        ...(await withSettings('macros: { Out: OutputChannel }')),
+        restarts: 1,
+        invariants: ['Len(lines) <= 1'],
+      },
+    });
+    expect(result).toBe('invariant');
   });
 });
 
