@@ -2,7 +2,7 @@
 import { reasonOf } from '../kernel/errors.ts';
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
-import { stepTo, TlaValueError } from '../tla/host/refusal.ts';
+import { stepTo } from '../tla/host/refusal.ts';
 import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
 import {
   compare,
