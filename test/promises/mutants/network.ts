@@ -237,8 +237,8 @@ export const networkMutants: readonly CodeMutant[] = [
   {
     name: 'succession-any-peer',
     promise: 'No peer can end the connection of another.',
-    file: 'runtime/net/relaxed/succession.ts',
-    edit: ['[linkId, peer]', '[linkId]'],
+    file: 'runtime/net/recent-senders.ts',
+    edit: ['[name, peer]', '[name]'],
     caughtBy: [
       ['runtime/net/relaxed/link.test.ts', 'only the same peer can supersede a connection of a relaxed link'],
     ],
@@ -449,7 +449,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'restart-cause-ignored',
     promise: 'A TCP message that is sent after its receiver has restarted arrives.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['if (moment.lives >= position) return true;', 'if (position < 0) return true;'],
+    edit: ['if (this.knewOf(successor, moment)) return true;', ''],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -461,7 +461,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'restart-age-ignored',
     promise: 'A TCP message that is sent after its receiver has restarted arrives.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['elapsed < life.ageMilliseconds * (1 - driftShare)', 'elapsed < 0'],
+    edit: ['life.ageMilliseconds * (1 - driftShare)', '0'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -485,7 +485,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'sleep-overlooked',
     promise: 'No message goes to both lives of its receiver.',
     file: 'runtime/net/lives/known-lives.ts',
-    edit: ['now.unixMilliseconds - moment.unixMilliseconds', '0'],
+    edit: ['later.unixMilliseconds - moment.unixMilliseconds', '0'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -494,10 +494,22 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'suspension-overlooked',
+    promise: 'No message goes to both lives of its receiver.',
+    file: 'runtime/net/lives/known-lives.ts',
+    edit: ['return later + 1 - earliest;', 'return 0;'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats nothing that it wrote before all its clocks stood still for %i ms',
+      ],
+    ],
+  },
+  {
     name: 'overlap-overlooked',
     promise: 'No message goes to both lives of its receiver.',
     file: 'runtime/net/reliable/link.ts',
-    edit: ['answered !== undefined && hadStarted(answered)', 'answered === undefined'],
+    edit: ['answered !== undefined && lives.seemsStarted(successor, answered)', 'answered === undefined'],
     caughtBy: [
       [
         'runtime/net/lives/receiver-restart.test.ts',
@@ -534,7 +546,7 @@ export const networkMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/net/lives/sender-restart.test.ts',
-        'a node without an address is recognised by its data, and not by its id',
+        'a node without an address is recognised by its data or its name, and not by its id',
       ],
     ],
   },
