@@ -34,6 +34,7 @@ export function withRestarts(model: BuiltModel, report: CheckReport): CheckRepor
     ...ownVariables(crashes),
     ...sharedVariables(crashes),
     ...otherKeys(crashes),
+    ...namesOfSenders(model),
     ...sentence(
       never.map(({ process, self }) => `${process}(${self})`),
       (names) => `${names} never restarted, because the initial value of a local variable blocks.`,
@@ -124,6 +125,20 @@ function sharedVariables({ nodes, outputs }: Crashes): readonly string[] {
         'messages in flight survive. To lose them, map through TcpMailbox, or give your macro M an operator M_Restart.',
     ),
   ];
+}
+
+/** `run` gives its nodes a lasting name. A user's host may not, and then a restarted node counts as another sender. */
+function namesOfSenders({ placement }: BuiltModel): readonly string[] {
+  if (placement === undefined || placement.settings !== undefined) return [];
+  const mailboxes = placement.parameters.filter(
+    ({ model, mapping }) =>
+      (model === 'TcpMailbox' || model === 'RelaxedMailbox') && mapping.uses.includes('w'),
+  );
+  return sentence(
+    namesOf(mailboxes.map(({ variable }) => variable)),
+    (names) =>
+      `Messages in ${names} keep their order across a restart of their sender. That needs a node with a fixed address, a directory or a hub name.`,
+  );
 }
 
 function otherKeys({ nodes, plan }: Crashes): readonly string[] {
