@@ -1,14 +1,17 @@
 /** Compares what the checker says about one system with what its program does. */
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { excuseOf } from './excuses.ts';
+import { settingsText } from './grammar/settings.ts';
 import { specText } from './grammar/spec-text.ts';
+import { stressed } from './grammar/stress.ts';
 import type { System } from './grammar/system.ts';
 import { Judge } from './judge.ts';
-import type { Difference } from './judge.ts';
+import type { Difference, RunJudge } from './judge.ts';
 import { SystemModel } from './model.ts';
 import { programOf } from './running/program.ts';
 import type { Program } from './running/program.ts';
 import { Trial } from './running/trial.ts';
+import { StressJudge } from './stress-judge.ts';
 
 export interface Compared {
   /** The outcome of the spec's own check: `passed`, or the reason why it promises nothing. */
@@ -53,7 +56,35 @@ async function compared(system: System, seed: number): Promise<Compared> {
   let runs = 0;
   for (; runs < rounds.length && difference === undefined; runs += 1)
     difference = await ofRun(system, program, judge, 16 * seed + runs, rounds[runs] as number);
-  return { verdict, runs, ends: Math.min(judge.ends, runs), difference };
+  const ends = Math.min(judge.ends, runs);
+  // A spec whose model fails would end most runs early.
+  if (difference !== undefined || system.stress === undefined || model.extent === 'fails')
+    return { verdict, runs, ends, difference };
+  const underStress = await ofStress(stressed(system, system.stress), model, seed);
+  return { verdict, runs: runs + underStress.runs, ends, difference: underStress.difference };
+}
+
+async function ofStress(
+  system: System,
+  model: SystemModel,
+  seed: number,
+): Promise<Pick<Compared, 'runs' | 'difference'>> {
+  const program = programOf('Spec', specText(system));
+  const judge = new StressJudge(system, model.assumed);
+  const count = model.nodes > 1 ? 6 : 3;
+  try {
+    for (let runs = 1; runs <= count; runs += 1) {
+      const difference = await ofRun(system, program, judge, 16 * seed + runs, system.rounds);
+      if (difference === undefined) continue;
+      const text = `${difference.text}\nThis is a run of the stressed version:\n${specText(system)}\nSettings: ${settingsText(system)}`;
+      return { runs, difference: { ...difference, text } };
+    }
+    return { runs: count, difference: undefined };
+  } catch (error) {
+    // The planner may refuse the twin or the durability that the stress adds.
+    if (error instanceof Refusal) return { runs: 0, difference: undefined };
+    throw error;
+  }
 }
 
 /** A model with several violations may show another one first. */
@@ -73,7 +104,7 @@ async function ofReduction(system: System, model: SystemModel): Promise<Differen
 async function ofRun(
   system: System,
   program: Program,
-  judge: Judge,
+  judge: RunJudge,
   seed: number,
   rounds: number,
 ): Promise<Difference | undefined> {

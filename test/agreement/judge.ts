@@ -4,11 +4,12 @@
  */
 import { excuseOf } from './excuses.ts';
 import type { Symptom } from './excuses.ts';
-import { kinds, mailboxBound } from './grammar/kinds.ts';
+import { isMailbox, mailboxBound } from './grammar/kinds.ts';
 import { processOf } from './grammar/system.ts';
 import type { System, Variable } from './grammar/system.ts';
 import { RunLogs } from './logs.ts';
 import type { Question, SystemModel } from './model.ts';
+import { complaintAbout } from './oracles/ledgers.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
 
@@ -48,7 +49,12 @@ const neverStays = (predicate: string): Question => ({
   definitions: `Leaves == []<>~(${predicate})`,
 });
 
-export class Judge {
+/** The judge of a system, or of its stressed version. */
+export interface RunJudge {
+  differenceOf(trial: Trial): Promise<Difference | undefined>;
+}
+
+export class Judge implements RunJudge {
   /** The number of runs whose end was compared with the model. */
   ends = 0;
   private readonly system: System;
@@ -75,7 +81,8 @@ export class Judge {
     const isModelled = !isLoaded && !logs.hasExtraCalls();
     if (failure !== undefined)
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure, question: noFailure }] : []);
-    if (complaints.length > 0) return complaints[0];
+    const complaint = complaints[0] ?? complaintAbout(trial, logs);
+    if (complaint !== undefined) return complaint;
     const mustConform = excuseOf(this.model.assumed, 'no behaviour') === undefined;
     const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;
     if (objection?.kind === 'rejected') return objection;
@@ -158,10 +165,6 @@ export class Judge {
       return { kind: 'full', text: `Process ${self} waits for ever for room in ${mailbox.name}.`, question };
     });
   }
-}
-
-function isMailbox({ kind }: Variable): boolean {
-  return kinds[kind].hasIndex === true && kinds[kind].isQueue === true;
 }
 
 function widened(question: Question, constants: Question['constants']): Question {

@@ -11,7 +11,8 @@ export class RunLogs {
   /** The error that has ended a process. */
   readonly failure: string | undefined;
   private readonly trial: Trial;
-  private readonly steps: Log['events'];
+  /** The attempts that have committed. */
+  readonly steps: Log['events'];
 
   constructor(trial: Trial) {
     const reader = new LogReader();

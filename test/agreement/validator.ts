@@ -37,7 +37,7 @@ export class Validator {
   /** Only a crash can make the model's outputs and calls differ from the logged ones. */
   private specFor({ ending, outcome, options }: Trial, invariant: string): TraceSpec {
     const { system, specs } = this;
-    const limits = outcome.sightings.faults.includes('crash') ? ending.limits : [];
+    const limits = outcome.sightings.faults.includes('crash') && system.isStressed !== true ? ending.limits : [];
     const ofHost = limits.length > 0 ? `AsTheHostSaw == ${[...new Set(limits)].join(' /\\ ')}` : '';
     const definitions = `AsTheCheckSaw == ${invariant}\n${ofHost}`;
     const constants = `Twins = ${twinsText(system)} Rounds = ${options.rounds} Slack = 0 Overtime = 0`;

@@ -2,7 +2,7 @@
 import type { Draw } from '../../checker/model/rows/random-algorithms.ts';
 import { randomFeatures } from './features.ts';
 import type { Feature } from './features.ts';
-import { kinds } from './kinds.ts';
+import { kinds, sharedKinds } from './kinds.ts';
 import type { KindName, Site } from './kinds.ts';
 import type { Block, Section, Variable } from './system.ts';
 
@@ -26,7 +26,9 @@ export class Draft {
   constructor(draw: Draw) {
     this.draw = draw;
     this.features = randomFeatures(draw);
-    const needsPeer = this.has('conversations') || this.has('locks');
+    const needsPeer = (['conversations', 'locks', 'streams', 'replicas', 'watches'] as const).some((feature) =>
+      this.has(feature),
+    );
     const count = this.has('relays') ? 3 : this.pick(needsPeer ? [2, 2, 2, 3] : [1, 2, 2, 2, 3]);
     this.processes = Array.from({ length: count }, (_, place) => ({
       id: place + 1,
@@ -62,9 +64,12 @@ export class Draft {
   addVariable(kind: KindName, ids: readonly number[], variant = this.draw(12)): Variable {
     const { hasIndex, second } = kinds[kind];
     const mayBeOwn = ids.length === 1 && !hasIndex && second === undefined && kind !== 'Nested';
-    const form = this.pick<Variable['form']>(
-      mayBeOwn ? ['global', 'global', 'expression', 'element'] : ['global'],
-    );
+    const form = this.pick<Variable['form']>([
+      'global',
+      'global',
+      ...(mayBeOwn ? (['expression', 'element'] as const) : []),
+      ...(sharedKinds.includes(kind) ? (['table'] as const) : []),
+    ]);
     const variable = { name: `r${this.users.size}`, kind, variant, form };
     this.users.set(variable, ids);
     return variable;
@@ -84,6 +89,7 @@ export class Draft {
   /** @param isCounted The access is in a loop over `Rounds`. */
   siteOf({ name, form, variant }: Variable, id: number, peer: number, isCounted = false): Site {
     const tag = `${100 * this.newNumber()}${isCounted ? ` + round${id}` : ''}`;
-    return { at: form === 'element' ? `${name}[self]` : name, variant, id, peer, tag, pick: this.pick };
+    const index = form === 'table' ? `[${this.pick(['0', '0', '1', `a${id}`])}]` : '';
+    return { at: name + (form === 'element' ? '[self]' : index), variant, id, peer, tag, pick: this.pick };
   }
 }

@@ -7,13 +7,19 @@ import type { Draw } from '../../checker/model/rows/random-algorithms.ts';
 /** The share of the systems that have each feature, in percent. */
 const percentages = {
   /** A client sends to a server. */
-  conversations: 25,
+  conversations: 17,
   /** A third process passes the requests on. */
-  relays: 17,
+  relays: 10,
+  /** Processes send to each other without waiting for answers. */
+  streams: 16,
+  /** All processes read and write one replicated variable or CRDT. */
+  replicas: 12,
+  /** A process waits until it suspects another. */
+  watches: 5,
   /** A process starts a task, and takes its result. */
   errands: 6,
   /** A wait for an answer may time out. */
-  timeouts: 15,
+  timeouts: 12,
   /** Processes take turns through a shared variable. */
   locks: 6,
   /** A process ends in a loop that reads a resource. */

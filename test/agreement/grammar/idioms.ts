@@ -77,6 +77,56 @@ export class Idioms {
     }
   }
 
+  /** Each sender writes to its successor, or to all others. It takes its own messages meanwhile. */
+  streams(processes: readonly DraftProcess[]): void {
+    const { draft, statements } = this;
+    const ids = processes.map(({ id }) => id);
+    const mailbox = draft.addReserved(draft.pick([...mailboxKinds, 'MailboxLength']), ids);
+    const senders = processes.filter(({ id }) => id === 1 || draft.chance(60));
+    const receivers = new Set<number>();
+    for (const sender of senders) {
+      const { id } = sender;
+      const peers = draft.chance(30) ? ids.filter((other) => other !== id) : [(id % ids.length) + 1];
+      const sends = peers.map((peer) =>
+        statements.writing(mailbox, draft.siteOf(mailbox, id, peer, true), scopeOf(sender)),
+      );
+      const count = {
+        ...statement(`await round${id} < Rounds; round${id} := round${id} + 1;`),
+        stressedText: `await round${id} < Rounds * Laps; round${id} := round${id} + 1;`,
+      };
+      sender.services.push([count, ...sends]);
+      for (const peer of peers) receivers.add(peer);
+    }
+    for (const receiver of processes.filter(({ id }) => receivers.has(id))) {
+      const { id, services } = receiver;
+      const guard = mailbox.kind === 'MailboxLength' ? [statement(`await ${mailbox.name}x[self] > 0;`)] : [];
+      const site = draft.siteOf(mailbox, id, id);
+      const scope: Scope = { ...scopeOf(receiver), repeats: 'counted' };
+      services.push([...guard, statements.reading({ ...mailbox, kind: 'TcpMailbox' }, site, scope)]);
+    }
+  }
+
+  /** Each process writes a value that has a copy on each node, and most read it too. */
+  replicas(processes: readonly DraftProcess[]): void {
+    const { draft, statements } = this;
+    const ids = processes.map(({ id }) => id);
+    const variable = draft.addReserved(draft.pick(['Replicated', 'Crdt']), ids);
+    for (const process of processes) {
+      const site = draft.siteOf(variable, process.id, process.id);
+      const scope = scopeOf(process);
+      const mayWrite = !process.isCyclic || variable.kind === 'Replicated';
+      const write = (inner: Scope): Block => (mayWrite ? [statements.writing(variable, site, inner)] : []);
+      this.add(process, draft.chance(70) ? [statements.reading(variable, site, scope, write)] : write(scope));
+      if (draft.chance(40)) this.add(process, [statements.reading(variable, site, scope)]);
+    }
+  }
+
+  /** A process goes on once it suspects its peer, which may have finished or died. */
+  watch(process: DraftProcess, peer: DraftProcess): void {
+    const { name } = this.draft.addReserved('FailureDetector', [process.id]);
+    this.add(process, [statement(`await ${name}[${peer.id}];`)]);
+  }
+
   /** A process calls its host through a task. */
   errand(process: DraftProcess): void {
     const { draft, statements } = this;
@@ -96,7 +146,8 @@ export class Idioms {
   turns(processes: readonly DraftProcess[]): void {
     const { draft } = this;
     const ids = processes.map(({ id }) => id);
-    const { name } = draft.addReserved(draft.pick(sharedKinds), ids, 0);
+    const lock = draft.addReserved(draft.pick(sharedKinds), ids, 0);
+    const name = lock.form === 'table' ? `${lock.name}[0]` : lock.name;
     for (const process of processes) {
       this.add(process, [statement(`await ${name} = 0;`), statement(`${name} := 1;`)]);
       this.add(process, [...this.statements.step(scopeOf(process)), statement(`${name} := 0;`)]);

@@ -1,5 +1,6 @@
 /** The productions of each built-in resource. The type asks for an entry for each model that a node can bind. */
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
+import type { Stress, Variable } from './system.ts';
 
 const tla = String.raw;
 
@@ -48,13 +49,18 @@ export interface Kind {
   /** The expression that `name` is bound to, a bit that depends on it, and perhaps a statement that must follow. */
   read?(site: Site, name: string): readonly [source: string, bit: string, last?: string];
   write?(site: Site, bit: string): string;
+  /** The write in the stressed version. `stamp` is a number that no other write has, and whose lowest bit is the bit. */
+  stampedWrite?(site: Site, stamp: string): string;
+  /** The options in the settings of the stressed version. */
+  stressedOptions?(variant: number, stress: Stress): object | undefined;
 }
 
 const bitOf = (test: string): string => `(IF ${test} THEN 1 ELSE 0)`;
-const read: NonNullable<Kind['read']> = ({ at }, name) => [at, name];
+const read: NonNullable<Kind['read']> = ({ at }, name) => [at, `(${name} % 2)`];
 const write: NonNullable<Kind['write']> = ({ at }, bit) => `${at} := ${bit};`;
 const always = (): boolean => true;
-const cell = { sharing: 90, initial: (variant: number): string => `${variant % 2}`, read, write };
+const stamped = { write, stampedWrite: write };
+const cell = { sharing: 90, initial: (variant: number): string => `${variant % 2}`, read, ...stamped };
 
 const timer: Kind = {
   weight: 2,
@@ -65,11 +71,12 @@ const timer: Kind = {
 };
 
 const output: Kind = {
-  weight: 8,
+  weight: 6,
   sharing: 70,
   grows: always,
   initial: () => '<<>>',
   write: ({ at, id }, bit) => `${at} := ${10 * id} + ${bit};`,
+  stampedWrite: write,
 };
 
 /** The capacity of a mailbox in the model. 0 stands for no bound. */
@@ -89,6 +96,16 @@ const mailbox: Kind = {
   tinyBuffer: (variant) => ({ receiveChanSize: mailboxBound(variant) || 3 }),
   read: ({ at }, name) => [`${at}[self]`, `${name}.bit`],
   write: ({ at, peer, tag }, bit) => `${at}[${peer}] := [from |-> self, bit |-> ${bit}, tag |-> ${tag}];`,
+  stampedWrite({ at, peer, pick }, stamp) {
+    const send = (part: number): string =>
+      `${at}[${peer}] := [from |-> self, bit |-> ${stamp} % 2, tag |-> <<${stamp}, ${part}>>, padding |-> Padding(${stamp})];`;
+    return Array.from({ length: pick([1, 1, 1, 3]) }, (_, part) => send(part)).join(' ');
+  },
+  stressedOptions: (variant, { limit }) => ({
+    ...(variant % 3 > 0 && { writeTimeoutMilliseconds: 1000, dialTimeoutMilliseconds: 1000 }),
+    ...(limit === 'messages' && { receiveChanSize: 1 + (variant % 6), sendChanSize: 1 + (variant % 5) }),
+    ...(limit === 'bytes' && { receiveChanBytes: variant % 2 === 0 ? 300 : 50_000 }),
+  }),
 };
 
 /** The macros that nested.tla implements. */
@@ -105,7 +122,7 @@ export const listsFailure = (variant: number): boolean => variant % 4 > 0;
 export const kinds: Readonly<Record<KindName, Kind>> = {
   // `Ticks` gives the time in the model's units. Delays are shorter than the clock, as long, or longer.
   Clock: {
-    weight: 8,
+    weight: 6,
     sharing: 50,
     initial: () => 'NewClock(2 + Overtime)',
     read({ at, id, pick }, name) {
@@ -141,9 +158,13 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
       listsFailure(variant) ? 'NewTask({Ok(1), Failed("refused")})' : 'NewTask({Ok(1)})',
     read: ({ at, variant, pick }, name) => [
       at,
-      listsFailure(variant) ? bitOf(`${name}.ok`) : pick([bitOf(`${name}.ok`), `${name}.value`]),
+      listsFailure(variant) ? bitOf(`${name}.ok`) : pick([bitOf(`${name}.ok`), `(${name}.value % 2)`]),
     ],
-    write,
+    ...stamped,
+    stressedOptions: (variant) => ({
+      ...(variant % 2 === 0 && { timeoutMilliseconds: 150 }),
+      ...(variant % 3 === 0 && { concurrency: 1, group: 'all' }),
+    }),
   },
   InputChannel: {
     weight: 3,
@@ -155,7 +176,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   },
   OutputChannel: { ...output, tinyBuffer: (variant) => ({ capacity: 1 + (variant % 2) }) },
   SingleOutputChannel: { ...output, weight: 1, sharing: 15 },
-  Channel: { weight: 3, sharing: 90, isQueue: true, initial: () => 'NewChannel(2)', read, write },
+  Channel: { weight: 3, sharing: 90, isQueue: true, initial: () => 'NewChannel(2)', read, ...stamped },
   IntervalChannel: {
     weight: 2,
     sharing: 80,
@@ -163,11 +184,13 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     initial: () => 'NewIntervalChannel(2, 0)',
     read,
     write: ({ at }, bit) => `${at}x := ${bit};`,
+    stampedWrite: ({ at }, stamp) => `${at}x := ${stamp};`,
   },
   TcpMailbox: mailbox,
   RelaxedMailbox: mailbox,
   MailboxLength: {
     ...mailbox,
+    weight: 3,
     macro: () => 'TcpMailbox',
     second: 'MailboxLength',
     read: ({ at, pick }, name) =>
@@ -195,15 +218,19 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   },
   Persistent: { ...cell, weight: 4, sharing: 50 },
   PersistentLog: {
-    weight: 2,
+    weight: 4,
     sharing: 50,
     grows: always,
-    initial: () => 'NewLog([concat |-> "concat", pop |-> "pop"])',
+    initial: () => 'NewLog([concat |-> "concat", pop |-> "pop", drop |-> "drop", reset |-> "reset"])',
     read: ({ at }, name) => [at, `(Len(${name}) % 2)`],
     write: ({ at, pick }, bit) =>
       pick([true, true, false])
         ? `${at} := [cmd |-> "concat", entries |-> <<${bit}>>];`
-        : `if (Len(${at}) > 0) { ${at} := [cmd |-> "pop", cnt |-> 1]; };`,
+        : `if (Len(${at}) > 0) { ${at} := [cmd |-> "${pick(['pop', 'drop'])}", cnt |-> 1]; };`,
+    stampedWrite: ({ at, id }, stamp) =>
+      `${at} := CASE serial${id} % 13 = 12 -> [cmd |-> "reset", dropped |-> ${stamp}]
+        [] serial${id} % 4 = 3 -> [cmd |-> IF serial${id} % 3 = 0 THEN "drop" ELSE "pop", cnt |-> Len(${at}) \\div 2]
+        [] OTHER -> [cmd |-> "concat", entries |-> [n \\in 1..(1 + (serial${id} % 3)) |-> ${stamp} + n]];`,
   },
   FileSystem: {
     weight: 2,
@@ -211,11 +238,12 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     hasIndex: true,
     initial: () => tla`[path \in {"f", "g"} |-> [exists |-> TRUE, content |-> "0"]]`,
     read: ({ at, pick }, name) => [`${at}["${pick([...'ffg'])}"]`, bitOf(`${name} = "1"`)],
+    stampedWrite: ({ at, pick }, stamp) => `${at}["${pick([...'ffg'])}"] := ToString(${stamp});`,
     write: ({ at, pick }, bit) => `${at}["${pick([...'ffg'])}"] := ToString(${bit});`,
   },
   Replicated: { ...cell, weight: 6, needsNetwork: true },
   Crdt: {
-    weight: 4,
+    weight: 6,
     sharing: 90,
     needsNetwork: true,
     grows: always,
@@ -229,6 +257,10 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     ],
     write: ({ at, variant, pick }, bit) =>
       `${at} := ${variant % 3 === 0 ? 1 : `${pick(['Add', 'Add', 'Remove'])}Element(${bit})`};`,
+    stampedWrite: ({ at, id, variant }, stamp) =>
+      variant % 3 === 0
+        ? `${at} := serial${id};`
+        : `${at} := IF ${stamp} % 3 = 0 THEN RemoveElement(serial${id} % 4) ELSE AddElement(serial${id} % 5);`,
   },
   Nested: {
     weight: 4,
@@ -239,3 +271,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     write,
   },
 };
+
+export function isMailbox({ kind }: Variable): boolean {
+  return kinds[kind].hasIndex === true && kinds[kind].isQueue === true;
+}

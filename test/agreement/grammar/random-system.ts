@@ -5,6 +5,7 @@ import type { DraftProcess } from './draft.ts';
 import { Idioms } from './idioms.ts';
 import { kinds, mailboxBound, sharedKinds } from './kinds.ts';
 import type { KindName } from './kinds.ts';
+import { randomStress } from './stress.ts';
 import { mentions, withoutUnused } from './system.ts';
 import type { Claim, Process, System, Variable } from './system.ts';
 
@@ -12,12 +13,14 @@ const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
   new Array<KindName>(weight).fill(name as KindName),
 );
 
+const idiomFeatures = ['conversations', 'errands', 'locks', 'streams', 'replicas'] as const;
+
 /** These are more than the default buffers of a sender and a receiver hold, there and back. */
 const heavyRounds = 4500;
 
 export function randomSystem(seed: number): System {
   const draft = new Draft(drawFrom(seed));
-  const isPlain = !(['conversations', 'errands', 'locks'] as const).some((feature) => draft.has(feature));
+  const isPlain = !idiomFeatures.some((feature) => draft.has(feature));
   addVariables(draft, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
   addSections(draft, draft.pick(isPlain ? [2, 3, 3, 4] : [0, 1, 2]));
   const mortal = draft.has('deaths') ? draft.pick(draft.processes) : undefined;
@@ -38,6 +41,7 @@ export function randomSystem(seed: number): System {
     rounds: draft.pick(draft.has('restarts') ? [1, 2, 2] : [1, 2, 2, 3]),
     roundsUnderLoad: hasLoad ? loadOf(variables, hasTinyBuffers) : undefined,
     hasTinyBuffers,
+    stress: randomStress(draft),
   });
 }
 
@@ -71,7 +75,10 @@ function addSections(draft: Draft, steps: number): void {
   else if (draft.has('conversations')) for (const server of others) idioms.conversation(first, [server]);
   if (draft.has('errands')) idioms.errand(pick(processes));
   if (draft.has('locks')) idioms.turns(processes);
+  if (draft.has('replicas')) idioms.replicas(processes);
   addSteps(early, steps);
+  if (draft.has('watches')) idioms.watch(pick(others), first);
+  if (draft.has('streams')) idioms.streams(processes);
   if (draft.has('services')) idioms.service(pick(processes));
   for (const process of processes) {
     if (process.sections.length + process.services.length === 0) idioms.step(process);

@@ -1,13 +1,19 @@
 /** The file of settings of a system. The checker and the planner of `mpcal-ts run` both read it. */
+import { defaultMilliseconds } from '../../../runtime/launch/planning/parameters.ts';
 import { kinds } from './kinds.ts';
 import { parametersOf } from './spec-text.ts';
 import type { Parameter } from './spec-text.ts';
 import { usersOf } from './system.ts';
-import type { Process, System, Variable } from './system.ts';
+import type { Process, Stress, System, Variable } from './system.ts';
 
 /** The host creates these resources itself, as the `module` of the settings would. */
 export function isHandMade({ kind }: Variable): boolean {
   return kind === 'Nested' || kind === 'FileSystem';
+}
+
+/** The milliseconds of a timer or an interval. */
+export function durationOf({ variant }: Variable): number {
+  return variant % 3 > 0 ? 20 + 15 * variant : defaultMilliseconds;
 }
 
 /** JSON, which is YAML too. Everything that it leaves out has its default value. */
@@ -37,10 +43,13 @@ function paramsOf(system: System, process: Process): object {
   return Object.fromEntries(entries) as object;
 }
 
-function optionsOf({ hasTinyBuffers }: System, { name, macro, variable }: Parameter): object | undefined {
+function optionsOf(system: System, { name, macro, variable }: Parameter): object | undefined {
+  const { hasTinyBuffers, isStressed, stress } = system;
   const { kind, variant } = variable;
   if (isHandMade(variable) || name !== variable.name) return undefined;
   const hasDuration = ['Timer', 'ElectionTimer', 'IntervalChannel'].includes(macro);
-  if (hasDuration && variant % 3 > 0) return { milliseconds: 20 + 15 * variant };
+  if (hasDuration && variant % 3 > 0) return { milliseconds: durationOf(variable) };
+  if (isStressed === true && kinds[kind].stressedOptions !== undefined)
+    return kinds[kind].stressedOptions(variant, stress as Stress);
   return hasTinyBuffers === true ? kinds[kind].tinyBuffer?.(variant) : undefined;
 }

@@ -28,8 +28,12 @@ function smallerLists<T>(items: readonly T[], least: number, smaller: (item: T) 
 }
 
 function smallerSystems(system: System): readonly System[] {
-  const { restarts, rounds, roundsUnderLoad, hasTinyBuffers, claim } = system;
+  const { restarts, rounds, roundsUnderLoad, hasTinyBuffers, claim, stress } = system;
   const changes: readonly (false | Partial<System>)[] = [
+    stress !== undefined && { stress: undefined },
+    stress?.ballast !== undefined && { stress: { ...stress, ballast: undefined } },
+    stress?.hasPadding === true && { stress: { ...stress, hasPadding: false } },
+    stress?.addsTwin === true && { stress: { ...stress, addsTwin: false } },
     restarts > 0 && { restarts: restarts - 1 },
     roundsUnderLoad !== undefined && { roundsUnderLoad: undefined },
     claim.kind !== 'no deadlock' && { claim: { kind: 'no deadlock' } },

@@ -1,9 +1,13 @@
 /** Writes a system as a spec. */
 import { kinds, ownMacros } from './kinds.ts';
+import { stressDefinitions } from './stress.ts';
 import { blockText, idsOf, mentions, processOf } from './system.ts';
 import type { Code, LocalValue, Process, System, Variable } from './system.ts';
 
 const tla = String.raw;
+
+/** The other locals start at 0. */
+const initialValues: Readonly<Record<string, string>> = { result: 'Ok(0)', ballast: 'Ballast' };
 
 export interface Parameter {
   readonly name: string;
@@ -44,6 +48,7 @@ export function specText(system: System, definitions = ''): string {
   const globals = variables.flatMap(({ name, kind, variant, form }) => {
     const initial = kinds[kind].initial(variant);
     if (form === 'expression') return [];
+    if (form === 'table') return tla`${name} = [n \in 0..1 |-> ${initial}]`;
     return `${name} = ${form === 'global' ? initial : tla`[p \in ${idsText(processes)} |-> ${initial}]`}`;
   });
   const lines = [
@@ -52,6 +57,7 @@ export function specText(system: System, definitions = ''): string {
     'CONSTANTS Twins, Rounds, Origin, Unit, Pause, Slack, Overtime',
     tla`Ids == (1..3) \cup Twins`,
     tla`Ticks(time) == (time - Origin) \div Unit`,
+    stressDefinitions(system),
     '(* --mpcal Spec {',
     Object.entries(ownMacros).flatMap(([name, body]) =>
       macros.includes(name) ? `  mapping macro ${name} { ${body} }` : [],
@@ -68,14 +74,14 @@ export function specText(system: System, definitions = ''): string {
 }
 
 function indexOf({ kind, form }: Variable): string {
-  return kinds[kind].hasIndex || form === 'element' ? '[_]' : '';
+  return kinds[kind].hasIndex || form === 'element' || form === 'table' ? '[_]' : '';
 }
 
 function archetypeLines(system: System, process: Process): readonly string[] {
   const { id, sections, hasParameter, initial = '0' } = process;
   const references = (user: Code): string[] =>
     parametersOf(system, user).map(({ name, variable }) => `ref ${name}${indexOf(variable)}`);
-  const others = ['round', 'stamp', 'open', 'result']
+  const others = ['round', 'stamp', 'open', 'result', 'serial', 'lap', 'ballast']
     .map((name) => `${name}${id}`)
     .filter((name) => mentions(process, name));
   const procedures: string[] = [];
@@ -95,7 +101,7 @@ function archetypeLines(system: System, process: Process): readonly string[] {
   const locals = [
     `a${id} = ${initial}`,
     ...(hasParameter ? [] : [`b${id} = 0`]),
-    ...others.map((name) => `${name} = ${name.startsWith('result') ? 'Ok(0)' : 0}`),
+    ...others.map((name) => `${name} = ${initialValues[name.slice(0, -1)] ?? 0}`),
   ];
   const types = parametersOf(system, process).flatMap(({ name, variable: { kind, variant } }) => {
     const { reads } = kinds[kind];

@@ -56,7 +56,13 @@ export class Statements {
   }
 
   writing({ kind }: Variable, site: Site, scope: Scope): Statement {
-    return statement(kinds[kind].write?.(site, this.value(scope)) as string);
+    const { id } = site;
+    const bit = this.value(scope);
+    const stamped = kinds[kind].stampedWrite?.(site, `Stamp(serial${id}, self, ${bit})`);
+    return {
+      ...statement(kinds[kind].write?.(site, bit) as string),
+      stressedText: stamped && `serial${id} := serial${id} + 1; ${stamped}`,
+    };
   }
 
   /** The statements after a read or a choice. */

@@ -5,6 +5,8 @@ import type { KindName } from './kinds.ts';
 export interface Statement {
   readonly text: string;
   readonly blocks: readonly Block[];
+  /** Replaces the text in the stressed version of the system. */
+  readonly stressedText?: string | undefined;
 }
 export type Block = readonly Statement[];
 
@@ -39,8 +41,11 @@ export interface Variable {
   readonly kind: KindName;
   /** A random number, from which the kind takes its options. */
   readonly variant: number;
-  /** The argument is `ref r`, or `ref r[_]` with an element for each process, or the initial value. */
-  readonly form: 'global' | 'element' | 'expression';
+  /**
+   * The argument is `ref r`, or `ref r[_]` with an element for each process, or the initial value. A `table` is `ref r[_]`
+   * with two elements that all processes use.
+   */
+  readonly form: 'global' | 'element' | 'expression' | 'table';
 }
 
 export interface LocalValue {
@@ -57,6 +62,20 @@ export type Claim =
   /** These locals never have these values together. */
   | { readonly kind: 'invariant'; readonly forbidden: readonly LocalValue[] };
 
+/** The ways in which the stressed version of a system differs from it. See stress.ts. */
+export interface Stress {
+  /** The ids of the processes that become durable. */
+  readonly durableIds: readonly number[];
+  /** Process 1 gets a twin. */
+  readonly addsTwin: boolean;
+  /** The limit that the buffers reach. */
+  readonly limit: 'none' | 'messages' | 'bytes';
+  /** Some messages are longer than a frame, or than the buffer of a socket. */
+  readonly hasPadding: boolean;
+  /** The shape of a large local that each write changes. */
+  readonly ballast: 'sequence' | 'set' | 'table' | undefined;
+}
+
 export interface System {
   readonly processes: readonly Process[];
   readonly variables: readonly Variable[];
@@ -69,6 +88,10 @@ export interface System {
   readonly roundsUnderLoad?: number | undefined;
   /** The settings give each buffer hardly any room. */
   readonly hasTinyBuffers?: boolean;
+  /** Without it, the system has no stressed version. */
+  readonly stress?: Stress | undefined;
+  /** This is the stressed version. */
+  readonly isStressed?: boolean;
 }
 
 export function statement(text: string, ...blocks: readonly Block[]): Statement {

@@ -18,19 +18,22 @@ export interface Call {
 /** Runs an action on the node of a process, once that is up. It does nothing on a node that is dead. */
 export type OnNodeOf = (self: number, action: (host: Host) => Promise<void>) => Promise<void>;
 
+const stressedRequests = 10;
+
 const expectedCodes = ['NODE_CRASHED', 'RESOURCE_CLOSED', 'INSTANCE_ENDED', 'INSTANCE_IN_DOUBT'];
 
 /** Each process gets all the requests that its model expects. A caller that gives up comes on top. */
 export function startCallers(system: System, world: World, on: OnNodeOf): readonly Call[] {
+  const patient = system.isStressed === true ? stressedRequests : mostRequests;
   const calls = system.variables.flatMap((variable) => {
     const { kind } = variable;
     if (kind !== 'Endpoint' && kind !== 'InputChannel') return [];
-    const length = mostRequests + Number(kind === 'Endpoint' && world.random() < 0.3);
+    const length = patient + Number(kind === 'Endpoint' && world.random() < 0.3);
     return usersOf(system, variable)
       .flatMap(idsOf)
       .flatMap((self) =>
         Array.from({ length }, (_, number): Call => {
-          return { variable, self, request: Math.round(world.random()), givesUp: number >= mostRequests };
+          return { variable, self, request: Math.round(world.random()), givesUp: number >= patient };
         }),
       );
   });

@@ -79,8 +79,8 @@ export class Ending {
   }
 
   /** Ignores a resource that does not show its value. */
-  addValue({ kind }: Variable, place: string, resource: rt.Resource): void {
-    if (!['SharedVariable', 'Persistent', 'Replicated', 'Crdt'].includes(kind)) return;
+  addValue({ kind, form }: Variable, place: string, resource: rt.Resource): void {
+    if (!['SharedVariable', 'Persistent', 'Replicated', 'Crdt'].includes(kind) || form === 'table') return;
     const expression = kind === 'Crdt' ? `CrdtValue(${place})` : place;
     // Each copy has a fact of its own, because they must all agree with the model.
     const value = rt.toTlaString((resource as rt.Crdt).value);

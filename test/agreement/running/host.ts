@@ -7,6 +7,7 @@ import type { Addresses } from '../../../runtime/launch/running/link.ts';
 import type { Wiring } from '../../../runtime/launch/running/wiring.ts';
 import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';
+import type { World } from '../../../simulation/index.ts';
 import { currentTenant } from '../../../simulation/tenant.ts';
 import { processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
@@ -17,6 +18,7 @@ import type { Factory, Program } from './program.ts';
 
 /** All that the nodes of a run have in common. */
 export interface Cluster {
+  readonly world: World;
   readonly system: System;
   readonly program: Program;
   readonly deployment: Deployment;
@@ -26,6 +28,8 @@ export interface Cluster {
   /** Waits for the moment at which a host starts its next process. */
   beforeStart(): Promise<void> | undefined;
   onAttempt(context: rt.MPCalContext): void;
+  /** Runs in each life of a node, once that is open. */
+  onOpen(host: Host): void;
 }
 
 /** The place of a process between two steps. */
@@ -56,12 +60,18 @@ export class Host {
   node!: rt.SystemNode;
   /** It has died for good. */
   isDead = false;
+  /** The start of its present life. */
+  bootMilliseconds = 0;
+  /** The number of its starts. */
+  lives = 0;
+  /** The contexts of this life. */
+  private readonly started = new Set<rt.MPCalContext>();
   private isClosing = false;
   /** The place of each process at its latest attempt. While a step waits for other replicas, its context shows its changes. */
   private readonly attempts = new Map<number, Standing>();
   private readonly cluster: Cluster;
   /** A process that resumes at its end runs no section, so its latest context may have died in the last commit. */
-  private readonly finished = new Set<number>();
+  readonly finished = new Set<number>();
 
   constructor(cluster: Cluster, planned: PlannedNode) {
     this.cluster = cluster;
@@ -75,9 +85,13 @@ export class Host {
     const { deployment, wiring, pace } = cluster;
     const addresses = wiring.addresses.get(planned.name) as Addresses;
     this.finished.clear();
+    this.started.clear();
+    this.lives += 1;
+    this.bootMilliseconds = cluster.world.nowMilliseconds;
     pace.install((context) => {
       this.contexts.set(context.self as number, context);
-      this.attempts.set(context.self as number, standingOf(context));
+      this.started.add(context);
+      if (cluster.system.isStressed !== true) this.attempts.set(context.self as number, standingOf(context));
       cluster.onAttempt(context);
     });
     this.node = await rt.openNode<rt.Plain>({
@@ -87,6 +101,7 @@ export class Host {
       listen: addresses.address,
       peers: (id) => wiring.addressesOf(id)?.address,
     });
+    cluster.onOpen(this);
     const monitor = deployment.hasMonitors
       ? await rt.newMonitor(addresses.monitor as string, this.node)
       : undefined;
@@ -105,9 +120,14 @@ export class Host {
     const stored = await this.instances.get(self)?.get(self);
     if (stored !== undefined) return { label: withoutOwner(stored.label), variables: stored.variables };
     const standing = standingOf(this.contexts.get(self) as rt.MPCalContext);
-    const attempt = this.attempts.get(self) as Standing;
+    const attempt = this.attempts.get(self);
     if (this.finished.has(self)) return { ...standing, label: 'Done' };
-    return attempt.label === standing.label ? { ...standing, variables: attempt.variables } : standing;
+    return attempt?.label === standing.label ? { ...standing, variables: attempt.variables } : standing;
+  }
+
+  /** The contexts of this life that have not ended. */
+  presentContexts(): readonly rt.MPCalContext[] {
+    return [...this.started].filter(({ currentLabel }) => currentLabel !== undefined);
   }
 
   close(): Promise<void> {

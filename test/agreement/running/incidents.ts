@@ -20,18 +20,29 @@ const troublesOfCrash: readonly Trouble[] = ['partition', 'partition', 'delay', 
 /** Consecutive seeds take these in turn. */
 const weathers = [undefined, 'loss', 'delay', undefined, 'loss', 'slowDisk'] as const;
 
-/** No incident begins later. */
-const activeMilliseconds = 800;
-/** No fault of an incident lasts longer. */
+interface Climate {
+  /** No incident begins after more attempts at a step, or later. */
+  readonly attempts: number;
+  readonly milliseconds: number;
+  /** The possible numbers of incidents without a crash. */
+  readonly disturbances: readonly number[];
+}
+
+const usualClimate: Climate = { attempts: 24, milliseconds: 800, disturbances: [0, 1, 1, 2] };
+const stressedClimate: Climate = { attempts: 160, milliseconds: 1200, disturbances: [0, 2, 3, 5] };
+
+/** A run ends all faults so long after its last incident. */
 export const faultMilliseconds = 1000;
 
 export class Incidents {
+  private readonly climate: Climate;
   private readonly world: World;
   private readonly targets: readonly Target[];
   /** The incidents that wait for a number of further attempts at a step. */
   private readonly waiting = new Set<{ attempts: number; readonly begin: () => void }>();
 
-  constructor(world: World, targets: readonly Target[]) {
+  constructor(world: World, targets: readonly Target[], isStressed: boolean) {
+    this.climate = isStressed ? stressedClimate : usualClimate;
     this.world = world;
     this.targets = targets;
   }
@@ -44,7 +55,7 @@ export class Incidents {
     this.chooseWeather();
     await Promise.all([
       ...this.several(fragile.length > 0 ? crashes : 0, fragile).map((victim) => this.crash(victim)),
-      ...this.several(this.pick([0, 1, 1, 2]), targets).map((victim) => this.disturb(victim)),
+      ...this.several(this.pick(this.climate.disturbances), targets).map((victim) => this.disturb(victim)),
       ...mortal.map((victim) => this.moment().then(victim.kill)),
     ]);
   }
@@ -81,7 +92,9 @@ export class Incidents {
   private trouble({ machine }: Target, kinds = troubles): void {
     const { world } = this;
     const kind = this.pick(kinds);
-    const milliseconds = faultMilliseconds * world.random();
+    // A long fault outlasts the shortest timeouts of a connection.
+    const isLong = this.climate === stressedClimate && world.random() < 0.25;
+    const milliseconds = faultMilliseconds * (isLong ? 2 : world.random());
     const others = this.targets.map((target) => target.machine).filter((other) => other !== machine);
     if (kind === 'delay') machine.fault(kind, { milliseconds: milliseconds / 4, size: 600 * world.random() });
     else if (kind !== 'partition') machine.fault(kind, { milliseconds });
@@ -94,7 +107,7 @@ export class Incidents {
   }
 
   /** Attempts put a fault near a step, while the system is busy. The time puts it into a wait. */
-  private async moment(mostAttempts = 24, mostMilliseconds = activeMilliseconds): Promise<void> {
+  private async moment(mostAttempts = this.climate.attempts, mostMilliseconds = this.climate.milliseconds): Promise<void> {
     const { world, waiting } = this;
     const incident = {
       attempts: Math.floor(mostAttempts * world.random() ** 2),

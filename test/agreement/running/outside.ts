@@ -5,6 +5,7 @@ import * as rt from '../../../runtime/index.ts';
 import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import type { World } from '../../../simulation/index.ts';
 import { nestedMacro } from '../grammar/kinds.ts';
+import { isStamp } from '../grammar/stress.ts';
 import type { Variable } from '../grammar/system.ts';
 import { programOf } from './program.ts';
 import type { Factory } from './program.ts';
@@ -17,6 +18,8 @@ const slowTaskMilliseconds = 700;
 export class Outside {
   /** By their place in the model, such as `r0` or `r0[1]`. */
   readonly outputs = new Map<string, rt.Plain[]>();
+  /** The inputs of all tasks that have started, in order. */
+  readonly taskInputs: number[] = [];
   private readonly world: World;
   private readonly files = new Map<string, string>();
   private readonly made = new WeakMap<object, Map<string, rt.Resource>>();
@@ -30,12 +33,13 @@ export class Outside {
     this.failureChance = world.random() < 0.5 ? 0 : 0.4;
   }
 
-  /** Any function can throw, whatever its model lists. */
-  readonly work = async (): Promise<number> => {
+  /** Any function can throw, whatever its model lists. It gives a stamp back, so that a result shows its task. */
+  readonly work = async (input: number): Promise<number> => {
     const { world } = this;
+    this.taskInputs.push(input);
     await world.sleep(this.areTasksSlow ? slowTaskMilliseconds : 200 * world.random() ** 2);
     if (world.random() < this.failureChance) throw new Error('refused');
-    return 1;
+    return isStamp(input) ? input : 1;
   };
 
   /** Some consumers are slow. Later outputs queue up behind theirs, where a crash loses them. */
@@ -107,5 +111,5 @@ export class Outside {
 
 /** The part of a variable that a process uses. */
 export function placeOf({ name, form }: Variable, self: number): string {
-  return form === 'global' ? name : `${name}[${self}]`;
+  return form === 'global' || form === 'table' ? name : `${name}[${self}]`;
 }

@@ -7,6 +7,9 @@ import { settingsOf } from '../../../simulation/options.ts';
 import { Run } from '../../../simulation/run.ts';
 import type { Outcome } from '../../../simulation/run.ts';
 import { inSandbox } from '../../../simulation/sandbox.ts';
+import type { Complaint } from '../oracles/complaint.ts';
+import { Examination } from '../oracles/examination.ts';
+import { watchForLostWakes } from '../oracles/lost-wakes.ts';
 import { kinds } from '../grammar/kinds.ts';
 import { idsOf, processOf, usersOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
@@ -19,7 +22,7 @@ import type { Cluster } from './host.ts';
 import { faultMilliseconds, Incidents } from './incidents.ts';
 import type { Target } from './incidents.ts';
 import { Outside, placeOf } from './outside.ts';
-import { Pace } from './pace.ts';
+import { calmMilliseconds, Pace } from './pace.ts';
 import type { Program } from './program.ts';
 
 const settings = settingsOf({ spec: false, faultMilliseconds, progressMilliseconds: 3_600_000 });
@@ -32,30 +35,26 @@ export interface TrialOptions {
   readonly quietMilliseconds: number;
 }
 
-/** A promise that the program has broken, whatever the model says. */
-export interface Complaint {
-  readonly kind: 'held up' | 'not woken' | 'unsettled';
-  readonly text: string;
-}
-
 export class Trial {
   readonly options: TrialOptions;
   readonly ending: Ending;
   readonly complaints: Complaint[] = [];
+  readonly system: System;
+  readonly examination: Examination;
   outcome!: Outcome;
+  outside!: Outside;
   calls: readonly Call[] = [];
-  private readonly system: System;
   private readonly program: Program;
   private readonly machines = new Map<Host, SimulatedNode>();
   private readonly observers = new Set<(context: MPCalContext) => void>();
   private world!: World;
-  private outside!: Outside;
 
   constructor(system: System, program: Program, options: TrialOptions) {
     this.system = system;
     this.program = program;
     this.options = options;
     this.ending = new Ending(system);
+    this.examination = new Examination(system, this.complaints);
   }
 
   /** The ids of the processes on each node. */
@@ -83,16 +82,20 @@ export class Trial {
 
   private async scenario(world: World): Promise<void> {
     const { system } = this;
+    const isStressed = system.isStressed === true;
     this.world = world;
     this.outside = new Outside(world);
     if (world.random() < 0.3) await world.sleep(400 * world.random() ** 2);
-    const incidents = new Incidents(world, this.startNodes());
+    const incidents = new Incidents(world, this.startNodes(), isStressed);
     this.observers.add(() => incidents.onAttempt());
     this.calls = startCallers(system, world, (self, action) => this.on(this.hostOf(self), action));
-    await incidents.strike(system.restarts);
+    // A run without a model may have any number of crashes.
+    await incidents.strike(isStressed ? Math.floor((system.restarts + 1) * world.random()) : system.restarts);
     await world.sleep(faultMilliseconds);
-    if (this.machines.size > 1 && world.random() < 0.15) await this.isolate();
+    if (!isStressed && this.machines.size > 1 && world.random() < 0.15) await this.isolate();
     world.heal();
+    this.examination.healMilliseconds = world.nowMilliseconds;
+    if (isStressed) await world.sleep(Math.max(0, calmMilliseconds - world.nowMilliseconds));
     await this.settle();
     await this.watch();
     if (this.ending.kind === 'stuck') await this.wakeAll();
@@ -108,14 +111,18 @@ export class Trial {
     );
     const isStaggered = world.random() < 0.35;
     const cluster: Cluster = {
+      world,
       system,
       program,
       deployment,
       wiring,
       outside,
-      pace: new Pace(world.random, options.rounds),
+      pace: new Pace(world, system, options.rounds),
       beforeStart: () => (isStaggered ? world.sleep(200 * world.random() ** 2) : undefined),
       onAttempt: (context) => this.observers.forEach((observe) => observe(context)),
+      onOpen: (host) => {
+        if (system.isStressed === true) watchForLostWakes(host, this.complaints);
+      },
     };
     return deployment.nodes.map((planned) => this.start(new Host(cluster, planned)));
   }
@@ -158,20 +165,24 @@ export class Trial {
   /** A run under load needs more time. */
   private async settle(): Promise<void> {
     const { rounds, quietMilliseconds } = this.options;
-    for (let turns = Math.ceil(rounds / 200); turns > 0; turns -= 1)
+    for (let turns = this.system.isStressed === true ? 2 : Math.ceil(rounds / 200); turns > 0; turns -= 1)
       if ((await this.moversWithin(quietMilliseconds)).size === 0) return;
   }
 
   /** Collects every place that a process still visits. */
   private async watch(): Promise<void> {
-    const { system, ending, observers } = this;
+    const { system, ending, examination, observers } = this;
     const observe = (context: MPCalContext): void =>
       ending.addStanding(context.self as number, standingOf(context));
+    const hosts = [...this.machines.keys()];
     await this.observeProcesses();
-    observers.add(observe);
+    examination.begin(hosts, this.world.nowMilliseconds);
+    for (const host of this.living) await this.on(host, () => examination.prepare(host));
+    if (system.isStressed !== true) observers.add(observe);
     for (const self of await this.moversWithin(this.options.quietMilliseconds)) ending.busy.add(self);
     observers.delete(observe);
     await this.observeProcesses();
+    for (const host of this.living) await this.on(host, () => examination.examine(host, ending));
     if (ending.kind !== 'busy') for (const variable of system.variables) this.observeVariable(variable);
   }
 
