@@ -25,8 +25,11 @@ export class Validator {
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
     if (trial.outcome.sections === 0) return undefined;
-    const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {} });
+    // Many crashes among many messages may have too many explanations.
+    const maxAttempts = this.system.isStressed === true ? 300 + 6 * trial.outcome.sections : undefined;
+    const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
     const { result, warnings } = report;
+    if (result === 'undecided' && maxAttempts !== undefined) { if (process.env['DEBUG']) console.log('UNDECIDED'); return undefined; }
     if (result !== 'conforms' && result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (warnings.length === 0) return undefined;

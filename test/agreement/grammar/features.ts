@@ -15,9 +15,9 @@ const percentages = {
   /** All processes read and write one replicated variable or CRDT. */
   replicas: 12,
   /** A process waits until it suspects another. */
-  watches: 5,
+  watches: 7,
   /** A process starts a task, and takes its result. */
-  errands: 6,
+  errands: 8,
   /** A wait for an answer may time out. */
   timeouts: 12,
   /** Processes take turns through a shared variable. */

@@ -13,6 +13,9 @@ const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
   new Array<KindName>(weight).fill(name as KindName),
 );
 
+/** A prime above the sum of the weights. */
+const kindStride = 101;
+
 const idiomFeatures = ['conversations', 'errands', 'locks', 'streams', 'replicas'] as const;
 
 /** These are more than the default buffers of a sender and a receiver hold, there and back. */
@@ -21,7 +24,7 @@ const heavyRounds = 4500;
 export function randomSystem(seed: number): System {
   const draft = new Draft(drawFrom(seed));
   const isPlain = !idiomFeatures.some((feature) => draft.has(feature));
-  addVariables(draft, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
+  addVariables(draft, seed, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
   addSections(draft, draft.pick(isPlain ? [2, 3, 3, 4] : [0, 1, 2]));
   const mortal = draft.has('deaths') ? draft.pick(draft.processes) : undefined;
   const fragile = draft.pick([draft.processes.slice(0, 1), [draft.pick(draft.processes)], draft.processes]);
@@ -52,10 +55,11 @@ function loadOf(variables: readonly Variable[], hasTinyBuffers: boolean): number
   return !hasTinyBuffers && variables.some(isUnbounded) ? heavyRounds : 40;
 }
 
-function addVariables(draft: Draft, count: number): void {
+/** Consecutive seeds begin with the kinds in turn, so that a short campaign misses none. */
+function addVariables(draft: Draft, seed: number, count: number): void {
   const all = draft.processes.map(({ id }) => id);
   if (draft.has('initialReads')) draft.addVariable(draft.pick(sharedKinds), all);
-  let kind = draft.pick(weightedKinds);
+  let kind = weightedKinds[(seed * kindStride) % weightedKinds.length] as KindName;
   for (let added = 0; added < count; added += 1) {
     draft.addVariable(kind, draft.chance(kinds[kind].sharing) ? all : [draft.pick(all)]);
     if (draft.chance(80)) kind = draft.pick(weightedKinds);

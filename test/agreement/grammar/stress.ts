@@ -17,17 +17,25 @@ const serialFactor = 100;
 /** The initial value of each shape, and its next value. They are near the sizes at which the form on disk changes. */
 const ballasts = {
   sequence: [
-    tla`[n \in 1..125 |-> n]`,
+    tla`[n \in 1..127 |-> n]`,
     tla`CASE n % 4 = 0 -> Tail(old) [] n % 7 = 0 -> [old EXCEPT ![1 + (n % 100)] = -n] [] OTHER -> Append(old, n)`,
   ],
-  set: [tla`{2 * n : n \in 1..125}`, tla`IF n % 4 = 0 THEN old \ {n, n - 1} ELSE old \cup {2 * n - 1}`],
+  set: [tla`{2 * n : n \in 1..127}`, tla`IF n % 4 = 0 THEN old \ {n, n - 1} ELSE old \cup {2 * n - 1}`],
   table: [
     tla`[n \in 2..100 |-> [count |-> n, marks |-> <<n>>]]`,
     tla`CASE n % 3 = 0 -> (100 + n :> [count |-> n, marks |-> <<>>]) @@ old
       [] n % 5 = 0 -> [key \in DOMAIN old \ {n + 20} |-> old[key]]
       [] OTHER -> [old EXCEPT ![2 + (n % 9)].marks = Append(@, n)]`,
   ],
+  pages: [
+    tla`[n \in {2 * k : k \in 1..450} |-> Paddings[1]]`,
+    tla`CASE n % 3 = 0 -> (14 * n + 1 :> Paddings[2]) @@ old
+      [] n % 4 = 0 -> [key \in DOMAIN old \ ((20 * n)..(20 * n + 30)) |-> old[key]]
+      [] OTHER -> (2 * ((37 * n) % 450) :> ToString(n)) @@ old`,
+  ],
 } as const;
+
+const smallShapes = ['sequence', 'set', 'table'] as const;
 
 export function randomStress(draft: Draft): Stress {
   return {
@@ -35,7 +43,7 @@ export function randomStress(draft: Draft): Stress {
     addsTwin: draft.chance(30),
     limit: draft.pick(['none', 'none', 'messages', 'messages', 'bytes']),
     hasPadding: draft.chance(35),
-    ballast: draft.pick([undefined, undefined, undefined, 'sequence', 'set', 'table'] as const),
+    ballast: draft.chance(60) ? draft.pick([...smallShapes, ...smallShapes, 'pages']) : undefined,
   };
 }
 
@@ -59,9 +67,9 @@ export function stressDefinitions({ isStressed, stress, processes }: System): re
     `Stamp(serial, id, bit) == ${serialFactor} * serial + 2 * id + bit`,
     'RECURSIVE Long(_)',
     tla`Long(n) == IF n = 0 THEN "0123456789" ELSE LET half == Long(n - 1) IN half \o half`,
-    'Paddings == <<Long(8), Long(11), Long(13)>>',
+    'Paddings == <<Long(8), Long(11), Long(12)>>',
     stress.hasPadding
-      ? tla`Padding(stamp) == LET n == (stamp \div ${serialFactor}) % 7 IN IF n \in 1..3 THEN Paddings[n] ELSE ""`
+      ? tla`Padding(stamp) == LET n == (stamp \div ${serialFactor}) % 8 IN IF n \in 1..3 THEN Paddings[n] ELSE ""`
       : 'Padding(stamp) == ""',
     ...(initial === undefined ? [] : [`Ballast == ${initial}`, `Shifted(old, n) == ${next}`]),
   ];

@@ -73,7 +73,7 @@ export interface Stress {
   /** Some messages are longer than a frame, or than the buffer of a socket. */
   readonly hasPadding: boolean;
   /** The shape of a large local that each write changes. */
-  readonly ballast: 'sequence' | 'set' | 'table' | undefined;
+  readonly ballast: 'sequence' | 'set' | 'table' | 'pages' | undefined;
 }
 
 export interface System {

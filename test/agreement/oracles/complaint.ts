@@ -5,6 +5,7 @@ export interface Complaint {
     | 'not woken'
     | 'unsettled'
     | 'undelivered'
+    | 'disordered'
     | 'escaped'
     | 'mistaken'
     | 'diverged'

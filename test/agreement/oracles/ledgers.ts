@@ -14,13 +14,14 @@ import { processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
 import type { RunLogs } from '../logs.ts';
 import type { Host } from '../running/host.ts';
+import { mostLeadMilliseconds } from '../running/pace.ts';
 import type { Trial } from '../running/trial.ts';
 import type { Complaint } from './complaint.ts';
 
 /** After the last fault, a link may still pause for a second, and a handshake may take two. */
 const recoveryMilliseconds = 3000;
-/** A sender can prove that a restart came before its write, if so much time lies between them and no fault follows. */
-const restartMilliseconds = 500;
+/** On a quick link, a sender can prove that a restart came before its write if so much time lies between them. */
+const restartMilliseconds = 20;
 /** The default buffers hold far more messages. */
 const fewMessages = 200;
 
@@ -70,7 +71,7 @@ class Ledger {
 
   complaint(): Complaint | undefined {
     const { variable, trial } = this;
-    if (isMailbox(variable)) return this.ofMessages();
+    if (isMailbox(variable)) return this.ofSequences() ?? this.ofMessages();
     switch (variable.kind) {
       case 'OutputChannel':
         return [...trial.outside.outputs]
@@ -99,6 +100,38 @@ class Ledger {
       const isLastLife = host !== undefined && !host.isDead && milliseconds >= host.bootMilliseconds;
       return kind === 'write' && isLastLife && milliseconds < settledMilliseconds;
     });
+  }
+
+  /**
+   * A reader gets the messages of each sender in order, and at most once. Over TCP, only a crash leaves gaps. Validation
+   * knows this too, but gives up on some runs with many crashes.
+   */
+  private ofSequences(): Complaint | undefined {
+    const { entries, variable } = this;
+    const writers = new Map<string, Set<number>>();
+    /** By sender and mailbox, the messages that may still come. */
+    const queues = new Map<string, string[]>();
+    const keyOf = ({ index, value }: Entry): string => `${index as number} ${loggedText(value)}`;
+    for (const entry of entries.filter(({ kind }) => kind === 'write')) {
+      const way = `${entry.self} ${entry.index as number}`;
+      const queue = queues.get(way) ?? [];
+      queue.push(keyOf(entry));
+      queues.set(way, queue);
+      writers.set(keyOf(entry), (writers.get(keyOf(entry)) ?? new Set<number>()).add(entry.self));
+    }
+    if ([...writers.values()].some(({ size }) => size > 1)) return undefined;
+    for (const entry of entries.filter(({ kind }) => kind === 'read')) {
+      const [sender = 0] = writers.get(keyOf(entry)) ?? [];
+      const queue = queues.get(`${sender} ${entry.self}`) ?? [];
+      const skipped = queue.indexOf(keyOf(entry));
+      const hasCrash = [sender, entry.self].some((self) => this.hostOf(self)?.lives !== 1);
+      if (skipped < 0 || (skipped > 0 && variable.kind !== 'RelaxedMailbox' && !hasCrash)) {
+        const text = `Process ${entry.self} has read ${loggedText(entry.value)} from ${variable.name} out of turn.`;
+        return { kind: 'disordered', text };
+      }
+      queue.splice(0, skipped + 1);
+    }
+    return undefined;
   }
 
   /** Each due message has been read, or is in its mailbox, or waits for room in it. */
@@ -139,11 +172,23 @@ class Ledger {
   /** The time from which a mailbox has no excuse for losing a message. */
   private reliableSince(reader: number): number {
     const { system, examination, options } = this.trial;
-    const { lives, bootMilliseconds } = this.hostOf(reader) as Host;
-    if (this.variable.kind !== 'RelaxedMailbox')
-      return lives === 1 ? 0 : Math.max(examination.healMilliseconds, bootMilliseconds + restartMilliseconds);
+    const host = this.hostOf(reader) as Host;
+    if (this.variable.kind !== 'RelaxedMailbox') return host.lives === 1 ? 0 : this.recognisedSince(host);
     const mayOverflow = !hasDefaultBuffers(system) || options.rounds > fewMessages;
     return mayOverflow ? Infinity : examination.healMilliseconds + recoveryMilliseconds;
+  }
+
+  /**
+   * A restarted node reports its age, from which its senders know which messages to repeat. A late report makes it seem
+   * younger. A partition that hides the restart itself does not, because no connection can open during it.
+   */
+  private recognisedSince({ openMilliseconds }: Host): number {
+    const { lags, system } = this.trial;
+    const lead = system.variables.some(({ kind }) => kind === 'Clock') ? 2 * mostLeadMilliseconds : 0;
+    const ends = lags
+      .filter(({ kind, beginMilliseconds }) => kind !== 'partition' || beginMilliseconds >= openMilliseconds)
+      .map(({ endMilliseconds }) => endMilliseconds);
+    return Math.max(openMilliseconds + restartMilliseconds + lead, ...ends);
   }
 
   /** The host has seen each due stamp. */

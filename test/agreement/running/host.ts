@@ -55,13 +55,15 @@ export class Host {
   readonly instances = new Map<number, rt.Instances>();
   /** The latest of each process. */
   readonly contexts = new Map<number, rt.MPCalContext>();
-  /** The processes whose step failed because the node closed, for example while it waited for a majority. */
+  /** The processes whose step failed because the disk was full or the node closed, for example while it waited for a majority. */
   readonly interrupted = new Set<number>();
   node!: rt.SystemNode;
   /** It has died for good. */
   isDead = false;
   /** The start of its present life. */
   bootMilliseconds = 0;
+  /** The time from which it listens in this life. */
+  openMilliseconds = 0;
   /** The number of its starts. */
   lives = 0;
   /** The contexts of this life. */
@@ -86,6 +88,7 @@ export class Host {
     const addresses = wiring.addresses.get(planned.name) as Addresses;
     this.finished.clear();
     this.started.clear();
+    this.isClosing = false;
     this.lives += 1;
     this.bootMilliseconds = cluster.world.nowMilliseconds;
     pace.install((context) => {
@@ -101,6 +104,7 @@ export class Host {
       listen: addresses.address,
       peers: (id) => wiring.addressesOf(id)?.address,
     });
+    this.openMilliseconds = cluster.world.nowMilliseconds;
     cluster.onOpen(this);
     const monitor = deployment.hasMonitors
       ? await rt.newMonitor(addresses.monitor as string, this.node)
@@ -152,7 +156,7 @@ export class Host {
         monitor?.markFinished(self);
       },
       (error: unknown) => {
-        if (!this.isClosing) throw error;
+        if (!this.isClosing && !(error instanceof rt.DurabilityError)) throw error;
         this.interrupted.add(self);
       },
     );
@@ -178,7 +182,10 @@ export class Host {
     const instances = (await this.node.instances(`p${self}`, this.factoryOf(process), {
       constants: this.cluster.deployment.constants,
       params: () => params,
-      onFailure: (_id: unknown, error: Error) => currentTenant()?.died(error),
+      onFailure: (_id: unknown, error: Error) => {
+        if (error instanceof rt.DurabilityError) this.interrupted.add(self);
+        else currentTenant()?.died(error);
+      },
     } as never)) as unknown as rt.Instances;
     this.instances.set(self, instances);
     await instances.start(self, process.values);

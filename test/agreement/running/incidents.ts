@@ -9,6 +9,15 @@ export interface Target {
   readonly mayCrash: boolean;
   /** Present if the node may die for good. */
   readonly kill?: (() => void) | undefined;
+  /** Closes the node in good order. */
+  readonly close: () => Promise<void>;
+}
+
+/** A fault that may keep bytes from arriving. */
+export interface Lag {
+  readonly kind: Trouble;
+  readonly beginMilliseconds: number;
+  readonly endMilliseconds: number;
 }
 
 type Trouble = 'loss' | 'delay' | 'partition' | 'slowDisk' | 'pause';
@@ -26,15 +35,18 @@ interface Climate {
   readonly milliseconds: number;
   /** The possible numbers of incidents without a crash. */
   readonly disturbances: readonly number[];
+  /** The ways in which a life of a node may end. */
+  readonly endings: readonly ('crash' | 'closing' | 'fullDisk')[];
 }
 
-const usualClimate: Climate = { attempts: 24, milliseconds: 800, disturbances: [0, 1, 1, 2] };
-const stressedClimate: Climate = { attempts: 160, milliseconds: 1200, disturbances: [0, 2, 3, 5] };
+const usualClimate: Climate = { attempts: 24, milliseconds: 800, disturbances: [0, 1, 1, 2], endings: ['crash'] };
+const stressedClimate: Climate = { attempts: 160, milliseconds: 1200, disturbances: [0, 1, 2, 4], endings: ['crash', 'crash', 'crash', 'closing', 'fullDisk'] };
 
 /** A run ends all faults so long after its last incident. */
 export const faultMilliseconds = 1000;
 
 export class Incidents {
+  readonly lags: Lag[] = [];
   private readonly climate: Climate;
   private readonly world: World;
   private readonly targets: readonly Target[];
@@ -71,6 +83,7 @@ export class Incidents {
     if (kind === undefined) return;
     const size = kind === 'loss' ? 0.1 + 0.15 * world.random() : 60 * world.random();
     for (const { machine } of targets) machine.fault(kind, { milliseconds: 2 * faultMilliseconds, size });
+    this.note(kind, 2 * faultMilliseconds);
   }
 
   private async disturb(victim: Target): Promise<void> {
@@ -85,6 +98,13 @@ export class Incidents {
       this.trouble(victim, troublesOfCrash);
       if (world.random() < 0.5) await this.moment(4, 100);
     }
+    const ending = this.pick(this.climate.endings);
+    // The crash may come in the middle of the closing, or of the node's failure.
+    if (ending === 'closing') await Promise.race([victim.close(), world.sleep(300 * world.random())]);
+    if (ending === 'fullDisk') {
+      victim.machine.fault(ending, { milliseconds: 200 });
+      await world.sleep(200 * world.random());
+    }
     await victim.machine.crash({ milliseconds: 1 + 400 * world.random() ** 3 });
     if (world.random() < 0.3) this.trouble(victim);
   }
@@ -96,6 +116,7 @@ export class Incidents {
     const isLong = this.climate === stressedClimate && world.random() < 0.25;
     const milliseconds = faultMilliseconds * (isLong ? 2 : world.random());
     const others = this.targets.map((target) => target.machine).filter((other) => other !== machine);
+    this.note(kind, milliseconds);
     if (kind === 'delay') machine.fault(kind, { milliseconds: milliseconds / 4, size: 600 * world.random() });
     else if (kind !== 'partition') machine.fault(kind, { milliseconds });
     else if (others.length > 0) {
@@ -104,6 +125,12 @@ export class Incidents {
       if (world.random() < 0.5) world.partition([machine], far, options);
       else world.partition(far, [machine], options);
     }
+  }
+
+  private note(kind: Trouble, milliseconds: number): void {
+    const now = this.world.nowMilliseconds;
+    if (kind !== 'loss' && kind !== 'slowDisk')
+      this.lags.push({ kind, beginMilliseconds: now, endMilliseconds: now + milliseconds });
   }
 
   /** Attempts put a fault near a step, while the system is busy. The time puts it into a wait. */

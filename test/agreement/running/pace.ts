@@ -12,6 +12,9 @@ import { unitMilliseconds } from './deployment.ts';
 /** At this time, the faults of a stressed run are long over. */
 export const calmMilliseconds = 6000;
 
+/** The most that the clocks are ahead of the simulation's time. */
+export const mostLeadMilliseconds = 3 * unitMilliseconds;
+
 /** An endless loop gets a slow label after this many quick steps in a row. Otherwise it would use up the run. */
 const mostQuickSteps = 5;
 
@@ -30,13 +33,14 @@ export class Pace {
   private readonly mostLeadMilliseconds: number;
 
   /** @param rounds A process may take the steps of so many rounds at full speed. */
-  constructor(world: World, { isStressed = false }: System, rounds: number) {
+  constructor(world: World, { isStressed = false, variables }: System, rounds: number) {
     const { random } = world;
     this.world = world;
     this.isStressed = isStressed;
-    this.mostLeadMilliseconds = random() < 0.5 ? 0 : 3 * unitMilliseconds;
+    const hasClock = variables.some(({ kind }) => kind === 'Clock');
+    this.mostLeadMilliseconds = hasClock && random() < 0.5 ? mostLeadMilliseconds : 0;
     this.freeSteps = isStressed ? 100 : 8 + 4 * rounds;
-    this.slowShare = rounds > 10 || random() < 0.35 ? 0 : 0.5;
+    this.slowShare = rounds > 10 || random() < 0.3 ? 0 : isStressed ? 0.8 : 0.5;
   }
 
   /** Applies to the simulated process that calls it. `onAttempt` sees each context before it tries a step. */

@@ -20,7 +20,7 @@ import { Ending } from './ending.ts';
 import { Host, standingOf } from './host.ts';
 import type { Cluster } from './host.ts';
 import { faultMilliseconds, Incidents } from './incidents.ts';
-import type { Target } from './incidents.ts';
+import type { Lag, Target } from './incidents.ts';
 import { Outside, placeOf } from './outside.ts';
 import { calmMilliseconds, Pace } from './pace.ts';
 import type { Program } from './program.ts';
@@ -44,6 +44,7 @@ export class Trial {
   outcome!: Outcome;
   outside!: Outside;
   calls: readonly Call[] = [];
+  lags: readonly Lag[] = [];
   private readonly program: Program;
   private readonly machines = new Map<Host, SimulatedNode>();
   private readonly observers = new Set<(context: MPCalContext) => void>();
@@ -87,6 +88,7 @@ export class Trial {
     this.outside = new Outside(world);
     if (world.random() < 0.3) await world.sleep(400 * world.random() ** 2);
     const incidents = new Incidents(world, this.startNodes(), isStressed);
+    this.lags = incidents.lags;
     this.observers.add(() => incidents.onAttempt());
     this.calls = startCallers(system, world, (self, action) => this.on(this.hostOf(self), action));
     // A run without a model may have any number of crashes.
@@ -140,6 +142,7 @@ export class Trial {
       machine,
       mayCrash: processes.some(({ isSpared }) => isSpared !== true),
       kill: processes.every(({ fairness }) => fairness === 'unfair') ? kill : undefined,
+      close: () => this.on(host, () => host.close()).catch(() => undefined),
     };
   }
 
