@@ -9,7 +9,7 @@ import { processOf } from './grammar/system.ts';
 import type { System, Variable } from './grammar/system.ts';
 import { RunLogs } from './logs.ts';
 import type { Question, SystemModel } from './model.ts';
-import { complaintAbout } from './oracles/ledgers.ts';
+import { complaintAbout } from './oracles/audit.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
 
@@ -71,7 +71,7 @@ export class Judge implements RunJudge {
   }
 
   async differenceOf(trial: Trial): Promise<Difference | undefined> {
-    const { outcome, complaints, options } = trial;
+    const { outcome, options } = trial;
     const { problem } = outcome;
     if (problem !== undefined && problem.code !== 'NODE_FAILED')
       return { kind: 'throws', text: problem.message };
@@ -81,7 +81,7 @@ export class Judge implements RunJudge {
     const isModelled = !isLoaded && !logs.hasExtraCalls();
     if (failure !== undefined)
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure, question: noFailure }] : []);
-    const complaint = complaints[0] ?? complaintAbout(trial, logs);
+    const complaint = complaintAbout(trial, logs);
     if (complaint !== undefined) return complaint;
     const mustConform = excuseOf(this.model.assumed, 'no behaviour') === undefined;
     const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;

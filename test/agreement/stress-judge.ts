@@ -4,7 +4,7 @@ import type { Verdict } from './excuses.ts';
 import type { System } from './grammar/system.ts';
 import type { Difference, RunJudge } from './judge.ts';
 import { RunLogs } from './logs.ts';
-import { complaintAbout } from './oracles/ledgers.ts';
+import { complaintAbout } from './oracles/audit.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
 
@@ -28,7 +28,6 @@ export class StressJudge implements RunJudge {
     const logs = new RunLogs(trial);
     if (logs.failure !== undefined) { if (process.env['DEBUG']) console.log('FAILURE', logs.failure.slice(0,200)); return undefined; }
     return (
-      trial.complaints[0] ??
       complaintAbout(trial, logs) ??
       this.validator?.objectionTo(trial, logs.files, 'TRUE')
     );

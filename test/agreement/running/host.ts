@@ -15,6 +15,8 @@ import { placeOf } from './outside.ts';
 import type { Outside } from './outside.ts';
 import type { Pace } from './pace.ts';
 import type { Factory, Program } from './program.ts';
+import { noteSyncs } from './syncs.ts';
+import type { Sync } from './syncs.ts';
 
 /** All that the nodes of a run have in common. */
 export interface Cluster {
@@ -57,6 +59,8 @@ export class Host {
   readonly contexts = new Map<number, rt.MPCalContext>();
   /** The processes whose step failed because the disk was full or the node closed, for example while it waited for a majority. */
   readonly interrupted = new Set<number>();
+  /** Those of all its lives. */
+  readonly syncs: Sync[] = [];
   node!: rt.SystemNode;
   /** It has died for good. */
   isDead = false;
@@ -97,6 +101,7 @@ export class Host {
       if (cluster.system.isStressed !== true) this.attempts.set(context.self as number, standingOf(context));
       cluster.onAttempt(context);
     });
+    noteSyncs(this.syncs);
     this.node = await rt.openNode<rt.Plain>({
       self: planned.self,
       directory: planned.directory,

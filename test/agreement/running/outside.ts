@@ -9,17 +9,23 @@ import { isStamp } from '../grammar/stress.ts';
 import type { Variable } from '../grammar/system.ts';
 import { programOf } from './program.ts';
 import type { Factory } from './program.ts';
+import { logMilliseconds } from './syncs.ts';
 
 const nested = programOf('nested', readFileSync(new URL('nested.tla', import.meta.url), 'utf8'));
 
 /** This is longer than the default of a timer, and than the model's clock. */
 const slowTaskMilliseconds = 700;
 
+export interface Sighting {
+  readonly value: number;
+  readonly milliseconds: number;
+}
+
 export class Outside {
   /** By their place in the model, such as `r0` or `r0[1]`. */
   readonly outputs = new Map<string, rt.Plain[]>();
-  /** The inputs of all tasks that have started, in order. */
-  readonly taskInputs: number[] = [];
+  /** The stamps that consumers and tasks have got, in order. */
+  readonly sightings: Sighting[] = [];
   private readonly world: World;
   private readonly files = new Map<string, string>();
   private readonly made = new WeakMap<object, Map<string, rt.Resource>>();
@@ -36,7 +42,7 @@ export class Outside {
   /** Any function can throw, whatever its model lists. It gives a stamp back, so that a result shows its task. */
   readonly work = async (input: number): Promise<number> => {
     const { world } = this;
-    this.taskInputs.push(input);
+    this.see(input);
     await world.sleep(this.areTasksSlow ? slowTaskMilliseconds : 200 * world.random() ** 2);
     if (world.random() < this.failureChance) throw new Error('refused');
     return isStamp(input) ? input : 1;
@@ -50,6 +56,7 @@ export class Outside {
     outputs.set(place, taken);
     return (value) => {
       taken.push(value);
+      this.see(value);
       return isSlow && taken.length <= 4 ? world.sleep(400 * world.random()) : undefined;
     };
   }
@@ -67,6 +74,10 @@ export class Outside {
         return resource;
       },
     };
+  }
+
+  private see(value: unknown): void {
+    if (isStamp(value)) this.sightings.push({ value, milliseconds: logMilliseconds() });
   }
 
   private newNested(node: rt.SystemNode, { variant }: Variable): rt.Resource {

@@ -67,6 +67,10 @@ export class Trial {
     return this.living.length < this.machines.size;
   }
 
+  hostOf(self: number): Host {
+    return [...this.machines.keys()].find(({ ids }) => ids.includes(self)) as Host;
+  }
+
   wasInterrupted(self: number): boolean {
     return [...this.machines.keys()].some(({ interrupted }) => interrupted.has(self));
   }
@@ -144,10 +148,6 @@ export class Trial {
       kill: processes.every(({ fairness }) => fairness === 'unfair') ? kill : undefined,
       close: () => this.on(host, () => host.close()).catch(() => undefined),
     };
-  }
-
-  private hostOf(self: number): Host {
-    return [...this.machines.keys()].find(({ ids }) => ids.includes(self)) as Host;
   }
 
   private async on(host: Host, action: (host: Host) => unknown): Promise<void> {
