@@ -26,15 +26,14 @@ export class StressJudge implements RunJudge {
     if (problem !== undefined && (problem.code !== 'NODE_FAILED' || isDefect(problem)))
       return { kind: 'throws', text: problem.message };
     const logs = new RunLogs(trial);
-    if (logs.failure !== undefined) { if (process.env['DEBUG']) console.log('FAILURE', logs.failure.slice(0,200)); return undefined; }
-    return (
-      complaintAbout(trial, logs) ??
-      this.validator?.objectionTo(trial, logs.files, 'TRUE')
-    );
+    if (logs.failure !== undefined) return undefined;
+    return complaintAbout(trial, logs) ?? this.validator?.objectionTo(trial, logs.files, 'TRUE');
   }
 }
 
 /** More laps may reach an assertion or a misuse that the model does not. But no spec can cause these errors. */
 function isDefect({ cause }: { readonly cause?: unknown }): boolean {
-  return cause instanceof TypeError || cause instanceof RangeError || (cause instanceof Error && isDefect(cause));
+  return (
+    cause instanceof TypeError || cause instanceof RangeError || (cause instanceof Error && isDefect(cause))
+  );
 }

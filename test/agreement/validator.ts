@@ -29,7 +29,7 @@ export class Validator {
     const maxAttempts = this.system.isStressed === true ? 300 + 6 * trial.outcome.sections : undefined;
     const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
     const { result, warnings } = report;
-    if (result === 'undecided' && maxAttempts !== undefined) { if (process.env['DEBUG']) console.log('UNDECIDED'); return undefined; }
+    if (result === 'undecided' && maxAttempts !== undefined) return undefined;
     if (result !== 'conforms' && result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (warnings.length === 0) return undefined;
@@ -40,7 +40,8 @@ export class Validator {
   /** Only a crash can make the model's outputs and calls differ from the logged ones. */
   private specFor({ ending, outcome, options }: Trial, invariant: string): TraceSpec {
     const { system, specs } = this;
-    const limits = outcome.sightings.faults.includes('crash') && system.isStressed !== true ? ending.limits : [];
+    const limits =
+      outcome.sightings.faults.includes('crash') && system.isStressed !== true ? ending.limits : [];
     const ofHost = limits.length > 0 ? `AsTheHostSaw == ${[...new Set(limits)].join(' /\\ ')}` : '';
     const definitions = `AsTheCheckSaw == ${invariant}\n${ofHost}`;
     const constants = `Twins = ${twinsText(system)} Rounds = ${options.rounds} Slack = 0 Overtime = 0`;

@@ -26,8 +26,8 @@ export class Draft {
   constructor(draw: Draw) {
     this.draw = draw;
     this.features = randomFeatures(draw);
-    const needsPeer = (['conversations', 'locks', 'streams', 'replicas', 'watches'] as const).some((feature) =>
-      this.has(feature),
+    const needsPeer = (['conversations', 'locks', 'streams', 'replicas', 'watches'] as const).some(
+      (feature) => this.has(feature),
     );
     const count = this.has('relays') ? 3 : this.pick(needsPeer ? [2, 2, 2, 3] : [1, 2, 2, 2, 3]);
     this.processes = Array.from({ length: count }, (_, place) => ({

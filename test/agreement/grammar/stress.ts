@@ -89,7 +89,10 @@ function stressedProcess(process: Process, { durableIds, addsTwin, ballast }: St
   const becomesDurable = life === 'volatile' && durableIds.includes(id);
   const shift = ballast !== undefined && (becomesDurable || life !== 'volatile');
   const afterWrite = shift ? ` ballast${id} := Shifted(ballast${id}, serial${id});` : '';
-  const sections = process.sections.map((section) => ({ ...section, body: stressedBlock(section.body, afterWrite) }));
+  const sections = process.sections.map((section) => ({
+    ...section,
+    body: stressedBlock(section.body, afterWrite),
+  }));
   return {
     ...process,
     sections: withLaps(id, sections),

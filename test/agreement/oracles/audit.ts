@@ -3,7 +3,13 @@ import type { KindName } from '../grammar/kinds.ts';
 import type { RunLogs } from '../logs.ts';
 import type { Trial } from '../running/trial.ts';
 import type { Complaint } from './complaint.ts';
-import { escapedEffectIn, escapedMessageIn, missingEffectIn, repeatedEffectIn, staleResultIn } from './effects.ts';
+import {
+  escapedEffectIn,
+  escapedMessageIn,
+  missingEffectIn,
+  repeatedEffectIn,
+  staleResultIn,
+} from './effects.ts';
 import { earlyExpiryIn } from './expiries.ts';
 import { Ledger } from './ledger.ts';
 import { disorderIn, missingMessageIn } from './messages.ts';

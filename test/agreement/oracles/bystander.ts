@@ -34,7 +34,8 @@ export class Bystander extends UndoneAttempt {
     this.chooser.beginEvaluation(0);
     do {
       this.chooser.beginAttempt();
-      if ((this.undoing(() => section?.body(this, copyOf(frame) as never)) ?? BLOCKED) !== BLOCKED) return true;
+      if ((this.undoing(() => section?.body(this, copyOf(frame) as never)) ?? BLOCKED) !== BLOCKED)
+        return true;
     } while (this.chooser.advance());
     return false;
   }

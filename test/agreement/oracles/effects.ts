@@ -17,7 +17,9 @@ const slackMilliseconds = 0.002;
 export function missingEffectIn(ledger: Ledger): Complaint | undefined {
   const seen = new Set(sightingsOf(ledger).map(({ value }) => value));
   const lost = ledger.dueWrites.find(({ value }) => isStamp(value) && !seen.has(value));
-  return lost && { kind: 'undelivered', text: `The host has not seen the write of ${loggedText(lost.value)}.` };
+  return (
+    lost && { kind: 'undelivered', text: `The host has not seen the write of ${loggedText(lost.value)}.` }
+  );
 }
 
 /** The stamps of a process rise. Those of a durable one do so across crashes too. */
@@ -63,7 +65,10 @@ export function staleResultIn({ entries, variable }: Ledger): Complaint | undefi
     else if (fieldOf(value as Value, 'ok') === true) {
       const result = fieldOf(value as Value, 'value');
       if (isStamp(result) && result !== inputs.get(task))
-        return { kind: 'mistaken', text: `Process ${self} has read the result ${result} of an earlier task.` };
+        return {
+          kind: 'mistaken',
+          text: `Process ${self} has read the result ${result} of an earlier task.`,
+        };
     }
   }
   return undefined;
@@ -81,7 +86,10 @@ function escapeOf(write: Entry, seenMilliseconds: number, ledger: Ledger): Compl
         endMilliseconds <= seenMilliseconds + slackMilliseconds,
     );
   if (isSynced) return undefined;
-  return { kind: 'escaped', text: `${loggedText(value)} has left process ${self} before its step was on disk.` };
+  return {
+    kind: 'escaped',
+    text: `${loggedText(value)} has left process ${self} before its step was on disk.`,
+  };
 }
 
 function sightingsOf({ trial, writes }: Ledger): readonly Sighting[] {

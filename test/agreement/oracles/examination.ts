@@ -111,14 +111,19 @@ export class Examination {
     }
   }
 
-  private suspicionsOf(host: Host, context: rt.MPCalContext): readonly (readonly [id: number, verdict: unknown])[] {
+  private suspicionsOf(
+    host: Host,
+    context: rt.MPCalContext,
+  ): readonly (readonly [id: number, verdict: unknown])[] {
     const { variables, processes } = this.system;
     const bystander = new Bystander(context);
     return variables
       .filter(({ kind }) => kind === 'FailureDetector')
       .flatMap(({ name }) => host.resources.get(`${context.self as number} ${name}`) ?? [])
       .flatMap((detector) =>
-        processes.flatMap(idsOf).map((id) => [id, bystander.undoing(() => bystander.readAt(detector, id))] as const),
+        processes
+          .flatMap(idsOf)
+          .map((id) => [id, bystander.undoing(() => bystander.readAt(detector, id))] as const),
       );
   }
 

@@ -57,7 +57,9 @@ export class Ledger {
 
   /** False if a commit may wait for others. The end of its step is then later than its effects on some resources. */
   get hasExactTimes(): boolean {
-    return !this.trial.system.variables.some(({ kind }) => ['Nested', 'FileSystem', 'Replicated'].includes(kind));
+    return !this.trial.system.variables.some(({ kind }) =>
+      ['Nested', 'FileSystem', 'Replicated'].includes(kind),
+    );
   }
 
   hostOf(self: number): Host {

@@ -9,7 +9,7 @@ export interface Target {
   readonly mayCrash: boolean;
   /** Present if the node may die for good. */
   readonly kill?: (() => void) | undefined;
-  /** Closes the node in good order. */
+  /** Closes the node in good order, unless it has crashed before it gets to that. */
   readonly close: () => Promise<void>;
 }
 
@@ -39,8 +39,18 @@ interface Climate {
   readonly endings: readonly ('crash' | 'closing' | 'fullDisk')[];
 }
 
-const usualClimate: Climate = { attempts: 24, milliseconds: 800, disturbances: [0, 1, 1, 2], endings: ['crash'] };
-const stressedClimate: Climate = { attempts: 160, milliseconds: 1200, disturbances: [0, 1, 2, 4], endings: ['crash', 'crash', 'crash', 'closing', 'fullDisk'] };
+const usualClimate: Climate = {
+  attempts: 24,
+  milliseconds: 800,
+  disturbances: [0, 1, 1, 2],
+  endings: ['crash'],
+};
+const stressedClimate: Climate = {
+  attempts: 160,
+  milliseconds: 1200,
+  disturbances: [0, 1, 2, 4],
+  endings: ['crash', 'crash', 'crash', 'closing', 'fullDisk'],
+};
 
 /** A run ends all faults so long after its last incident. */
 export const faultMilliseconds = 1000;
@@ -134,7 +144,10 @@ export class Incidents {
   }
 
   /** Attempts put a fault near a step, while the system is busy. The time puts it into a wait. */
-  private async moment(mostAttempts = this.climate.attempts, mostMilliseconds = this.climate.milliseconds): Promise<void> {
+  private async moment(
+    mostAttempts = this.climate.attempts,
+    mostMilliseconds = this.climate.milliseconds,
+  ): Promise<void> {
     const { world, waiting } = this;
     const incident = {
       attempts: Math.floor(mostAttempts * world.random() ** 2),

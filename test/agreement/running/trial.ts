@@ -141,12 +141,16 @@ export class Trial {
       host.isDead = true;
       void machine.crash({ milliseconds: Infinity });
     };
+    const close = (): Promise<void> => {
+      const { lives } = host;
+      return this.on(host, () => host.lives === lives && host.close()).catch(() => undefined);
+    };
     this.machines.set(host, machine);
     return {
       machine,
       mayCrash: processes.some(({ isSpared }) => isSpared !== true),
       kill: processes.every(({ fairness }) => fairness === 'unfair') ? kill : undefined,
-      close: () => this.on(host, () => host.close()).catch(() => undefined),
+      close,
     };
   }
 
