@@ -72,19 +72,17 @@ async function ofStress(
   const program = programOf('Spec', specText(system));
   const judge = new StressJudge(system, model.assumed);
   const count = model.nodes > 1 ? 6 : 3;
-  try {
-    for (let runs = 1; runs <= count; runs += 1) {
-      const difference = await ofRun(system, program, judge, 16 * seed + runs, system.rounds);
-      if (difference === undefined) continue;
-      const text = `${difference.text}\nThis is a run of the stressed version:\n${specText(system)}\nSettings: ${settingsText(system)}`;
-      return { runs, difference: { ...difference, text } };
-    }
-    return { runs: count, difference: undefined };
-  } catch (error) {
-    // The planner may refuse the twin or the durability that the stress adds.
-    if (error instanceof Refusal) return { runs: 0, difference: undefined };
-    throw error;
+  for (let runs = 1; runs <= count; runs += 1) {
+    const difference = await ofRun(system, program, judge, 16 * seed + runs, system.rounds);
+    if (difference === undefined) continue;
+    const lines = [
+      'This is a run of the stressed version:',
+      specText(system),
+      `Settings: ${settingsText(system)}`,
+    ];
+    return { runs, difference: { ...difference, text: [difference.text, ...lines].join('\n') } };
   }
+  return { runs: count, difference: undefined };
 }
 
 /** A model with several violations may show another one first. */

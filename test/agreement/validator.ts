@@ -4,6 +4,7 @@ import type { Log, TraceSpec } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { epochMilliseconds } from '../../simulation/clocks.ts';
 import { specText, twinsText } from './grammar/spec-text.ts';
+import { idsOf, usersOf } from './grammar/system.ts';
 import type { System } from './grammar/system.ts';
 import { pauseMilliseconds, unitMilliseconds } from './running/deployment.ts';
 import type { Trial } from './running/trial.ts';
@@ -24,7 +25,7 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0) return undefined;
+    if (trial.outcome.sections === 0 || hasSplitOutput(trial)) return undefined;
     // Many crashes among many messages may have too many explanations.
     const maxAttempts = this.system.isStressed === true ? 300 + 6 * trial.outcome.sections : undefined;
     const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
@@ -55,4 +56,13 @@ export class Validator {
     specs.set(config + definitions, spec);
     return spec;
   }
+}
+
+/** Each node has its own single output channel, so the program takes a second value on which the model fails. */
+function hasSplitOutput(trial: Trial): boolean {
+  const { system } = trial;
+  return system.variables
+    .filter(({ kind, form }) => kind === 'SingleOutputChannel' && form === 'global')
+    .map((variable) => usersOf(system, variable).flatMap(idsOf))
+    .some((users) => new Set(users.map((self) => trial.hostOf(self))).size > 1);
 }

@@ -109,7 +109,7 @@ function initialRead(draft: Draft, id: number): string | undefined {
   const variable = draft.pick(readable);
   const site = draft.siteOf(variable, id, draft.pick(draft.processes).id);
   const [source = '', bit = ''] = kinds[variable.kind].read?.(site, '§') ?? [];
-  return bit.replace('§', source).replace(`stamp${id}`, '0');
+  return bit.replace('§', source).replace(new RegExp(`\\b(?:stamp|a)${id}\\b`), '0');
 }
 
 function randomClaim(draft: Draft, processes: readonly Process[]): Claim {

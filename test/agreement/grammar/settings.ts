@@ -46,7 +46,8 @@ function paramsOf(system: System, process: Process): object {
 function optionsOf(system: System, { name, macro, variable }: Parameter): object | undefined {
   const { hasTinyBuffers, isStressed, stress } = system;
   const { kind, variant } = variable;
-  if (isHandMade(variable) || name !== variable.name) return undefined;
+  // The options of a task stand beside its function, in the module.
+  if (isHandMade(variable) || kind === 'Task' || name !== variable.name) return undefined;
   const hasDuration = ['Timer', 'ElectionTimer', 'IntervalChannel'].includes(macro);
   if (hasDuration && variant % 3 > 0) return { milliseconds: durationOf(variable) };
   if (isStressed === true && kinds[kind].stressedOptions !== undefined)

@@ -33,6 +33,7 @@ function smallerSystems(system: System): readonly System[] {
     stress !== undefined && { stress: undefined },
     stress?.ballast !== undefined && { stress: { ...stress, ballast: undefined } },
     stress?.hasPadding === true && { stress: { ...stress, hasPadding: false } },
+    stress?.joinsNodes === true && { stress: { ...stress, joinsNodes: false } },
     stress?.addsTwin === true && { stress: { ...stress, addsTwin: false } },
     restarts > 0 && { restarts: restarts - 1 },
     roundsUnderLoad !== undefined && { roundsUnderLoad: undefined },

@@ -52,7 +52,9 @@ export class Statements {
       ...body(within(outer, bit as string), name),
       ...(last === undefined ? [] : [statement(last)]),
     ];
-    return statement(`with (${name} = ${source}) { § };`, block);
+    const text = `with (${name} = ${source}) { § };`;
+    const read = (guard: string): string => `with (${name}x = ${source}) { ${guard} };`;
+    return { ...statement(text, block), stressedText: this.falseStart(site, read) + text };
   }
 
   writing({ kind }: Variable, site: Site, scope: Scope): Statement {
@@ -61,7 +63,9 @@ export class Statements {
     const stamped = kinds[kind].stampedWrite?.(site, `Stamp(serial${id}, self, ${bit})`);
     return {
       ...statement(kinds[kind].write?.(site, bit) as string),
-      stressedText: stamped && `serial${id} := serial${id} + 1; ${stamped}`,
+      stressedText:
+        stamped &&
+        `serial${id} := serial${id} + 1; ${this.falseStart(site, (guard) => `${stamped} ${guard}`)}${stamped}`,
     };
   }
 
@@ -76,6 +80,11 @@ export class Statements {
 
   value(scope: Scope): string {
     return this.draft.pick(['1', this.operand(scope), `1 - ${this.operand(scope)}`]);
+  }
+
+  /** Perhaps a branch that makes an access and then blocks, so that the resource must undo it. */
+  private falseStart({ id }: Site, access: (guard: string) => string): string {
+    return this.draft.chance(35) ? `either { ${access(`await serial${id} < 0;`)} } or { skip; }; ` : '';
   }
 
   private block(scope: Scope): Block {

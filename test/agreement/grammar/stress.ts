@@ -41,6 +41,7 @@ export function randomStress(draft: Draft): Stress {
   return {
     durableIds: draft.processes.map(({ id }) => id).filter(() => draft.chance(60)),
     addsTwin: draft.chance(30),
+    joinsNodes: draft.chance(20),
     limit: draft.pick(['none', 'none', 'messages', 'messages', 'bytes']),
     hasPadding: draft.chance(35),
     ballast: draft.chance(60) ? draft.pick([...smallShapes, ...smallShapes, 'pages']) : undefined,
@@ -84,7 +85,7 @@ export function writerOf(stamp: number): number {
   return Math.floor((stamp % serialFactor) / 2);
 }
 
-function stressedProcess(process: Process, { durableIds, addsTwin, ballast }: Stress): Process {
+function stressedProcess(process: Process, { durableIds, addsTwin, joinsNodes, ballast }: Stress): Process {
   const { id, life, hasTwin } = process;
   const becomesDurable = life === 'volatile' && durableIds.includes(id);
   const shift = ballast !== undefined && (becomesDurable || life !== 'volatile');
@@ -98,6 +99,7 @@ function stressedProcess(process: Process, { durableIds, addsTwin, ballast }: St
     sections: withLaps(id, sections),
     life: becomesDurable ? 'durable' : life,
     hasTwin: hasTwin === true || (id === 1 && addsTwin),
+    isNeighbour: process.isNeighbour === true || (joinsNodes && id <= 2),
     isSpared: false,
   };
 }

@@ -68,6 +68,8 @@ export interface Stress {
   readonly durableIds: readonly number[];
   /** Process 1 gets a twin. */
   readonly addsTwin: boolean;
+  /** Processes 1 and 2 share a node. */
+  readonly joinsNodes: boolean;
   /** The limit that the buffers reach. */
   readonly limit: 'none' | 'messages' | 'bytes';
   /** Some messages are longer than a frame, or than the buffer of a socket. */

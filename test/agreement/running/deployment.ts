@@ -4,10 +4,11 @@ import type { Deployment } from '../../../runtime/launch/planning/deployment.ts'
 import { Settings } from '../../../runtime/launch/planning/settings.ts';
 import { toValue } from '../../../runtime/tla/index.ts';
 import { epochMilliseconds } from '../../../simulation/clocks.ts';
+import { kinds } from '../grammar/kinds.ts';
 import { isHandMade, settingsText } from '../grammar/settings.ts';
 import { parametersOf } from '../grammar/spec-text.ts';
 import { idsOf } from '../grammar/system.ts';
-import type { System } from '../grammar/system.ts';
+import type { Stress, System } from '../grammar/system.ts';
 import type { Outside } from './outside.ts';
 import type { Program } from './program.ts';
 
@@ -39,7 +40,10 @@ function moduleOf(system: System, outside: Outside): object {
   const archetypes = system.processes.map((process) => {
     const params = parametersOf(system, process).flatMap(({ name, variable }): [string, unknown][] => {
       if (isHandMade(variable)) return [[name, outside.makerOf(variable)]];
-      return variable.kind === 'Task' ? [[name, outside.work]] : [];
+      if (variable.kind !== 'Task') return [];
+      const options =
+        system.isStressed && kinds.Task.stressedOptions?.(variable.variant, system.stress as Stress);
+      return [[name, { work: outside.work, ...options }]];
     });
     return [`A${process.id}`, { params: Object.fromEntries(params) }];
   });
