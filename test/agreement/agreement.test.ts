@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { SendBuffer } from '../../runtime/net/mail.ts';
 import { itInBulk, sized } from '../bulk.ts';
 import { Campaign, explain, pairsOf, resourcesOf } from './campaign.ts';
 import { compare } from './compare.ts';
@@ -57,6 +58,51 @@ it('notices a program that stops where the model goes on', async () => {
 it('notices a program that ends in a state which the model lacks', async () => {
   pretendToEndAt('Done', 0);
   expect(await compare(sample, 1)).toMatchObject({ verdict: 'passed', difference: { kind: 'unreachable' } });
+});
+
+/** Process 1 sends one message in the model, and twelve under stress. */
+const stream: System = {
+  ...sample,
+  processes: [
+    {
+      id: 1,
+      life: 'durable',
+      fairness: 'fair',
+      sections: [
+        {
+          label: 's1_0',
+          body: [
+            { ...statement('r0[2] := [from |-> 1];'), stressedText: 'r0[2] := [from |-> 1, tag |-> lap1];' },
+          ],
+        },
+      ],
+    },
+    {
+      id: 2,
+      life: 'volatile',
+      fairness: 'fair',
+      sections: [
+        { label: 's2_0', body: [statement('while (TRUE) { with (v = r0[self]) { a2 := v.from; }; };')] },
+      ],
+    },
+  ],
+  variables: [{ name: 'r0', kind: 'TcpMailbox', variant: 0, form: 'global' }],
+  restarts: 0,
+  stress: {
+    durableIds: [],
+    addsTwin: false,
+    joinsNodes: false,
+    limit: 'messages',
+    hasPadding: false,
+    ballast: undefined,
+  },
+};
+
+itInBulk('notices a sender whose full buffer never wakes it, which only stress shows', async () => {
+  const spy = vi.spyOn(SendBuffer.prototype, 'subscribe').mockReturnValue(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+  expect(await compare({ ...stream, stress: undefined }, 1)).toMatchObject({ difference: undefined });
+  expect(await compare(stream, 1)).toMatchObject({ difference: { kind: 'not woken' } });
 });
 
 it('shrinks a system to the part that matters', async () => {
