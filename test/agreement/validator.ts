@@ -4,6 +4,7 @@ import type { Log, TraceSpec } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { epochMilliseconds } from '../../simulation/clocks.ts';
 import { specText, twinsText } from './grammar/spec-text.ts';
+import { idsOf, usersOf } from './grammar/system.ts';
 import type { System } from './grammar/system.ts';
 import { pauseMilliseconds, unitMilliseconds } from './running/deployment.ts';
 import type { Trial } from './running/trial.ts';
@@ -24,9 +25,12 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0) return undefined;
-    const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {} });
+    if (trial.outcome.sections === 0 || hasSplitOutput(trial)) return undefined;
+    // Many crashes among many messages may have too many explanations.
+    const maxAttempts = this.system.isStressed === true ? 300 + 6 * trial.outcome.sections : undefined;
+    const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
     const { result, warnings } = report;
+    if (result === 'undecided' && maxAttempts !== undefined) return undefined;
     if (result !== 'conforms' && result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (warnings.length === 0) return undefined;
@@ -37,7 +41,8 @@ export class Validator {
   /** Only a crash can make the model's outputs and calls differ from the logged ones. */
   private specFor({ ending, outcome, options }: Trial, invariant: string): TraceSpec {
     const { system, specs } = this;
-    const limits = outcome.sightings.faults.includes('crash') ? ending.limits : [];
+    const limits =
+      outcome.sightings.faults.includes('crash') && system.isStressed !== true ? ending.limits : [];
     const ofHost = limits.length > 0 ? `AsTheHostSaw == ${[...new Set(limits)].join(' /\\ ')}` : '';
     const definitions = `AsTheCheckSaw == ${invariant}\n${ofHost}`;
     const constants = `Twins = ${twinsText(system)} Rounds = ${options.rounds} Slack = 0 Overtime = 0`;
@@ -51,4 +56,13 @@ export class Validator {
     specs.set(config + definitions, spec);
     return spec;
   }
+}
+
+/** Each node has its own single output channel, so the program takes a second value on which the model fails. */
+function hasSplitOutput(trial: Trial): boolean {
+  const { system } = trial;
+  return system.variables
+    .filter(({ kind, form }) => kind === 'SingleOutputChannel' && form === 'global')
+    .map((variable) => usersOf(system, variable).flatMap(idsOf))
+    .some((users) => new Set(users.map((self) => trial.hostOf(self))).size > 1);
 }

@@ -5,6 +5,7 @@ import type { DraftProcess } from './draft.ts';
 import { Idioms } from './idioms.ts';
 import { kinds, mailboxBound, sharedKinds } from './kinds.ts';
 import type { KindName } from './kinds.ts';
+import { randomStress } from './stress.ts';
 import { mentions, withoutUnused } from './system.ts';
 import type { Claim, Process, System, Variable } from './system.ts';
 
@@ -12,13 +13,18 @@ const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
   new Array<KindName>(weight).fill(name as KindName),
 );
 
+/** A prime above the sum of the weights. */
+const kindStride = 101;
+
+const idiomFeatures = ['conversations', 'errands', 'locks', 'streams', 'replicas'] as const;
+
 /** These are more than the default buffers of a sender and a receiver hold, there and back. */
 const heavyRounds = 4500;
 
 export function randomSystem(seed: number): System {
   const draft = new Draft(drawFrom(seed));
-  const isPlain = !(['conversations', 'errands', 'locks'] as const).some((feature) => draft.has(feature));
-  addVariables(draft, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
+  const isPlain = !idiomFeatures.some((feature) => draft.has(feature));
+  addVariables(draft, seed, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
   addSections(draft, draft.pick(isPlain ? [2, 3, 3, 4] : [0, 1, 2]));
   const mortal = draft.has('deaths') ? draft.pick(draft.processes) : undefined;
   const fragile = draft.pick([draft.processes.slice(0, 1), [draft.pick(draft.processes)], draft.processes]);
@@ -38,6 +44,7 @@ export function randomSystem(seed: number): System {
     rounds: draft.pick(draft.has('restarts') ? [1, 2, 2] : [1, 2, 2, 3]),
     roundsUnderLoad: hasLoad ? loadOf(variables, hasTinyBuffers) : undefined,
     hasTinyBuffers,
+    stress: randomStress(draft),
   });
 }
 
@@ -48,10 +55,11 @@ function loadOf(variables: readonly Variable[], hasTinyBuffers: boolean): number
   return !hasTinyBuffers && variables.some(isUnbounded) ? heavyRounds : 40;
 }
 
-function addVariables(draft: Draft, count: number): void {
+/** Consecutive seeds begin with the kinds in turn, so that a short campaign misses none. */
+function addVariables(draft: Draft, seed: number, count: number): void {
   const all = draft.processes.map(({ id }) => id);
   if (draft.has('initialReads')) draft.addVariable(draft.pick(sharedKinds), all);
-  let kind = draft.pick(weightedKinds);
+  let kind = weightedKinds[(seed * kindStride) % weightedKinds.length] as KindName;
   for (let added = 0; added < count; added += 1) {
     draft.addVariable(kind, draft.chance(kinds[kind].sharing) ? all : [draft.pick(all)]);
     if (draft.chance(80)) kind = draft.pick(weightedKinds);
@@ -71,7 +79,10 @@ function addSections(draft: Draft, steps: number): void {
   else if (draft.has('conversations')) for (const server of others) idioms.conversation(first, [server]);
   if (draft.has('errands')) idioms.errand(pick(processes));
   if (draft.has('locks')) idioms.turns(processes);
+  if (draft.has('replicas')) idioms.replicas(processes);
   addSteps(early, steps);
+  if (draft.has('watches')) idioms.watch(pick(others), first);
+  if (draft.has('streams')) idioms.streams(processes);
   if (draft.has('services')) idioms.service(pick(processes));
   for (const process of processes) {
     if (process.sections.length + process.services.length === 0) idioms.step(process);
@@ -98,7 +109,7 @@ function initialRead(draft: Draft, id: number): string | undefined {
   const variable = draft.pick(readable);
   const site = draft.siteOf(variable, id, draft.pick(draft.processes).id);
   const [source = '', bit = ''] = kinds[variable.kind].read?.(site, '§') ?? [];
-  return bit.replace('§', source).replace(`stamp${id}`, '0');
+  return bit.replace('§', source).replace(new RegExp(`\\b(?:stamp|a)${id}\\b`), '0');
 }
 
 function randomClaim(draft: Draft, processes: readonly Process[]): Claim {
