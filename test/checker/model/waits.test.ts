@@ -285,7 +285,7 @@ describe('every call is answered', () => {
     [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang']],
     [`either { ${answer}; await x = 0 } or { ${tick}; b: skip }`, ['may hide a hang']],
     [`either { await x = 0; ${answer} } or { ${tick}; x := 0 }`, []],
-    [`either { await x = 0 \\/ clock > 9000; ${answer} } or { ${tick} }`, []],
+    [`either { await x = 0 \\/ clock > 9000; ${answer} } or { ${tick} }`, ['needs the time 9001']],
     [`either { ${answer}; ${tick} } or { ${tick}; ${answer} }`, []],
   ])('or excused, with a note only if more time does not help: %s', async (body, expected) => {
     const block = tla`archetype A(ref r, ref clock) variables x = 0, due = 0; { a: while (TRUE) {
