@@ -87,7 +87,7 @@ export class Judge implements RunJudge {
     const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;
     if (objection?.kind === 'rejected') return objection;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
-    if (this.model.extent !== 'whole') return undefined;
+    if (this.model.extent !== 'whole' || logs.isFillingMailbox(this.system)) return undefined;
     this.ends += 1;
     for (const mailbox of logs.unreadMailboxes(this.system))
       trial.ending.facts.add(`(UnreadCount(${mailbox}) > 0)`, 'TRUE');

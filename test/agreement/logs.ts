@@ -2,9 +2,12 @@
 import { LogReader } from '../../checker/index.ts';
 import type { Log } from '../../checker/index.ts';
 import { hasCode } from '../../runtime/resources/errors.ts';
-import { mostRequests } from './grammar/kinds.ts';
+import { mailboxBound, mostRequests } from './grammar/kinds.ts';
 import type { System } from './grammar/system.ts';
 import type { Trial } from './running/trial.ts';
+
+/** More messages than any bounded mailbox of a model holds. */
+const largeBacklog = 20;
 
 export class RunLogs {
   readonly files: readonly Log[];
@@ -44,10 +47,22 @@ export class RunLogs {
    * The TCP mailboxes with messages that were never read. Those must still be there in the model, so the loss of a last
    * message shows even if no local depends on it. Empty if the run goes on, or if a crash may have lost some.
    */
-  unreadMailboxes({ variables }: System): readonly string[] {
+  unreadMailboxes(system: System): readonly string[] {
     const { ending, outcome } = this.trial;
-    const counts = new Map<string, number>();
     if (ending.kind === 'busy' || outcome.sightings.faults.includes('crash')) return [];
+    const counts = this.unreadCounts(system.variables);
+    return [...counts].flatMap(([mailbox, count]) => (count > 0 ? mailbox : []));
+  }
+
+  /** True if the run goes on, with a backlog in a bounded mailbox. Its sender will block too, but later than in the model. */
+  isFillingMailbox({ variables }: System): boolean {
+    const counts = this.unreadCounts(variables.filter(({ variant }) => mailboxBound(variant) > 0));
+    return this.trial.ending.kind === 'busy' && [...counts.values()].some((count) => count > largeBacklog);
+  }
+
+  /** For each TCP mailbox of these variables, its writes less its reads. */
+  private unreadCounts(variables: System['variables']): ReadonlyMap<string, number> {
+    const counts = new Map<string, number>();
     const names = variables.filter(({ kind }) => kind === 'TcpMailbox').map(({ name }) => name);
     for (const { kind, variable, indices } of this.steps.flatMap(({ accesses }) => accesses)) {
       const name = names.find((one) => variable.endsWith(`.${one}`));
@@ -55,7 +70,7 @@ export class RunLogs {
       const mailbox = `${name}[${indices[0] as number}]`;
       counts.set(mailbox, (counts.get(mailbox) ?? 0) + (kind === 'write' ? 1 : -1));
     }
-    return [...counts].flatMap(([mailbox, count]) => (count > 0 ? mailbox : []));
+    return counts;
   }
 }
 
