@@ -31,6 +31,7 @@ export class Validator {
     const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
     const { result, warnings } = report;
     if (result === 'undecided' && maxAttempts !== undefined) return undefined;
+    if (result !== 'conforms' && mayHaveLostUnlogged(trial)) return undefined;
     if (result !== 'conforms' && result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (warnings.length === 0) return undefined;
@@ -65,4 +66,12 @@ function hasSplitOutput(trial: Trial): boolean {
     .filter(({ kind, form }) => kind === 'SingleOutputChannel' && form === 'global')
     .map((variable) => usersOf(system, variable).flatMap(idsOf))
     .some((users) => new Set(users.map((self) => trial.hostOf(self))).size > 1);
+}
+
+function mayHaveLostUnlogged(trial: Trial): boolean {
+  const { system } = trial;
+  return system.variables
+    .filter(({ kind }) => kind === 'TcpMailbox')
+    .flatMap((variable) => usersOf(system, variable).flatMap(idsOf))
+    .some((self) => trial.hostOf(self).hasUnloggedCrash);
 }
