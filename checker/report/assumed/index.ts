@@ -18,7 +18,7 @@ import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
-import { lateStartNotes } from './late-starts.ts';
+import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
@@ -32,6 +32,7 @@ type Rule = (program: CheckedProgram) => readonly Note[];
 const rules: readonly Rule[] = [
   deciderNotes,
   lateStartNotes,
+  sharedTaskNotes,
   outputOrderNotes,
   errorTextNotes,
   untypedInputNotes,

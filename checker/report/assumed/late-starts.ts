@@ -40,6 +40,19 @@ export function lateStartNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('late-start', text));
 }
 
+/** A durable process marks its task as interrupted when it resumes. Another may have started that task again by then. */
+export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
+  const { crashes, spec } = program.model;
+  const isDurable = ({ declaration }: ProgramParameter): boolean =>
+    crashes?.plan.durableArchetypes.has(spec.layout.declarations[declaration]?.body.name ?? '') === true;
+  const shared = program
+    .parametersWith('Task')
+    .find((one) => isDurable(one) && program.usersOf(one).length > 1);
+  if (shared === undefined) return [];
+  const text = `Assumed: the processes that share the task ${shared.variable.name} resume at the same moment. Real ones resume one after the other, so the first may start the task before another learns that its call was interrupted. Give each process a task of its own`;
+  return [note('late-start', text)];
+}
+
 /** Undefined if a real process reads the same as the model does, whenever it starts. */
 function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
   const { model, mapping, declaration } = target;

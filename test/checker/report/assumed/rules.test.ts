@@ -91,6 +91,22 @@ describe('an initial value that reads a variable', () => {
   });
 });
 
+describe('a task of several processes', () => {
+  const calling = (task: string, durable: readonly string[]): Case => ({
+    algorithm: tla`archetype A(ref work) variables result; { a: work := 1; b: result := work; } variables task = NewTask({Ok(1)});
+      process (P \in 1..2) == instance A(${task}) mapping @1 via Task;`,
+    options: { restarts: 1, durable },
+  });
+
+  it('is doubted only if they share it, and resume after a crash', async () => {
+    expect(await notesOf('late-start', calling('ref task', ['A']))).toEqual([
+      expect.stringContaining('share the task task'),
+    ]);
+    expect(await notesOf('late-start', calling('ref task', []))).toEqual([]);
+    expect(await notesOf('late-start', calling('NewTask({Ok(1)})', ['A']))).toEqual([]);
+  });
+});
+
 describe('the majority of a replicated variable', () => {
   const replicas = (fair: number, unfair: number, property = '<>(pc[1] = "Done")'): Case => ({
     algorithm: tla`archetype A(ref v) { a: v := 1; } variables leader = 0;
