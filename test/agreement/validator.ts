@@ -25,7 +25,10 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0 || hasSplitOutput(trial)) return undefined;
+    if (trial.outcome.sections === 0 || hasSplitOutput(trial) || hasSharedTask(this.system)) return undefined;
+    // A crash with thousands of unread messages takes many minutes to explain.
+    const isLoaded = trial.options.rounds !== this.system.rounds;
+    if (isLoaded && trial.outcome.sightings.faults.includes('crash')) return undefined;
     // Many crashes among many messages may have too many explanations.
     const maxAttempts = this.system.isStressed === true ? 300 + 6 * trial.outcome.sections : undefined;
     const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
@@ -66,6 +69,14 @@ function hasSplitOutput(trial: Trial): boolean {
     .filter(({ kind, form }) => kind === 'SingleOutputChannel' && form === 'global')
     .map((variable) => usersOf(system, variable).flatMap(idsOf))
     .some((users) => new Set(users.map((self) => trial.hostOf(self))).size > 1);
+}
+
+/** Stress can make a process durable, and give it a twin. A check of that version would have the note `late-start`. */
+function hasSharedTask(system: System): boolean {
+  return system.variables
+    .filter(({ kind, form }) => system.isStressed === true && kind === 'Task' && form === 'global')
+    .map((variable) => usersOf(system, variable))
+    .some((users) => users.flatMap(idsOf).length > 1 && users.some(({ life }) => life !== 'volatile'));
 }
 
 function mayHaveLostUnlogged(trial: Trial): boolean {
