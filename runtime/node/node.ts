@@ -19,6 +19,7 @@ import { checkCallOptions } from '../resources/calls/endpoint.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, hasCode, requireNumber } from '../resources/errors.ts';
+import { FileSystem } from '../resources/files/file-system.ts';
 import * as resources from '../resources/index.ts';
 import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
@@ -413,6 +414,7 @@ export class SystemNode<Self = Plain> {
         if (home !== undefined) all.unshift(withStateHome(home));
         const complete = !isBound ? given : { ...given, params: { ...given.params, ...made.params } };
         context = factory(complete as Bindings, withScheduler(this.parts.scheduler), ...all);
+        this.recoverFiles(context);
         const reachable = reachableByHost(context, made, method);
         for (const resource of reachable) this.kept.add(resource);
         for (const work of made.work) work(ended.signal).catch((error: unknown) => this.fail(error));
@@ -438,6 +440,12 @@ export class SystemNode<Self = Plain> {
     // The failure comes first, since it explains whatever was lost on closing.
     await (this.closing ?? this.graceful)?.catch(() => undefined);
     if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  private recoverFiles({ refParams }: MPCalContext): void {
+    if (this.store === undefined) return;
+    for (const part of [...refParams.values()].flatMap(partsOf))
+      if (part instanceof FileSystem) part.recoverFrom(this.store);
   }
 
   /** False if the host has given all resources, or if the factory does not say what the spec maps. */

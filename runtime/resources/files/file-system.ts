@@ -1,5 +1,6 @@
 import { resolve, sep } from 'node:path';
 import type { Readable, Writable } from '../../kernel/directions.ts';
+import type { DurableStore } from '../../kernel/durable-store.ts';
 import type { Attempt, CommitScope, Resource } from '../../kernel/resource.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -34,6 +35,14 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
   override onStarting(scope: CommitScope): void {
     this.recovery.start(scope.dependsOnStores);
     scope.follow?.(this.recovery);
+  }
+
+  /**
+   * Node only: completes the writes that its store has logged. An archetype without storage needs that too. It would else
+   * read old contents, and lose its own writes once a durable archetype starts.
+   */
+  recoverFrom(store: DurableStore): void {
+    this.recovery.start([store]);
   }
 
   override async close(): Promise<void> {

@@ -72,6 +72,16 @@ describe('a committed write to a file', () => {
     expect(contents(folder, 'b')).toEqual(['edited']);
   });
 
+  it('is redone through the file access of the host before an archetype without storage reads it', async () => {
+    const folder = newFolder();
+    const access = rt.nodeFileAccess(folder);
+    writeFileSync(join(folder, 'c'), 'old');
+    const node = await rt.openNode({ self: 1, storage: await crashedWhileWriting(folder, access) });
+    await node.run(compiled['newACopy'] as Factory, { params: { files: rt.newFileSystem(folder, access) } });
+    await node.close();
+    expect(contents(folder, 'b', 'c')).toEqual(['committed', 'committed']);
+  });
+
   it('is redone through the file access of the host, even if the archetype had finished', async () => {
     const folder = newFolder();
     const access = rt.nodeFileAccess(folder);
