@@ -249,17 +249,30 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     // A clock gives one reading to each evaluation, so the initial values need their own.
     this.evaluation = this.takeMark();
     this.beginAttempt(this.savesFrame);
+    this.delay = undefined;
     let failure: ArchetypeError | undefined;
     try {
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
+      if (error === blockedRead && this.isHeldUp()) return this.postponeInitialValues();
       const cause = error === blockedRead ? new ContextConfigError(initialValueWaits) : error;
       failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
     this.excuseDeciders();
     if (failure === undefined) this.commitAttempt(this.label);
     else this.failAttempt(failure);
+  }
+
+  /** True if the attempt blocks only for a while: a resource is still loading, or another section's commit holds it. */
+  private isHeldUp(): boolean {
+    return this.delay !== undefined || this.touched.some(({ owner }) => owner !== undefined);
+  }
+
+  private postponeInitialValues(): void {
+    this.parkedOn.push(...this.touched);
+    this.abortTouched();
+    this.park();
   }
 
   protected end(error: unknown): void {
@@ -421,7 +434,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (this.phase !== 'parked') return;
       resource.park(this);
     }
-    if (this.phase === 'parked') this.keeper?.instance?.onParked(this.parkedOn);
+    if (this.phase === 'parked' && !this.isStarting) this.keeper?.instance?.onParked(this.parkedOn);
   }
 
   private beginWait(): void {

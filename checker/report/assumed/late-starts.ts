@@ -1,6 +1,6 @@
 /**
  * A model computes the initial values of all locals at one moment, before any process takes a step. A host starts its
- * processes one after the other, and an initial value cannot wait as a step can. So `variables seen = version` may see a
+ * processes one after the other, and an initial value cannot wait for an input. So `variables seen = version` may see a
  * value that no initial state has, if another process writes `version`.
  */
 import { coreNodes } from '../../../compiler/internals.ts';
@@ -10,17 +10,16 @@ import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
-/** The first read of any other resource may have to wait. */
-const prompt: readonly unknown[] = [
-  'SharedVariable',
-  'Immutable',
-  'Persistent',
-  'PersistentLog',
-  'Replicated',
-  'Crdt',
-  'Clock',
-  'FailureDetector',
-  'MailboxLength',
+/** An initial value waits for a disk or a lock, but not for these resources to get something. */
+const slow: readonly unknown[] = [
+  'Endpoint',
+  'InputChannel',
+  'Task',
+  'Channel',
+  'IntervalChannel',
+  'TcpMailbox',
+  'RelaxedMailbox',
+  'Nested',
 ];
 
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
@@ -56,10 +55,9 @@ export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
 /** Undefined if a real process reads the same as the model does, whenever it starts. */
 function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
   const { model, mapping, declaration } = target;
-  // Without settings, the check describes no program that binds a macro of the user's.
-  const isUnbound = mapping.isOwnMacro === true && program.model.lowered.settings === undefined;
-  if (isUnbound || model === 'Dummy') return undefined;
-  if (mapping.macro !== undefined && !prompt.includes(model))
+  // Unless the settings make a claim, only the host knows the resource behind a macro of the user's.
+  if ((mapping.isOwnMacro === true && mapping.claim === undefined) || model === 'Dummy') return undefined;
+  if (slow.includes(model ?? mapping.macro))
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
   const readers = program.processesOf(declaration);

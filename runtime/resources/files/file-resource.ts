@@ -107,7 +107,10 @@ export class FileResource extends Resource implements Outlet {
   }
 
   protected override readValue(attempt: Attempt): Value | undefined {
-    if (!this.isUsable(attempt)) return undefined;
+    if (!this.isUsable(attempt)) {
+      attempt.delay = { resource: this, work: this.recovery };
+      return undefined;
+    }
     const known = this.written ?? this.unpublished ?? this.content;
     this.forgetAfter(attempt);
     if (known !== undefined) return known;

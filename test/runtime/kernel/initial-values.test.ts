@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
@@ -94,6 +94,33 @@ describe('the read of an initial value', () => {
     const source = inputOf(1);
     await expect(node.run(newAGreedy, { params: { source } })).rejects.toThrow('only a step can wait');
     expect([source.length, source.hasTaken]).toEqual([1, false]);
+  });
+
+  it('waits for a file to load, also on a node that must first redo its logged writes', async () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'me'), 'text');
+    const node = await rt.openNode({ self: 'me', storage: rt.newMemoryStorage() });
+    onTestFinished(() => node.close());
+    const shown: rt.Plain[] = [];
+    await node.run(newAReceiver, { params: { net: rt.newFileSystem(folder), out: outputTo(shown) } });
+    expect(shown).toEqual([['text', 'text', 'text']]);
+  });
+
+  it('waits while the commit of another process holds its variable', async () => {
+    const node = await testNode();
+    const shown: rt.Plain[] = [];
+    const source = rt.newLocalSharedVariable(7);
+    let vote: ((verdict: boolean) => void) | undefined;
+    const slowOutput = Object.assign(outputTo([]), {
+      preCommit: () => new Promise<boolean>((resolve) => (vote = resolve)),
+    });
+    const holder = node.run(newATaker, { self: 2, params: { source, out: slowOutput } });
+    await eventually(() => vote !== undefined);
+    const late = node.run(newATaker, { params: { source, out: outputTo(shown) } });
+    await settle();
+    vote?.(true);
+    await Promise.all([holder, late]);
+    expect(shown).toEqual([[7, 7, 7]]);
   });
 
   /** An input of 1, 2 and 3 that votes late, and vetoes twice. */
