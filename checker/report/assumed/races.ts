@@ -25,7 +25,7 @@ export function raceNotes(program: CheckedProgram): readonly Note[] {
   if (program.model.parts.waiting.checksLiveness !== true) return [];
   const clocks = program.parametersWith('Clock');
   if (clocks.length === 0) return [];
-  const times = timesFrom(program, clocks);
+  const times = timesFrom(program, clocks, { inAnyUnit: true });
   const texts = new Set<string>();
   for (const declaration of new Set(clocks.map((clock) => clock.declaration))) {
     const flow = new ControlFlow(program.bodiesOf(declaration));

@@ -1,13 +1,20 @@
 /** Finds the expressions that stand for a point in time. `clock + Ttl` does, but the duration `clock - start` does not. */
+import type { Core } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
 
-export function timesFrom(program: CheckedProgram, clocks: readonly ProgramParameter[]): DataFlow {
+/** @param options With `inAnyUnit`, a quotient such as `clock \div 1000` is a time too. */
+export function timesFrom(
+  program: CheckedProgram,
+  clocks: readonly ProgramParameter[],
+  { inAnyUnit = false } = {},
+): DataFlow {
   return new DataFlow(program, {
     resources: clocks,
     decide(core, flow) {
       const operator = operatorOf(core);
+      if (inAnyUnit && operator === '\\div') return flow.carries(operandsOf(core)[0] as Core);
       if (operator !== '+' && operator !== '-') return undefined;
       const times = operandsOf(core).filter((operand) => flow.carries(operand));
       return operator === '+' ? times.length > 0 : times.length === 1;

@@ -110,6 +110,12 @@ describe('a deadline on the clock', () => {
     options: { properties: ['Termination'] },
   });
 
+  it('is doubted in another unit of time', async () => {
+    const given = racing('goto start');
+    const algorithm = given.algorithm.replace(/clock (\+|>=)/g, '(clock \\div 2) $1');
+    expect(await notesOf('race', { ...given, algorithm })).toHaveLength(1);
+  });
+
   it('is doubted if the task is started again for ever', async () => {
     expect(await notesOf('race', racing('goto start'))).toEqual([
       expect.stringContaining('an attempt beats the deadline in A.wait'),
