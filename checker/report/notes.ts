@@ -30,6 +30,7 @@ const doubts = {
   'late-start': 'a process may start later than in the model',
   race: 'a task may always miss its deadline',
   'clock-skew': 'the clocks of the nodes may differ',
+  'late-decision': 'a step may take effect long after it has read the time',
   'call-id': 'real calls have other ids',
   'file-path': 'a path does not work on a disk',
   'file-content': 'a file gets a value that is no string',

@@ -21,6 +21,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'no-reader': ['no progress'],
   excused: ['no progress'],
   'late-start': [...usually, 'no behaviour'],
+  'late-decision': [...usually, 'no behaviour'],
   // The campaign's hosts send only the inputs of the model.
   'untyped-input': [],
   // All its nodes have the same time.

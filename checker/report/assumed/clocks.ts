@@ -107,6 +107,27 @@ function mayChange(node: CoreArgument): boolean {
   return node.kind === 'temporary' || node.kind === 'nestedRead';
 }
 
+/**
+ * A step on a replicated variable reads the time, and takes effect once the replicas have agreed. The step of another node
+ * may read a later time meanwhile, and still come first. With one clock for both, the model has no such behaviour.
+ */
+export function lateDecisionNotes(program: CheckedProgram): readonly Note[] {
+  const shared = program
+    .parametersWith('Clock')
+    .filter((one) => nodesWith(program, program.usersOf(one)) > 1);
+  for (const clock of shared) {
+    const { declaration } = clock;
+    for (const { body, span } of program.bodiesOf(declaration).flatMap(({ sections }) => sections)) {
+      const used = [...program.readBy(body, declaration), ...program.writtenBy(body, declaration)];
+      const replicated = used.find(({ model }) => model === 'Replicated');
+      if (replicated === undefined || !used.includes(clock)) continue;
+      const text = `Assumed: the steps on ${replicated.variable.name} take effect in the order of the times that they read from ${clock.variable.name} (${placeTextOf(span)}). A real step waits for the replicas, and a later one may overtake it. Pass NewClock(...) to each instance to check that`;
+      return [note('late-decision', text)];
+    }
+  }
+  return [];
+}
+
 /** `clock * 1000000` is small in the model, and an error in the program. */
 export function largeTimeNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');

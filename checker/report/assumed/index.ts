@@ -14,7 +14,7 @@ import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
-import { clockSkewNotes, largeTimeNotes } from './clocks.ts';
+import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
@@ -40,6 +40,7 @@ const rules: readonly Rule[] = [
   majorityNotes,
   raceNotes,
   clockSkewNotes,
+  lateDecisionNotes,
   largeTimeNotes,
   callIdNotes,
   filePathNotes,

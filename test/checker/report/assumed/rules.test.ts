@@ -62,8 +62,7 @@ describe('an initial value that reads a variable', () => {
 
   it.each([
     ['Replicated', '0', 'r', 1, 'may be stale'],
-    ['FileSystem', '[p \\in {"f"} |-> [exists |-> TRUE, content |-> ""]]', 'r["f"]', 1, 'fails to start'],
-    ['Timer', 'NewTimer', 'r', 1, 'fails to start'],
+    ['IntervalChannel', 'NewIntervalChannel(1, 0)', 'r', 1, 'fails to start'],
   ])('is named for a %s that no process writes', async (macro, initial, read, count, cause) => {
     const index = read === 'r' ? '' : '[_]';
     const algorithm = tla`archetype A(ref r${index}) variables seen = ${read}; { a: skip; } variables v = ${initial};
@@ -71,12 +70,12 @@ describe('an initial value that reads a variable', () => {
     expect(await notesOf('late-start', { algorithm })).toEqual([expect.stringContaining(cause)]);
   });
 
-  it("is named behind a macro of the user's, unless the settings claim a resource that never waits", async () => {
+  it("is named behind a macro of the user's if the settings claim a resource that may be empty", async () => {
     const algorithm = `mapping macro Own { read { yield $variable; } write { yield $value; } }
       archetype A(ref r) variables seen = r; { a: skip; } variables v = 0;
       process (P = 1) == instance A(ref v) mapping v via Own;`;
-    const unclaimed = { algorithm, options: await withSettings('{}') };
-    expect(await notesOf('late-start', unclaimed)).toEqual([expect.stringContaining('fails to start')]);
+    const queued = { algorithm, options: await withSettings('macros: { Own: InputChannel }') };
+    expect(await notesOf('late-start', queued)).toEqual([expect.stringContaining('fails to start')]);
     const options = await withSettings('macros: { Own: SharedVariable }');
     expect(await notesOf('late-start', { algorithm, options })).toEqual([]);
   });
@@ -268,6 +267,24 @@ describe('a clock of several nodes', () => {
       await notesOf('clock-skew', sending('a: due := clock; b: await clock >= due; net[3 - self] := 1;')),
     ).toEqual([]);
     expect(await notesOf('clock-skew', sending('a: net[3 - self] := clock;', 'NewClock(1)'))).toEqual([]);
+  });
+});
+
+describe('a step with a clock and a replicated variable', () => {
+  const stamping = (code: string, clock: string): Case => ({
+    algorithm: tla`archetype A(ref clock, ref count) variables seen = 0; { ${code} } variables time = NewClock(1), total = 0;
+      process (P \in 1..2) == instance A(${clock}, ref total) mapping @1 via Clock mapping @2 via Replicated;`,
+  });
+
+  it('is doubted only if it uses both, and the nodes share that clock', async () => {
+    const together = 'a: seen := clock; count := count + 1;';
+    expect(await notesOf('late-decision', stamping(together, 'ref time'))).toEqual([
+      expect.stringContaining('may overtake it'),
+    ]);
+    expect(await notesOf('late-decision', stamping(together, 'NewClock(1)'))).toEqual([]);
+    expect(await notesOf('late-decision', stamping('a: seen := clock; b: count := 1;', 'ref time'))).toEqual(
+      [],
+    );
   });
 });
 
