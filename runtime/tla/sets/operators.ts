@@ -104,6 +104,7 @@ export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): Tl
 function merged(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
   const [large, small] = s.size >= t.size ? [s, t] : [t, s];
   if (small.size * MERGE_FACTOR > large.size && small.size > 1) {
+    noteEnumeration(large.size + small.size);
     return EnumeratedSet.ofSorted(mergeDistinct(large.toArray(at), small.toArray(at), at));
   }
   let result = enumerated(large, at);
