@@ -6,7 +6,7 @@
  * step to an input or an output, which the host serves between steps.
  */
 import type { Diagnostic, ModelLayout, PhaseResult, Step } from '../../../compiler/internals.ts';
-import { Computable, claimFor, stepsWithin } from '../../../compiler/internals.ts';
+import { Computable, claimFor, withPassedOn } from '../../../compiler/internals.ts';
 import type { Core, LoweredSpec } from '../../../compiler/internals.ts';
 import { asFunction, isFunctionLike, isTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -161,19 +161,9 @@ function startsAsSequences({ argument, mapping }: ProgramParameter, spec: SpecTo
 
 /** The most reads and writes on one path from a label to the next, also in the procedures that get the parameter. */
 function mostAccessesInOneStep({ declaration, parameter }: ProgramParameter, layout: ModelLayout): number {
-  const aliases = new Set<object>([parameter]);
   const bodies = [layout.declarations[declaration]?.body ?? [], layout.procedures].flat();
   const sections = bodies.flatMap((body) => body.sections);
-  const calls = sections.flatMap(({ body }) => stepsWithin(body)).filter((step) => step.kind === 'call');
-  // Iterating over a Set also visits the elements added on the way.
-  for (const alias of aliases)
-    for (const { procedure, args } of calls)
-      layout.procedures
-        .find(({ name }) => name === procedure)
-        ?.params.forEach((inner, position) => {
-          const given = args[position];
-          if (given?.kind === 'reference' && given.parameter === alias) aliases.add(inner);
-        });
+  const aliases = withPassedOn(parameter, bodies);
   const onPath = (steps: readonly Step[]): number => steps.reduce((sum, step) => sum + inStep(step), 0);
   const inStep = (step: Step): number => {
     if (step.kind === 'read' || step.kind === 'write') return Number(aliases.has(step.parameter));
