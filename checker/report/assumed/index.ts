@@ -23,6 +23,7 @@ import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
+import { sharedBufferNotes } from './shared-buffers.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -46,6 +47,7 @@ const rules: readonly Rule[] = [
   filePathNotes,
   fileContentNotes,
   backlogNotes,
+  sharedBufferNotes,
   readerNotes,
   claimedReadNotes,
 ];

@@ -217,7 +217,11 @@ describe('a case inside an expression that lies past the end of a clock', () => 
   it.each([
     [lease, tla`\E id \in Ids : pc[id] # "inside"`, 'the invariant Claim'],
     ['a: n := c + 60 * 1000; b: assert c < n;', 'TRUE', 'an assertion in A.b'],
-    ['a: n := c; b: n := IF c - n > 500 THEN -1 ELSE n;', tla`\A id \in Ids : n[id] >= 0`, 'the invariant Claim'],
+    [
+      'a: n := c; b: n := IF c - n > 500 THEN -1 ELSE n;',
+      tla`\A id \in Ids : n[id] >= 0`,
+      'the invariant Claim',
+    ],
     [lease, tla`held.until \in 0..30002 /\ time.now <= 2`, undefined],
   ])('gets a note if it breaks more than a bound on times (%#)', async (code, claim, broken) => {
     const body = tla`archetype A(ref c, ref l) variables n = 0; { ${code} }

@@ -548,6 +548,26 @@ describe('a reader that stops', () => {
   });
 });
 
+describe('a capacity in the settings', () => {
+  const sendingWith = async (yaml: string): Promise<Case> => ({
+    algorithm: tla`archetype A(ref net[_]) { a: net[3] := self } archetype B(ref net[_]) variables m; { b: m := net[self] }
+      variables network = NewMailboxes({3});
+      fair process (P \in 1..2) == instance A(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (Q = 3) == instance B(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { ...(await withSettings(yaml)), properties: ['Termination'] },
+  });
+  const small = 'archetypes: { B: { params: { net: { receiveChanSize: 1 } } } }';
+  const together = 'nodes: { home: { processes: [P] } }';
+
+  it('is doubted only if its senders share a node', async () => {
+    expect(await notesOf('backlog', await sendingWith(`${small}\n${together}`))).toEqual([
+      expect.stringContaining('P(1), P(2) run on one node'),
+    ]);
+    expect(await notesOf('backlog', await sendingWith(small))).toEqual([]);
+    expect(await notesOf('backlog', await sendingWith(together))).toEqual([]);
+  });
+});
+
 describe('a mailbox that no process reads', () => {
   const sendingTo = (target: string, macro = 'TcpMailbox', environment = ''): Case => ({
     algorithm: tla`archetype A(ref net[_]) variables to = ${target}; { a: net[to] := 1 }
