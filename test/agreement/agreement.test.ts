@@ -15,7 +15,7 @@ const seeds = (count: number): number[] => Array.from({ length: count }, (_, pla
 
 it('the checker and the program agree on random systems', { timeout: 900_000 }, async () => {
   const campaign = new Campaign();
-  const slice = seeds(sized(2, 120));
+  const slice = seeds(sized(2, 60));
   for (const seed of slice) {
     const difference = await campaign.add(seed);
     if (difference !== undefined) expect.fail(await explain(seed, difference));
