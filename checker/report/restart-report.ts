@@ -1,4 +1,5 @@
 /** Says what a check assumed about crashes, so that its verdict can be judged. */
+import { isMailbox } from '../../compiler/internals.ts';
 import type { ModelVariable } from '../../compiler/internals.ts';
 import type { BuiltModel, ModelProcess } from '../model/index.ts';
 import { stepName } from '../trace/index.ts';
@@ -131,8 +132,7 @@ function sharedVariables({ nodes, outputs }: Crashes): readonly string[] {
 function namesOfSenders({ placement }: BuiltModel): readonly string[] {
   if (placement === undefined || placement.settings !== undefined) return [];
   const mailboxes = placement.parameters.filter(
-    ({ model, mapping }) =>
-      (model === 'TcpMailbox' || model === 'RelaxedMailbox') && mapping.uses.includes('w'),
+    ({ model, mapping }) => isMailbox(model) && mapping.uses.includes('w'),
   );
   return sentence(
     namesOf(mailboxes.map(({ variable }) => variable)),

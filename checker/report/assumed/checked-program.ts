@@ -13,6 +13,7 @@ import type {
   Span,
   Step,
 } from '../../../compiler/internals.ts';
+import { domain, elements, isFunctionLike } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
@@ -114,6 +115,12 @@ export class CheckedProgram {
       firstInitialState(parts, engine.machine, engine.stepping),
     );
     return this.initialValues?.[slots.findIndex((slot) => slot.variable === variable.name)];
+  }
+
+  /** The indices of an argument's variable in that state, such as the ids of its mailboxes. */
+  keysOf(argument: ProgramParameter): readonly Value[] {
+    const state = this.initialValueOf(argument);
+    return state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
   }
 
   /** For an argument with mailboxes, the queues that have a message in some state. The first call searches the model. */

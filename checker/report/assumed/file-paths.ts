@@ -1,5 +1,5 @@
 /** The model of a file system treats its paths as independent keys. On a disk, some are invalid, and some exclude each other. */
-import { domain, elements, isFunctionLike, isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -10,10 +10,8 @@ const longestNameBytes = 255;
 export function filePathNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
   for (const files of program.parametersWith('FileSystem')) {
-    const state = program.initialValueOf(files);
-    const keys = state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
     // A model value stands for a string that only the program knows.
-    const problem = problemAmong(keys.filter((key) => !isModelValue(key)));
+    const problem = problemAmong(program.keysOf(files).filter((key) => !isModelValue(key)));
     if (problem !== undefined)
       texts.add(
         `Assumed: each path of ${files.variable.name} is a file of its own, but ${problem}. Change the path`,

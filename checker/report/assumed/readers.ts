@@ -2,7 +2,7 @@
  * `NewMailboxes(ids)` has a mailbox for each id. A program has one only where a process reads it. It drops a message to any
  * other id, and `mpcal-ts run` fails for that loss.
  */
-import { domain, elements, isFunctionLike, toTlaString } from '../../../runtime/tla/index.ts';
+import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
@@ -15,9 +15,7 @@ export function readerNotes(program: CheckedProgram): readonly Note[] {
   const written = mailboxes.filter(({ mapping }) => mapping.uses.includes('w'));
   return [...new Map(written.map((one) => [one.variable, one])).values()].flatMap((argument) => {
     const { name } = argument.variable;
-    const state = program.initialValueOf(argument);
-    const ids = state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
-    if (ids.every((id) => hasReader(program, argument, id))) return [];
+    if (program.keysOf(argument).every((id) => hasReader(program, argument, id))) return [];
     const queue = program.queuesOf(argument).find(({ mailbox }) => !hasReader(program, argument, mailbox));
     if (queue === undefined) return [];
     const text = `Assumed: ${name}[${toTlaString(queue.mailbox)}] keeps the messages from process ${toTlaString(queue.sender)}, but no process reads it. A program drops them, and its run fails. Correct the id, or write to an output instead`;
