@@ -1,3 +1,4 @@
+import { parseSettings } from '../../../../checker/index.ts';
 import type { CheckReport, NoteKind } from '../../../../checker/index.ts';
 import { checked } from '../../checked.ts';
 
@@ -29,4 +30,8 @@ export async function notesOf(kind: NoteKind, given: Case): Promise<readonly str
   const { result, message, noteDetails } = await reportOf(given);
   if (result !== 'ok') throw new Error(message);
   return noteDetails.filter((note) => note.kind === kind).map(({ text }) => text);
+}
+
+export async function withSettings(yaml: string): Promise<Case['options']> {
+  return { settings: await parseSettings('app.yaml', yaml) };
 }

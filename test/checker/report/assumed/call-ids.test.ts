@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+describe('the ids of calls', () => {
+  const serving = (code: string): Case => ({
+    algorithm: tla`archetype A(ref api) variables c, id = 0, n = 0, waiting = <<>>; { a: c := api; b: ${code}; }
+      process (P = 1) == instance A(NewEndpoint({[id |-> 5]}, 1)) mapping @1 via Endpoint;`,
+  });
+
+  it.each([
+    'waiting := (c.id :> c.request) @@ waiting; d: n := Len(waiting)',
+    'waiting := Append(waiting, c); d: n := waiting[Head(waiting).id].request.id',
+    'id := c.id; d: n := id - 1',
+    'if (c.id = 1) { n := 1 }',
+    'assert c.id <= 2',
+    'n := n + 1; d: await c.id = n',
+    'n := LET Previous(one) == one - 1 IN Previous(c.id)',
+  ])('are doubted as numbers in %s', async (code) => {
+    expect(await notesOf('call-id', serving(code))).toEqual([
+      expect.stringContaining('calls have the ids 1, 2'),
+    ]);
+  });
+
+  it.each([
+    'waiting := (c.id :> c.request) @@ waiting; d: n := Cardinality(DOMAIN waiting) + waiting[c.id].id',
+    'waiting := Append(waiting, c); d: api := [id |-> Head(waiting).id, reply |-> Len(waiting)]',
+    'waiting := <<[id |-> 7, from |-> c]>>; d: n := Head(waiting).id + 1',
+    'id := c.id; d: if (id # 0 /\\ id = c.id) { n := c.request.id + 1 }',
+  ])('may be stored and compared: %s', async (code) => {
+    expect(await notesOf('call-id', serving(code))).toEqual([]);
+  });
+});
+
+describe('the id of a call as its reply', () => {
+  const claiming = (invariant: string): Case => ({
+    algorithm: `archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.id] } }
+      variables calls = NewEndpoint({0}, 2); process (P = 1) == instance A(ref calls) mapping @1 via Endpoint;`,
+    units: tla`Tickets == {c.reply : c \in AnsweredCalls(calls)}`,
+    options: { invariants: [invariant] },
+  });
+
+  it('is doubted if a formula counts with it', async () => {
+    expect(await notesOf('call-id', claiming('Tickets = 1..Cardinality(Tickets)'))).toHaveLength(1);
+    expect(
+      await notesOf('call-id', claiming(tla`\A c \in AnsweredCalls(calls) : c.reply <= 2`)),
+    ).toHaveLength(1);
+  });
+
+  it('may have a bound in a type invariant if no reply has it', async () => {
+    const notes = await notesOf('call-id', {
+      algorithm: `archetype A(ref api) variables current = 0; { a: current := api.id; b: api := [id |-> current, reply |-> 0] }
+        process (P = 1) == instance A(NewEndpoint({0}, 2)) mapping @1 via Endpoint;`,
+      options: { invariants: [tla`current \in 0..2`] },
+    });
+    expect(notes).toEqual([]);
+  });
+
+  it('is doubted if a formula equates it with a reply that counts the calls', async () => {
+    const given = claiming(tla`\A c \in AnsweredCalls(calls) : c.reply = c.id`);
+    const algorithm = given.algorithm
+      .replace('{ a:', 'variables n = 0; { a:')
+      .replace('api := [id |-> c.id, reply |-> c.id]', 'n := n + 1; api := [id |-> c.id, reply |-> n]');
+    expect(await notesOf('call-id', { ...given, algorithm })).toHaveLength(1);
+    expect(await notesOf('call-id', given)).toEqual([]);
+  });
+
+  it('may be said to be unique', async () => {
+    const unique = 'Cardinality(Tickets) = Cardinality(AnsweredCalls(calls))';
+    expect(await notesOf('call-id', claiming(unique))).toEqual([]);
+  });
+});

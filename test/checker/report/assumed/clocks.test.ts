@@ -1,0 +1,125 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+describe('a clock of several nodes', () => {
+  const sending = (code: string, clock = 'ref time'): Case => ({
+    algorithm: tla`procedure Send(ref net[_], value) { send: net[3 - self] := value; return; }
+      archetype A(ref net[_], ref clock) variables due = 0; { ${code} }
+      variables network = NewMailboxes(1..2), time = NewClock(1);
+      process (P \in 1..2) == instance A(ref network[_], ${clock}) mapping @1[_] via TcpMailbox mapping @2 via Clock;`,
+  });
+
+  it.each([
+    'a: net[3 - self] := [until |-> clock + 1];',
+    'a: with (now = clock) { due := now + 1 }; b: net[3 - self] := due;',
+    'a: call Send(ref net[_], clock);',
+  ])('is doubted if a time travels: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([
+      expect.stringContaining('same time from time'),
+    ]);
+  });
+
+  it.each(['a: net[3 - self] := clock - due;', 'a: net[3 - self] := [isLate |-> clock >= due];'])(
+    'needs no note for a duration or a test: %s',
+    async (code) => {
+      expect(await notesOf('clock-skew', sending(`first: due := clock; ${code}`))).toEqual([]);
+    },
+  );
+
+  it.each([
+    'a: await clock >= 1;',
+    'a: due := self - 1; b: await clock % 2 = due;',
+    'a: await (clock \\div 2) % 2 = self - 1;',
+    'a: due := clock \\div 2; b: await <<1, 2>>[(due % 2) + 1] = self;',
+  ])('is doubted if they act at an agreed time: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([expect.stringContaining('at a fixed time')]);
+  });
+
+  it.each(['await clock - due >= 1;', 'await due > 0 /\\ clock >= due + 1;'])(
+    'needs no note for a timeout: %s',
+    async (code) => {
+      expect(await notesOf('clock-skew', sending(`a: due := clock; b: ${code}`))).toEqual([]);
+    },
+  );
+
+  it.each([
+    'a: due := clock \\div 1000;',
+    'a: due := clock + (clock % 2); b: await due # 0 /\\ clock >= due;',
+  ])('needs no note for a time in seconds, or for a jitter: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(code))).toEqual([]);
+  });
+
+  it('is doubted if a real time would overflow', async () => {
+    expect(await notesOf('short-clock', sending('a: due := clock * 1000000;'))).toEqual([
+      expect.stringContaining('2^53'),
+    ]);
+  });
+
+  it('needs no note if each node keeps its times, or has a clock of its own', async () => {
+    expect(
+      await notesOf('clock-skew', sending('a: due := clock; b: await clock >= due; net[3 - self] := 1;')),
+    ).toEqual([]);
+    expect(await notesOf('clock-skew', sending('a: net[3 - self] := clock;', 'NewClock(1)'))).toEqual([]);
+  });
+});
+
+describe('a step with a clock and a replicated variable', () => {
+  const stamping = (code: string, clock: string): Case => ({
+    algorithm: tla`archetype A(ref clock, ref count) variables seen = 0; { ${code} } variables time = NewClock(1), total = 0;
+      process (P \in 1..2) == instance A(${clock}, ref total) mapping @1 via Clock mapping @2 via Replicated;`,
+  });
+
+  it('is doubted only if it uses both, and the nodes share that clock', async () => {
+    const together = 'a: seen := clock; count := count + 1;';
+    expect(await notesOf('late-decision', stamping(together, 'ref time'))).toEqual([
+      expect.stringContaining('may overtake it'),
+    ]);
+    expect(await notesOf('late-decision', stamping(together, 'NewClock(1)'))).toEqual([]);
+    expect(await notesOf('late-decision', stamping('a: seen := clock; b: count := 1;', 'ref time'))).toEqual(
+      [],
+    );
+  });
+});
+
+describe('the end of a clock', () => {
+  const testing = (test: string): Case => ({
+    algorithm: `archetype A(ref clock) variables start = 0, isLate = FALSE; { a: start := clock; b: isLate := ${test} }
+      process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`,
+  });
+
+  it.each([
+    'clock - start > 2',
+    'clock >= start + 3',
+    'start + 2 < clock',
+    'start + 3 > clock',
+    'clock - 2 <= start',
+    'LET Since(time) == time - start IN Since(clock) > 1 + 1',
+  ])('is doubted if it comes before %s changes', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([
+      expect.stringContaining('needs the time 3, but the clock ends at 2'),
+    ]);
+  });
+
+  it.each([
+    'clock - start >= 2',
+    'start + 1 < clock',
+    'start + 2 > clock',
+    '(clock - start) * 1000 > 1500',
+    'self + 1 > 5',
+  ])('needs no note for %s', async (test) => {
+    expect(await notesOf('short-clock', testing(test))).toEqual([]);
+  });
+
+  it.each(['until - clock <= 3', 'clock + 3 >= until', 'tokens + (clock - start) > 5'])(
+    'needs no note if a variable makes %s change in time',
+    async (test) => {
+      const algorithm = `archetype A(ref clock) variables start = 0, until = 0, tokens = 3, isLate = FALSE; {
+          a: start := clock; until := clock + 4; tokens := tokens + 1; b: isLate := ${test} }
+        process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
+      expect(await notesOf('short-clock', { algorithm })).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+describe('the content of a file', () => {
+  const writing = (value: string): Case => ({
+    algorithm: `archetype A(ref files[_]) { a: files["f"] := ${value} }
+      process (P = Id) == instance A(NewFiles({"f"})) mapping @1[_] via FileSystem;`,
+    constants: 'Id, Nil',
+    config: 'CONSTANTS Id = n1 Nil = Nil',
+  });
+
+  it.each([
+    ['1 + 1', 'the value at Spec.tla:4:'],
+    ['<<"a">>', 'the value at Spec.tla:4:'],
+    ['CHOOSE n \\in {5} : TRUE', '5.'],
+    ['Nil', 'Nil.'],
+  ])('is doubted if it is %s', async (value, content) => {
+    expect(await notesOf('file-content', writing(value))).toEqual([
+      expect.stringContaining(`can hold ${content}`),
+    ]);
+  });
+
+  it.each(['"text"', 'ToString(5)', 'self'])('may be %s', async (value) => {
+    expect(await notesOf('file-content', writing(value))).toEqual([]);
+  });
+});
+
+describe('the paths of files', () => {
+  const having = (paths: string): Case => ({
+    algorithm: tla`archetype A(ref files[_]) { a: with (path \in ${paths}) { files[path] := "" } } variables disk = NewFiles(${paths});
+      process (P = 1) == instance A(ref disk[_]) mapping disk[_] via FileSystem;`,
+  });
+
+  it.each([
+    ['{"a", "a/b"}', '"a" is also the folder of "a/b"'],
+    ['{"./a", "a"}', 'are one file'],
+    ['{"A", "a"}', 'are one file'],
+    ['{"a/../../b"}', 'names no file'],
+    ['{"/etc/motd"}', 'names no file'],
+    ['{7}', 'names no file'],
+    ['{""}', 'names no file'],
+  ])('%s are doubted', async (paths, problem) => {
+    expect(await notesOf('file-path', having(paths))).toEqual([expect.stringContaining(problem)]);
+  });
+
+  it('may lie in folders', async () => {
+    expect(await notesOf('file-path', having('{"reports/today", "reports/old/1", "./b"}'))).toEqual([]);
+  });
+});

@@ -1,0 +1,221 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf, reportOf, withSettings } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+describe('a loop that sends', () => {
+  const sending = (send: string, worker: string): Case => ({
+    algorithm: tla`archetype Boss(ref jobs[_], ref orders[_]) variables sent = 0; {
+        send: while (sent < 2) { sent := sent + 1; ${send} }; go: orders[2] := "go"; }
+      archetype Worker(ref jobs[_], ref orders[_]) variables m; { ${worker} }
+      variables first = NewMailboxes(1..2), second = NewMailboxes(1..2);
+      fair process (B = 0) == instance Boss(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;
+      fair process (W = 2) == instance Worker(ref first[_], ref second[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;`,
+    options: { properties: ['<>(pc[0] = "Done")'] },
+  });
+  const waitsFirst = 'wait: m := orders[self]; work: m := jobs[self];';
+
+  it('is doubted if its reader first waits for the end of that loop', async () => {
+    expect(await notesOf('backlog', sending('jobs[2] := sent', waitsFirst))).toEqual([
+      expect.stringMatching(/first holds all that the loop at Boss.send .* waits at Worker.wait/),
+    ]);
+  });
+
+  const collecting = (boss: string, target = '"boss"'): Case => ({
+    algorithm: tla`archetype Boss(ref net[_]) variables sent = 0, m; { ${boss} }
+      archetype Relay(ref net[_], next) { pass: while (TRUE) { net[next] := net[self] } }
+      archetype Worker(ref net[_]) { work: while (TRUE) { net[${target}] := net[self] } }
+      archetype Sink(ref net[_]) variables m; { drop: while (TRUE) { m := net[self] } }
+      variables network = NewMailboxes({"boss", "worker", "relay", "sink"});
+      fair process (B = "boss") == instance Boss(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (W = "worker") == instance Worker(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (R = "relay") == instance Relay(ref network[_], "boss") mapping @1[_] via TcpMailbox;
+      fair process (S = "sink") == instance Sink(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>(sent = 2)'] },
+  });
+  const sendsAll =
+    'send: while (sent < 2) { sent := sent + 1; net["worker"] := sent }; collect: m := net[self];';
+
+  it.each(['"boss"', '"relay"'])('is doubted if the answers, sent to %s, stay unread', async (target) => {
+    expect(await notesOf('backlog', collecting(sendsAll, target))).toEqual([
+      expect.stringMatching(/Boss.send .* the messages from (Worker.work|Relay.pass) stay unread/),
+    ]);
+  });
+
+  it('needs no note in a pipeline, or if it reads each answer', async () => {
+    const inTurn =
+      'send: while (sent < 2) { sent := sent + 1; net["worker"] := sent; collect: m := net[self] };';
+    expect(await notesOf('backlog', collecting(sendsAll, '"sink"'))).toEqual([]);
+    expect(await notesOf('backlog', collecting(inTurn))).toEqual([]);
+  });
+
+  it('needs no note for a broadcast, or if the reader takes either', async () => {
+    const takesEither = 'wait: while (TRUE) { either { m := orders[self] } or { m := jobs[self] } };';
+    const waitsLast = 'work: m := jobs[self]; more: m := jobs[self]; wait: m := orders[self];';
+    expect(await notesOf('backlog', sending('jobs[2] := sent', waitsLast))).toEqual([]);
+    expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);
+    expect(await notesOf('backlog', sending('jobs[2] := sent', takesEither))).toEqual([]);
+  });
+});
+
+describe('a reader that stops', () => {
+  const reading = (code: string, mailboxes = 'NewMailboxes({2})', ending = ''): Case => ({
+    algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent }; ${ending} }
+      archetype Find(ref net[_]) variables m = 0; { ${code} } variables network = ${mailboxes};
+      fair process (S = 1) == instance Scan(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (F = 2) == instance Find(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>(sent = 3)'] },
+  });
+  const upTo = (last: number): string => `look: while (m < ${last}) { m := net[self] };`;
+
+  it.each([
+    ['finishes', upTo(2)],
+    ['waits for ever', 'look: m := net[self]; wait: await m = 0; goto look;'],
+    ['spins', 'look: m := net[self]; spin: while (TRUE) { m := 1 - m };'],
+  ])('is doubted if it %s before it has read all that a loop sends', async (_, code) => {
+    expect(await notesOf('backlog', reading(code))).toEqual([
+      expect.stringContaining('the reader of network[2] has stopped reading'),
+    ]);
+  });
+
+  it('may leave a message from after the loop unread', async () => {
+    const ending = 'done: net[2] := 0';
+    expect(await notesOf('backlog', reading(upTo(3), undefined, ending))).toEqual([]);
+    expect(await notesOf('backlog', reading(upTo(2), undefined, ending))).toHaveLength(1);
+  });
+
+  it('is found under a VIEW, without following a hidden variable further than the check has', async () => {
+    const { algorithm } = reading(upTo(2));
+    const notes = await notesOf('backlog', {
+      algorithm: `${algorithm} process (G = 3) variables ghost = 2; { grow: while (TRUE) { ghost := ghost * 2 } }`,
+      config: 'VIEW Visible PROPERTY AllSent',
+      units: 'Visible == <<network, pc, sent, m>> AllSent == <>(sent = 3)',
+    });
+    expect(notes).toHaveLength(1);
+  });
+
+  it('is doubted if it finishes while a constraint cuts the sender short', async () => {
+    const { algorithm } = reading(upTo(2));
+    const endless = { algorithm: algorithm.replace('sent < 3', 'TRUE'), units: 'Few == sent <= 5' };
+    const given = { ...endless, config: 'CONSTRAINT Few', options: { properties: ['[](m <= 2)'] } };
+    expect(await notesOf('backlog', given)).toHaveLength(1);
+  });
+
+  it('needs no note if it reads all, or if the model has a bound too', async () => {
+    expect(await notesOf('backlog', reading(upTo(3)))).toEqual([]);
+    expect(await notesOf('backlog', reading(upTo(2), 'NewBoundedMailboxes({2}, 1)'))).toEqual([]);
+  });
+});
+
+describe('a capacity in the settings', () => {
+  const sendingWith = async (yaml: string): Promise<Case> => ({
+    algorithm: tla`archetype A(ref net[_]) { a: net[3] := self } archetype B(ref net[_]) variables m; { b: m := net[self] }
+      variables network = NewMailboxes({3});
+      fair process (P \in 1..2) == instance A(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (Q = 3) == instance B(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { ...(await withSettings(yaml)), properties: ['Termination'] },
+  });
+  const small = 'archetypes: { B: { params: { net: { receiveChanSize: 1 } } } }';
+  const together = 'nodes: { home: { processes: [P] } }';
+
+  it('is doubted only if its senders share a node', async () => {
+    expect(await notesOf('backlog', await sendingWith(`${small}\n${together}`))).toEqual([
+      expect.stringContaining('P(1), P(2) run on one node'),
+    ]);
+    expect(await notesOf('backlog', await sendingWith(small))).toEqual([]);
+    expect(await notesOf('backlog', await sendingWith(together))).toEqual([]);
+  });
+});
+
+describe('a mailbox that no process reads', () => {
+  const sendingTo = (target: string, macro = 'TcpMailbox', environment = ''): Case => ({
+    algorithm: tla`archetype A(ref net[_]) variables to = ${target}; { a: net[to] := 1 }
+      archetype B(ref net[_]) variables m; { b: m := net[self] } variables network = NewMailboxes(1..3);
+      process (P = 1) == instance A(ref network[_]) mapping @1[_] via ${macro};
+      process (Q = 2) == instance B(ref network[_]) mapping @1[_] via ${macro}; ${environment}`,
+  });
+
+  it.each(['TcpMailbox', 'RelaxedMailbox'])('is doubted if a %s gets a message', async (macro) => {
+    expect(await notesOf('no-reader', sendingTo('3', macro))).toEqual([
+      expect.stringContaining('network[3] keeps the messages from process 1'),
+    ]);
+  });
+
+  it('needs no note without a message, or if an ordinary process may read it', async () => {
+    expect(await notesOf('no-reader', sendingTo('2'))).toEqual([]);
+    const environment = 'process (E = 3) { e: await Unread(network[3]) # {} }';
+    expect(await notesOf('no-reader', sendingTo('3', 'TcpMailbox', environment))).toEqual([]);
+  });
+});
+
+describe('a claimed macro', () => {
+  const anyMessage = tla`with (m \in $variable) { $variable := $variable \ {m}; yield m }`;
+  const receiving = async (code: string, read = anyMessage, claim = 'TcpMailbox'): Promise<Case> => ({
+    algorithm: tla`mapping macro Soup { read { ${read} } write { yield $variable \cup {$value} } }
+      archetype A(ref net[_]) variables got = 0; { a: net[self] := 1; net[self] := 2; b: ${code} }
+      variables network = [id \in {1} |-> {}];
+      fair process (P = 1) == instance A(ref network[_]) mapping network[_] via Soup;`,
+    options: { ...(await withSettings(`macros: { Soup: ${claim} }`)), properties: ['Termination'] },
+  });
+
+  it.each([
+    'with (m = net[self]) { await m = 2 }',
+    'got := net[self]; await got > 1;',
+    'if (net[self] = 1) { await FALSE }',
+    'either { await net[self] = 2 } or { await FALSE }',
+  ])('is doubted if a guard chooses its message: %s', async (code) => {
+    expect(await notesOf('claim', await receiving(code))).toEqual([
+      expect.stringMatching(/the guard at Spec.tla:5:\d+ can choose what Soup reads from network/),
+    ]);
+  });
+
+  it('needs no note for a test, for a guard on something else, or for a read without a choice', async () => {
+    const largest = tla`yield CHOOSE m \in $variable : m = 2`;
+    expect(await notesOf('claim', await receiving('if (net[self] = 2) { got := 1 }'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await got = 0; got := net[self];'))).toEqual([]);
+    expect(await notesOf('claim', await receiving('await net[self] = 2;', largest))).toEqual([]);
+  });
+
+  it('is doubted with restarts if it does not say what a crash loses', async () => {
+    const given = await receiving('got := net[self];');
+    expect(await notesOf('claim', { ...given, options: { ...given.options, restarts: 1 } })).toEqual([
+      expect.stringContaining('does not say what a crash does to network'),
+    ]);
+  });
+
+  it('keeps its outputs across a crash, so that a repeated one shows', async () => {
+    const { result } = await reportOf({
+      algorithm: `mapping macro Out { read { assert FALSE; } write { yield Append($variable, $value) } }
+        archetype A(ref out) { a: out := 1 } variables lines = <<>>;
+        process (P = 1) == instance A(ref lines) mapping lines via Out;`,
+      options: {
+        ...(await withSettings('macros: { Out: OutputChannel }')),
+        restarts: 1,
+        invariants: ['Len(lines) <= 1'],
+      },
+    });
+    expect(result).toBe('invariant');
+  });
+});
+
+describe('the capacity of a mailbox', () => {
+  const claiming = (invariant: string): Case => ({
+    algorithm: tla`archetype Producer(ref net[_]) variables sent = 0; { p: while (sent < 4) { sent := sent + 1; net[2] := sent } }
+      archetype Consumer(ref net[_]) variables got = 0; { c: while (got < 4) { got := net[self] } }
+      variables network = NewBoundedMailboxes({2}, 2);
+      process (P = 1) == instance Producer(ref network[_]) mapping @1[_] via TcpMailbox;
+      process (C = 2) == instance Consumer(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { invariants: [invariant] },
+  });
+
+  it('is doubted if an invariant needs it', async () => {
+    expect(await notesOf('small-mailbox', claiming('sent - got <= 2'))).toEqual([
+      expect.stringMatching(/^Never reached, cut off by the capacity of `network`/),
+    ]);
+  });
+
+  it.each(['got <= sent', 'UnreadCount(network[2]) <= 2'])('needs no note for %s', async (invariant) => {
+    expect(await notesOf('small-mailbox', claiming(invariant))).toEqual([]);
+  });
+});
