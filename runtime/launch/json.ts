@@ -118,7 +118,7 @@ export class JsonReader {
     const [text] = namesakes;
     if (text !== undefined && evidence.warn !== undefined && !sameValue(withAllMarkers() ?? value, value))
       evidence.warn(
-        `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}.`,
+        `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}. ${earlierReading}`,
       );
     return value;
   }
@@ -174,7 +174,7 @@ export class JsonReader {
     const remedy = `${explicitForms(text)}, or give the parameter a type with @reads.`;
     if (hasData && !hasMarker) {
       warn?.(
-        `${doubt} It is read as a string, since no input of the model has that model value there. ${remedy}`,
+        `${doubt} It is read as a string, since no input of the model has that model value there. ${remedy} ${earlierReading}`,
       );
       return text;
     }
@@ -183,6 +183,8 @@ export class JsonReader {
     return modelValue(text);
   }
 }
+
+const earlierReading = 'Release 0.3.0 read the model value, and so does the setting keepModelValues: true.';
 
 function hasNull(json: unknown): boolean {
   return json === null || (typeof json === 'object' && Object.values(json).some(hasNull));

@@ -36,8 +36,15 @@ export interface Contents {
   readonly fileLines: readonly string[];
   /** The names of the constants that a file of settings gave, if any. */
   readonly constantsOfFile?: readonly string[];
-  /** The strings among the constants: those that stood for model values, and digests of the others, which may be secret. */
-  readonly strings?: { readonly standIns: readonly string[]; readonly digests: readonly string[] };
+  readonly strings?: StoredNames;
+}
+
+/** The names among the constants of the run that has written the data. */
+export interface StoredNames {
+  /** Those that were model values, or stood for one. */
+  readonly standIns: readonly string[];
+  /** Digests of the other strings, which may be secret. */
+  readonly digests: readonly string[];
 }
 
 export interface Inventory {

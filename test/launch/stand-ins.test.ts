@@ -352,19 +352,21 @@ describe('a line that needs one marker', () => {
   });
 });
 
-itInBulk(
-  "stored data are refused if another configuration changes the order or the text of the program's ids",
-  async () => {
-    const folder = folderWith({
+describe("another configuration that changes the order or the text of the program's ids", () => {
+  const words = 's.tla --settings s.yaml';
+  const shardsWith = (yaml: string): string =>
+    folderWith({
       ...specOf(
         `archetype A(ref out) { a: out := First }
-      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+        process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
         'CONSTANT Shards First == CHOOSE one \\in Shards : TRUE',
       ),
       's.cfg': 'CONSTANT Shards = {west}',
-      's.yaml': 'archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n',
+      's.yaml': `archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n${yaml}`,
     });
-    const words = 's.tla --settings s.yaml';
+
+  itInBulk('is refused over stored data, until the settings accept it', async () => {
+    const folder = shardsWith('');
     await new Run(folder, words).ends();
     writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west, spare}');
     await new Run(folder, words).ends();
@@ -377,8 +379,42 @@ itInBulk(
     }
     writeFileSync(join(folder, 's.yaml'), 'standIns: []', { flag: 'a' });
     await new Run(folder, words).ends();
-  },
-);
+  });
+
+  for (const [config, acceptance] of [
+    ['{east, west}', 'standIns: ["east","west"]'],
+    ['{s1}', 'standIns: []'],
+  ] as const)
+    itInBulk(`gets a warning at each start if the data keep their model values: ${config}`, async () => {
+      const folder = shardsWith('keepModelValues: true\n');
+      const errorOfRun = async (): Promise<string> => (await new Run(folder, words).ends()).error;
+      expect(await errorOfRun()).not.toContain('gained or lost');
+      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+      expect(await errorOfRun()).toMatch(/warning: .*gained or lost/);
+      expect(await errorOfRun()).toContain(acceptance);
+      writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west}');
+      expect(await errorOfRun()).not.toContain('gained or lost');
+      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+      writeFileSync(join(folder, 's.yaml'), acceptance, { flag: 'a' });
+      expect(await errorOfRun()).not.toContain('gained or lost');
+    });
+});
+
+itInBulk('keepModelValues reads a text as the marker where the type takes both', async () => {
+  const files = {
+    ...specOf(
+      `\\* @reads A.api: Calls(STRING \\cup {Nil})
+      archetype A(ref api) { a: while (TRUE) with (c = api) { api := [id |-> c.id, reply |-> c.request = Nil] } }
+      process (P = 1) == instance A(NewEndpoint({Nil}, 1)) mapping @1 via Endpoint;`,
+      'CONSTANT Nil',
+    ),
+    's.cfg': 'CONSTANT Nil = Nil',
+  };
+  const { values, error } = await start(files, '', 's.tla').ends(0, '{"call":"Nil"}');
+  expect([values, error]).toEqual([[false], expect.stringContaining('keepModelValues: true')]);
+  const restored = await start(files, 'keepModelValues: true').ends(0, '{"call":"Nil"}');
+  expect(restored.values).toEqual([true]);
+});
 
 describe('a text with the name of a marker', () => {
   const reader = new JsonReader([modelValue('Nobody')], { replaced: ['s1'] });

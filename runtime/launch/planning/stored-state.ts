@@ -2,22 +2,20 @@
  * Compares a run with the inventories of its data folder. Other settings or an edited spec could leave stored state behind,
  * and the run would then start from the initial values as if it had resumed.
  */
-import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
 import type { Contents } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
-import { stringsIn } from '../../tla/leaves.ts';
 import { listed, Refusal } from '../refusal.ts';
-import { valuesAmong } from './constants.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
 import type { Settings } from './settings.ts';
+import { idsToStore } from './stored-ids.ts';
 
 type EntriesByDirectory = ReadonlyMap<string, readonly string[]>;
 
@@ -44,53 +42,15 @@ export async function listContents(
   isStored: StoredTest,
 ): Promise<void> {
   if (store === undefined) return;
-  const { folder, keepsModelValues, settings, standIns } = deployment;
+  const { folder, settings } = deployment;
   const earlier = storedDirectoryOf(folder, node.name)?.contents;
   const constants = constantsOfFile(settings, earlier);
   await writeContents(store, {
     entries: entriesOf(node, isStored),
-    formOfIds: keepsModelValues ? 'model values' : 'strings',
     fileLines: earlier?.fileLines ?? [],
     ...(constants.length > 0 && { constantsOfFile: constants }),
-    strings: { standIns, digests: otherStringsOf(deployment).map(digestOf) },
+    ...idsToStore(deployment, earlier),
   });
-}
-
-/** The strings among the constants that stand for no model value. */
-function otherStringsOf({ constants, standIns }: Deployment): readonly string[] {
-  const all = new Set(Object.values(valuesAmong(constants)).flatMap(stringsIn));
-  return [...all].filter((text) => !standIns.includes(text));
-}
-
-/** It is short, since it only has to tell a few names apart. */
-function digestOf(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 12);
-}
-
-/**
- * A string sorts and prints in another way if the configuration has a model value of its name. So a program that places its
- * keys with CHOOSE would no longer find them after an edit of that file. Throws a Refusal, unless `standIns` accepts the change.
- */
-export function requireSameStandIns(deployment: Deployment): void {
-  const { folder, settings, standIns } = deployment;
-  const others = otherStringsOf(deployment);
-  const given = settings.get<readonly string[]>('standIns');
-  const isAccepted =
-    given?.folder !== undefined &&
-    standIns.every((name) => given.value.includes(name)) &&
-    others.every((text) => !given.value.includes(text));
-  const changed = folder.directories.flatMap(({ contents }) => [
-    ...(contents?.strings?.standIns.filter((name) => others.includes(name)) ?? []),
-    ...standIns.filter((name) => contents?.strings?.digests.includes(digestOf(name))),
-  ]);
-  if (changed.length === 0 || isAccepted) return;
-  throw new Refusal(
-    [
-      `${relative('', folder.path)}: the configuration has gained or lost the model values ${listed(changed)} since these data were written. CHOOSE and ToString may then give other results, for example another server for a key.`,
-      '  Restore the configuration, and check other ids with --const or in a second file.',
-      `  If the data do not depend on that, set this key in the file of --settings: standIns: ${JSON.stringify(standIns)}`,
-    ].join('\n'),
-  );
 }
 
 /** The constants that a file of settings has given for a directory. A run without such a file leaves them as they were. */

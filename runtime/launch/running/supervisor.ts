@@ -10,11 +10,8 @@ import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
-import {
-  forgottenSettingsWarnings,
-  requireAllResumed,
-  requireSameStandIns,
-} from '../planning/stored-state.ts';
+import { compareStoredIds } from '../planning/stored-ids.ts';
+import { forgottenSettingsWarnings, requireAllResumed } from '../planning/stored-state.ts';
 import { at, listed, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
 import { handingOver, Idleness } from './idleness.ts';
@@ -59,7 +56,7 @@ export async function supervise(
 ): Promise<Outcome> {
   const selection = select(deployment, flags);
   requireAllResumed(deployment);
-  requireSameStandIns(deployment);
+  compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
   const { record } = selection;
   const folders = new NewFolders();
