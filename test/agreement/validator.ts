@@ -25,7 +25,7 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0 || hasSplitOutput(trial) || hasSharedTask(this.system)) return undefined;
+    if (trial.outcome.sections === 0 || hasSplitOutput(this.system) || hasSharedTask(this.system)) return undefined;
     // A crash with thousands of unread messages takes many minutes to explain.
     const isLoaded = trial.options.rounds !== this.system.rounds;
     if (isLoaded && trial.outcome.sightings.faults.includes('crash')) return undefined;
@@ -34,7 +34,7 @@ export class Validator {
     const report = validateRun(this.specFor(trial, invariant), logs, { restarts: {}, maxAttempts });
     const { result, warnings } = report;
     if (result === 'undecided' && maxAttempts !== undefined) return undefined;
-    if (result !== 'conforms' && mayHaveLostUnlogged(trial)) return undefined;
+    if (result !== 'conforms' && mayHaveLostUnlogged(trial, logs)) return undefined;
     if (result !== 'conforms' && result !== 'nothing-checked')
       return { kind: 'rejected', text: conformanceText(report) };
     if (warnings.length === 0) return undefined;
@@ -62,13 +62,11 @@ export class Validator {
   }
 }
 
-/** Each node has its own single output channel, so the program takes a second value on which the model fails. */
-function hasSplitOutput(trial: Trial): boolean {
-  const { system } = trial;
+/** Each process has its own single output channel, so the program takes a second value on which the model fails. */
+function hasSplitOutput(system: System): boolean {
   return system.variables
     .filter(({ kind, form }) => kind === 'SingleOutputChannel' && form === 'global')
-    .map((variable) => usersOf(system, variable).flatMap(idsOf))
-    .some((users) => new Set(users.map((self) => trial.hostOf(self))).size > 1);
+    .some((variable) => usersOf(system, variable).flatMap(idsOf).length > 1);
 }
 
 /** Stress can make a process durable, and give it a twin. A check of that version would have the note `late-start`. */
@@ -79,10 +77,13 @@ function hasSharedTask(system: System): boolean {
     .some((users) => users.flatMap(idsOf).length > 1 && users.some(({ life }) => life !== 'volatile'));
 }
 
-function mayHaveLostUnlogged(trial: Trial): boolean {
+/** A node may crash before its processes start. Then no log shows that life, or the loss of the messages that it had taken. */
+function mayHaveLostUnlogged(trial: Trial, logs: readonly Log[]): boolean {
   const { system } = trial;
+  const starts = logs.flatMap((log) => log.starts);
+  const loggedLivesOf = (id: number): number => starts.filter(({ context }) => context.self === id).length;
   return system.variables
-    .filter(({ kind }) => kind === 'TcpMailbox')
+    .filter(({ kind }) => kind === 'TcpMailbox' || kind === 'MailboxLength')
     .flatMap((variable) => usersOf(system, variable).flatMap(idsOf))
-    .some((self) => trial.hostOf(self).hasUnloggedCrash);
+    .some((id) => loggedLivesOf(id) < trial.hostOf(id).lives);
 }

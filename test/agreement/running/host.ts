@@ -70,8 +70,6 @@ export class Host {
   openMilliseconds = 0;
   /** The number of its starts. */
   lives = 0;
-  /** It crashed before any of its processes had started, so no log shows the loss of the messages that it had taken. */
-  hasUnloggedCrash = false;
   /** The contexts of this life. */
   private readonly started = new Set<rt.MPCalContext>();
   private isClosing = false;
@@ -95,7 +93,6 @@ export class Host {
     this.finished.clear();
     this.started.clear();
     this.isClosing = false;
-    this.hasUnloggedCrash ||= this.lives > 0 && this.contexts.size === 0;
     this.lives += 1;
     this.bootMilliseconds = cluster.world.nowMilliseconds;
     pace.install((context) => {
