@@ -179,6 +179,8 @@ export class Share {
     if (stay?.leaving !== undefined || record.store.failure !== undefined) throw new Moved();
     if (request.op === 'start') {
       if (standing === undefined) await residents.start(record, request.self, request.input);
+      // A closing or a hand-over has stopped the instance while its initial values waited for a resource.
+      if (record.standing === undefined) throw new Moved();
       return { outcome: record.synced().then(() => standing === undefined) };
     }
     if (request.op === 'delete') return { outcome: await this.delete(record) };

@@ -153,6 +153,21 @@ describe('the read of an initial value', () => {
     expect(source.length).toBe(2);
   });
 
+  it('is not acknowledged for an instance whose node closes while it waits', async () => {
+    const node = await testNode({ storage: rt.newMemoryStorage() });
+    const source = inputOf(1);
+    let vote: (isYes: boolean) => void = () => undefined;
+    source.preCommit = () => new Promise<boolean>((resolve) => (vote = resolve));
+    const waiters = await node.instances('waiter', newAWaiter, { params: () => ({ source }) });
+    const outcome = waiters.start('a', {}).catch((error: unknown) => error);
+    await settle();
+    const closing = node.close();
+    await settle();
+    vote(false);
+    await closing;
+    expect(await outcome).toBeInstanceOf(Error);
+  });
+
   it('is stored with a durable archetype if it has changed the disk', async () => {
     let storage = rt.newMemoryStorage();
     const firsts: unknown[] = [];
