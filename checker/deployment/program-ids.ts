@@ -6,7 +6,6 @@ import { recordsWithStandIns, variableTypesOf } from '../../compiler/internals.t
 import { digestOfTypes, migratedState } from '../../runtime/kernel/durable-state/migration.ts';
 import type { Resumer } from '../../runtime/kernel/durable-state/migration.ts';
 import type { StoredState } from '../../runtime/kernel/index.ts';
-import { standInsOf } from '../../runtime/launch/planning/stand-ins.ts';
 import * as builders from '../../runtime/schema/builders.ts';
 import { atFirstUse } from '../../runtime/schema/simple-types.ts';
 import type { LateSet } from '../../runtime/schema/simple-types.ts';
@@ -17,6 +16,7 @@ import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { StandIns } from '../../runtime/tla/stand-ins.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { TypeChecks } from '../model/machine/type-checks.ts';
+import { constantsOf, schemasOf, standInsIn } from '../model/program-constants.ts';
 import { taskName } from './processes.ts';
 import type { Process } from './processes.ts';
 import type { Release } from './release.ts';
@@ -32,7 +32,7 @@ export function migrationAsInRun(
   const names = stringsInRun(earlier, later);
   const records = releases.flatMap(({ model }) => recordsWithStandIns(model.lowered.bound.spec, names));
   const standIns = newStandIns(names, records);
-  const schemas = schemasOf(later, buildersWith(standIns));
+  const schemas = schemasOf(later.model, buildersWith(standIns));
   const tasks = [...taskNames(earlier, from, names), ...taskNames(later, to, names)];
   const inProgram = new Map(tasks);
   const inModel = new Map(tasks.map(([ofModel, ofProgram]) => [ofProgram, ofModel]));
@@ -61,7 +61,7 @@ export function typesAsInRun(
   const { typeSets } = parts.program;
   if (lowered.settings === undefined || typeSets === undefined) return undefined;
   const given = lowered.settings.constants.flatMap(({ name }) =>
-    [earlier, later].flatMap((release) => constantsOf(release)[name] ?? []),
+    [earlier, later].flatMap((release) => constantsOf(release.model)[name] ?? []),
   );
   const replaced = new Set([...stringsInRun(earlier, later), ...given.flatMap(modelValueNamesIn)]);
   const { schemas } = new TypeChecks(engine.machine, typeSets, ({ name }) => replaced.has(name));
@@ -71,7 +71,7 @@ export function typesAsInRun(
 /** A program stores this with each state, and takes that state back untested while it stays the same. */
 export function typesDigestOf(release: Release): string | undefined {
   const variableTypes = variableTypesOf(release.model.lowered.bound.spec);
-  const constants = constantsOf(release);
+  const constants = constantsOf(release.model);
   return digestOfTypes(
     { ...(variableTypes && { variableTypes }), constantNames: Object.keys(constants) },
     Object.values(constants),
@@ -80,8 +80,8 @@ export function typesDigestOf(release: Release): string | undefined {
 
 /** The constants whose ids the settings replace. The check cannot know the kind of the real ones. */
 export function replacedIds(release: Release): readonly string[] {
-  const values = constantsOf(release);
-  const names = standInsIn(release);
+  const values = constantsOf(release.model);
+  const names = standInsOfRelease(release);
   const hasIds = (value: Value | undefined): boolean =>
     value !== undefined && modelValueNamesIn(value).some((name) => names.includes(name));
   return (
@@ -92,25 +92,12 @@ export function replacedIds(release: Release): readonly string[] {
 /** The names of the model values that a run has as strings. */
 function stringsInRun(earlier: Release, later: Release): ReadonlySet<string> {
   const keepsAll = later.model.lowered.settings?.keepsModelValues === true;
-  return new Set(keepsAll ? [] : [earlier, later].flatMap(standInsIn));
+  return new Set(keepsAll ? [] : [earlier, later].flatMap(standInsOfRelease));
 }
 
-function constantsOf({ model }: Release): Readonly<Record<string, Value>> {
-  return Object.fromEntries(Array.from(model.lowered.bound.values, ([{ name }, value]) => [name, value]));
-}
-
-function standInsIn(release: Release): readonly string[] {
-  const constantNames = release.model.lowered.bound.constants.map(({ name }) => name);
-  const ids = release.processes.flatMap(({ node, self }) => (node === undefined ? [] : [self]));
-  return [...standInsOf(constantsOf(release), constantNames, ids, () => schemasOf(release, builders))];
-}
-
-/** The model's own schemas let model values pass as strings, and those of a program do not. */
-function schemasOf({ model }: Release, own: typeof builders): Resumer['schemas'] {
-  const annotations = model.parts.program.typeSets?.(model.engine.machine, own).annotations ?? [];
-  return Object.fromEntries(
-    annotations.flatMap(({ kind, name, schema }) => (kind === 'reference' ? [] : [[name, schema]])),
-  );
+function standInsOfRelease({ model, processes }: Release): readonly string[] {
+  const ids = processes.flatMap(({ node, self }) => (node === undefined ? [] : [self]));
+  return [...standInsIn(model, ids)];
 }
 
 /** The sets and tests inside a type come from the model, but its schemas must judge the program's values. */

@@ -25,7 +25,8 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0 || hasSplitOutput(this.system) || hasSharedTask(this.system)) return undefined;
+    if (trial.outcome.sections === 0 || hasSplitOutput(this.system) || hasSharedTask(this.system))
+      return undefined;
     // A crash with thousands of unread messages takes many minutes to explain.
     const isLoaded = trial.options.rounds !== this.system.rounds;
     if (isLoaded && trial.outcome.sightings.faults.includes('crash')) return undefined;

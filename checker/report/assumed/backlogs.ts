@@ -10,7 +10,14 @@
  * others, that waits for something which the sender provides after the loop, or that leaves messages unread for ever.
  */
 import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type { LoweredArchetype, ReadStep, Section, Step, WriteStep } from '../../../compiler/internals.ts';
+import type {
+  Core,
+  LoweredArchetype,
+  ReadStep,
+  Section,
+  Step,
+  WriteStep,
+} from '../../../compiler/internals.ts';
 import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
@@ -33,9 +40,10 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       const { body, section } = burst;
       const readers = readersOf(program, mailboxes, burst.send, sender);
       const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
+      const relays = relaysBehind(program, mailboxes, readers);
       const obstacle =
         wait === undefined
-          ? (replyTo(program, mailboxes, sender, readers) ?? lastingBacklog(program, sender, burst))
+          ? (replyTo(sender, relays) ?? lastingBacklogAmong(program, [burst, ...relays]))
           : `its reader waits at ${wait}`;
       if (obstacle === undefined) continue;
       texts.add(
@@ -45,12 +53,12 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('backlog', text));
 }
 
+function lastingBacklogAmong(program: CheckedProgram, loops: readonly SendingLoop[]): string | undefined {
+  return loops.map((loop) => lastingBacklog(program, loop)).find((text) => text !== undefined);
+}
+
 /** Describes a mailbox whose reader stops before the sender does. A bounded one blocks the sender in the model too. */
-function lastingBacklog(
-  program: CheckedProgram,
-  sender: ProgramParameter,
-  { send, later }: Burst,
-): string | undefined {
+function lastingBacklog(program: CheckedProgram, { sender, send, later }: SendingLoop): string | undefined {
   const ids = program
     .processesOf(sender.declaration)
     .map((one) => program.model.processes[one]?.self ?? false);
@@ -88,48 +96,63 @@ function readersOf(
   return addressed.length > 0 ? addressed : readers;
 }
 
-/** Follows the messages from reader to reader. Describes a statement that sends one back to the sender, if there is any. */
-function replyTo(
-  program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  sender: ProgramParameter,
-  readers: readonly ProgramParameter[],
-): string | undefined {
-  const reached = new Set(readers.map(({ declaration }) => declaration));
-  // Iterating over a Set also visits the elements added on the way.
-  for (const declaration of reached)
-    for (const { label, send } of sendsOfServer(program, declaration)) {
-      const targets = program.writtenBy([send], declaration).filter((one) => mailboxes.includes(one));
-      for (const next of targets.flatMap((target) => readersOf(program, mailboxes, send, target))) {
-        if (next.declaration === sender.declaration) return `the messages from ${label} stay unread`;
-        reached.add(next.declaration);
-      }
-    }
-  return undefined;
+/** A loop that takes messages and sends others. It sends as many as it gets. */
+interface Relay extends SendingLoop {
+  readonly readers: readonly ProgramParameter[];
 }
 
-/** The writes of a declaration that lie in a loop which also takes messages. A label looks like `AWorker.work`. */
-function sendsOfServer(
+/** Follows the messages of a burst from reader to reader. */
+function relaysBehind(
   program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  firstReaders: readonly ProgramParameter[],
+): readonly Relay[] {
+  const relays: Relay[] = [];
+  const reached = new Set(firstReaders.map(({ declaration }) => declaration));
+  // Iterating over a Set also visits the elements added on the way.
+  for (const declaration of reached)
+    for (const relay of relaysOf(program, mailboxes, declaration)) {
+      relays.push(relay);
+      for (const reader of relay.readers) reached.add(reader.declaration);
+    }
+  return relays;
+}
+
+function relaysOf(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
   declaration: number,
-): readonly { label: string; send: WriteStep }[] {
-  const bodies = program.bodiesOf(declaration);
-  const flow = new ControlFlow(bodies);
-  const serves = (section: Section): boolean =>
-    flow.loopThrough(section).some((one) => program.readBy(one.body, declaration).some(isInput));
-  return bodies.flatMap(({ name, sections }) =>
-    sections
-      .filter(serves)
-      .flatMap(({ label, body }) => writesIn(body).map((send) => ({ label: `${name}.${label}`, send }))),
-  );
+): readonly Relay[] {
+  const flow = new ControlFlow(program.bodiesOf(declaration));
+  const relays: Relay[] = [];
+  for (const body of program.bodiesOf(declaration))
+    for (const section of body.sections) {
+      const loop = flow.loopThrough(section);
+      if (!loop.some((one) => program.readBy(one.body, declaration).some(isInput))) continue;
+      const later = writesAfter(program, declaration, flow, section, loop);
+      for (const send of writesIn(section.body))
+        for (const sender of program.writtenBy([send], declaration)) {
+          if (!mailboxes.includes(sender)) continue;
+          const readers = readersOf(program, mailboxes, send, sender);
+          relays.push({ sender, body, section, send, later, readers });
+        }
+    }
+  return relays;
+}
+
+/** Describes a statement that sends the messages of a burst back to its sender, if there is any. */
+function replyTo(sender: ProgramParameter, relays: readonly Relay[]): string | undefined {
+  const relay = relays.find(({ readers }) => readers.some((one) => one.declaration === sender.declaration));
+  return relay && `the messages from ${relay.body.name}.${relay.section.label} stay unread`;
 }
 
 function writesIn(steps: readonly Step[]): readonly WriteStep[] {
   return stepsWithin(steps).filter((step) => step.kind === 'write');
 }
 
-/** A loop that sends to one mailbox without waiting for another process. */
-interface Burst {
+/** A statement in a loop that sends through the argument `sender`. */
+interface SendingLoop {
+  readonly sender: ProgramParameter;
   readonly body: LoweredArchetype;
   readonly section: Section;
   readonly send: WriteStep;
@@ -137,17 +160,26 @@ interface Burst {
   readonly later: readonly { readonly variable: ProgramParameter['variable']; readonly write: WriteStep }[];
 }
 
-function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly Burst[] {
+function writesAfter(
+  program: CheckedProgram,
+  declaration: number,
+  flow: ControlFlow,
+  section: Section,
+  loop: readonly Section[],
+): SendingLoop['later'] {
+  return flow
+    .reachedFrom(section.body)
+    .filter((one) => !loop.includes(one))
+    .flatMap(({ body }) => writesIn(body))
+    .flatMap((write) => program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })));
+}
+
+/** A burst is a loop that sends to one mailbox without waiting for another process. */
+function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly SendingLoop[] {
   const { declaration } = sender;
-  const writtenIn = (sections: readonly Section[]): Burst['later'] =>
-    sections
-      .flatMap(({ body }) => writesIn(body))
-      .flatMap((write) =>
-        program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })),
-      );
   const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
   const flow = new ControlFlow(program.bodiesOf(declaration));
-  const bursts: Burst[] = [];
+  const bursts: SendingLoop[] = [];
   for (const body of program.bodiesOf(declaration))
     for (const section of body.sections) {
       const loop = flow.loopThrough(section, isOwnPace);
@@ -155,8 +187,13 @@ function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly B
         (step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step),
       );
       if (loop.length === 0 || send === undefined) continue;
-      const after = flow.reachedFrom(section.body).filter((one) => !loop.includes(one));
-      bursts.push({ body, section, send, later: writtenIn(after) });
+      bursts.push({
+        sender,
+        body,
+        section,
+        send,
+        later: writesAfter(program, declaration, flow, section, loop),
+      });
     }
   return bursts;
 }
@@ -168,25 +205,24 @@ function pacesSender(argument: ProgramParameter): boolean {
 
 /** True if the loop sends to each mailbox in turn, as a broadcast does. An index such as `n % 2` comes again. */
 function variesIn(loop: readonly Section[], send: WriteStep): boolean {
-  const changed = new Set<object>(
-    loop
-      .flatMap(({ body }) => stepsWithin(body))
-      .flatMap((step): object[] => {
-        if (step.kind === 'set') return [step.target];
-        return step.kind === 'choose' ? [step.symbol] : [];
-      }),
-  );
-  if (send.indices.some((index) => anyCore(index, (node) => operatorOf(node) === '%'))) return false;
-  return send.indices.some((index) =>
-    anyCore(index, (node) => node.kind === 'name' && changed.has(node.symbol)),
-  );
+  const steps = loop.flatMap(({ body }) => stepsWithin(body));
+  const changed = new Set<object>(steps.flatMap((step) => (step.kind === 'set' ? step.target : [])));
+  const varies = (core: Core): boolean =>
+    anyCore(core, (node) => node.kind === 'name' && changed.has(node.symbol));
+  const comesAgain = (core: Core): boolean => anyCore(core, (node) => operatorOf(node) === '%');
+  // A `with` comes before the statements inside it.
+  for (const step of steps) {
+    if (step.kind === 'choose') changed.add(step.symbol);
+    if (step.kind === 'bind' && varies(step.value) && !comesAgain(step.value)) changed.add(step.symbol);
+  }
+  return !send.indices.some(comesAgain) && send.indices.some(varies);
 }
 
 /** The labels at which a reader waits for something that follows the loop, before it reads the loop's messages. */
 function waitsInstead(
   program: CheckedProgram,
   reader: ProgramParameter,
-  { send, later }: Burst,
+  { send, later }: SendingLoop,
 ): readonly string[] {
   const { declaration } = reader;
   const flow = new ControlFlow(program.bodiesOf(declaration));

@@ -5,7 +5,7 @@
  * This rule finds the comparisons of a time with a constant beyond the clock's end. unreached/late-failures.ts looks for the
  * delays that are computed, or that only exceed the end together.
  */
-import { anyCore, isExpression } from '../../../compiler/internals.ts';
+import { definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import { asClock } from '../../model/machine/clocks.ts';
@@ -51,14 +51,20 @@ function timeOfChange(
 ): number | undefined {
   const { spec } = program.model;
   const [left, right] = operandsOf(comparison) as readonly [Core, Core];
-  const hasTime = (core: Core): boolean => anyCore(core, (node) => isExpression(node) && times.carries(node));
+  /** A count such as `Len(Recent(hits, now))` uses a time too, but does not grow with it. */
+  const hasTime = (core: Core): boolean => {
+    if (times.carries(core)) return true;
+    if (core.kind === 'let') return hasTime(core.body);
+    const definition = program.definitions.find(({ symbol }) => symbol === definitionUsedBy(core));
+    if (definition?.kind === 'operator')
+      return isSum(definition.body) && operandsOf(definition.body).some((part) => times.carries(part));
+    return isSum(core) && operandsOf(core).some(hasTime);
+  };
   /** The constant part of a sum. */
   const offsetOf = (core: Core): number => {
     const value = constantOf(spec, core);
     if (typeof value === 'number') return value;
-    const [first = 0, second = 0] = ['+', '-'].includes(operatorOf(core) ?? '')
-      ? operandsOf(core).map(offsetOf)
-      : [];
+    const [first = 0, second = 0] = isSum(core) ? operandsOf(core).map(offsetOf) : [];
     return operatorOf(core) === '-' ? first - second : first + second;
   };
   const isScaled = nodesBehind(spec, [left, right]).some(
@@ -73,4 +79,8 @@ function timeOfChange(
   if (isScaled || hasHeadStart || difference === 0 || !hasTime(growing)) return undefined;
   const isLate = changingAfterEqual.includes(operatorOf(comparison)) === difference > 0;
   return Math.abs(difference) + (isLate ? 1 : 0);
+}
+
+function isSum(core: Core): boolean {
+  return ['+', '-'].includes(operatorOf(core) ?? '');
 }

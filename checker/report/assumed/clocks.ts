@@ -1,6 +1,6 @@
 /** The model's clock starts at 0, and is the same on all nodes. A real one counts the milliseconds since 1970, on each machine. */
 import { anyCore, stepExpressions } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, Span, Step } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, LoweredArchetype, Span, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -66,16 +66,21 @@ function agreedTime(
   times: DataFlow,
 ): Span | undefined {
   const { spec } = program.model;
+  const unchanging = unchangingVariables(program, clocks);
   const isFixed = (core: Core): boolean => {
-    const isConstant = !anyCore(core, mayChange);
+    const isConstant = !anyCore(core, (node) => mayChange(node, unchanging));
     // No real time is 0 or less, so such a number stands for "never".
     const isNever = Number(constantOf(spec, core)) <= 0;
     return isConstant && !isNever;
   };
   const slots = slotsFrom(program, times);
+  const isDuration = (core: Core): boolean =>
+    operatorOf(core) === '-' && operandsOf(core).every((operand) => times.carries(operand));
   const usesAbsoluteTime = (node: CoreArgument): boolean => {
     const operands = operandsOf(node);
     if (operands.some((operand) => times.carries(operand))) return isOrdering(node) && operands.some(isFixed);
+    // In `clock - start >= pause`, the pause may well come from a remainder of the time.
+    if (operands.some(isDuration)) return false;
     // Two slots are compared as two times are, for example in seconds.
     return isComparison(node) && operands.filter((operand) => slots.carries(operand)).length === 1;
   };
@@ -102,8 +107,30 @@ function slotsFrom(program: CheckedProgram, times: DataFlow): DataFlow {
   });
 }
 
-function mayChange(node: CoreArgument): boolean {
-  if (node.kind === 'name') return node.symbol.kind !== 'constant' && node.symbol.kind !== 'self';
+/** The value parameters and locals that keep their first value, such as `until` in `instance ADay(ref time, Noon)`. */
+function unchangingVariables(
+  program: CheckedProgram,
+  clocks: readonly ProgramParameter[],
+): ReadonlySet<object> {
+  const symbols = new Set<object>();
+  for (const { declaration } of clocks) {
+    const [{ params, variables }] = program.bodiesOf(declaration) as [LoweredArchetype];
+    for (const parameter of params) if (!parameter.ref) symbols.add(parameter);
+    for (const { symbol, initial } of variables)
+      if (initial !== undefined && !anyCore(initial.value, (node) => mayChange(node, symbols)))
+        symbols.add(symbol);
+  }
+  for (const step of program.steps) {
+    if (step.kind === 'set') symbols.delete(step.target);
+    if (step.kind !== 'call') continue;
+    for (const argument of step.args) if (argument.kind === 'variable') symbols.delete(argument.variable);
+  }
+  return symbols;
+}
+
+function mayChange(node: CoreArgument, unchanging: ReadonlySet<object>): boolean {
+  if (node.kind === 'name')
+    return node.symbol.kind !== 'constant' && node.symbol.kind !== 'self' && !unchanging.has(node.symbol);
   return node.kind === 'temporary' || node.kind === 'nestedRead';
 }
 

@@ -5,8 +5,11 @@
 import { isFunctionLike, isModelValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { abbreviate } from '../../../runtime/tla/errors.ts';
+import { modelValueNamesIn } from '../../../runtime/tla/leaves.ts';
+import type { ExecutableModel } from '../../model/executable-model.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { constantsOf, standInsIn } from '../../model/program-constants.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
@@ -46,15 +49,24 @@ function wrongInStates(
   { variable, parameter }: ProgramParameter,
 ): string | undefined {
   const slots = [...model.slots.keys()].filter((slot) => model.slots[slot]?.variable === variable.name);
-  const { constants } = model.spec.bound.spec;
-  // A model value stands for a string, unless it is a marker such as `Nil = Nil`.
+  const texts = modelValuesForTexts(model);
   const isText = (content: Value): boolean =>
-    typeof content === 'string' ||
-    (isModelValue(content) && constants.every(({ name }) => name !== content.name));
+    typeof content === 'string' || (isModelValue(content) && texts.has(content.name));
   for (const { values } of firstStates(model, slots[0] as number))
     for (const [, file] of slots.flatMap((slot) => elementsOf(values[slot] as Value, parameter.arity))) {
       const content = isFunctionLike(file) ? file.get('content') : undefined;
       if (content !== undefined && !isText(content)) return abbreviate(content);
     }
   return undefined;
+}
+
+/** The names of the model values in whose place the program has strings, or whatever its settings give. */
+function modelValuesForTexts(model: ExecutableModel): ReadonlySet<string> {
+  const { settings } = model.lowered;
+  const values = constantsOf(model);
+  const replaced = (settings?.constants ?? []).flatMap(({ name }) =>
+    modelValueNamesIn(values[name] ?? false),
+  );
+  const ids = model.processes.map(({ self }) => self ?? false);
+  return new Set([...replaced, ...(settings?.keepsModelValues === true ? [] : standInsIn(model, ids))]);
 }

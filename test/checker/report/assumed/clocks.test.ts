@@ -47,9 +47,22 @@ describe('a clock of several nodes', () => {
 
   it.each([
     'a: due := clock \\div 1000;',
+    'a: with (start = clock, pause = 1 + (start % 2)) { await clock - start >= pause };',
     'a: due := clock + (clock % 2); b: await due # 0 /\\ clock >= due;',
   ])('needs no note for a time in seconds, or for a jitter: %s', async (code) => {
     expect(await notesOf('clock-skew', sending(code))).toEqual([]);
+  });
+
+  it.each([
+    ['await clock >= noon', 1],
+    ['await clock >= evening', 1],
+    ['noon := clock + 1; b: await clock >= noon', 0],
+    ['await clock - start >= noon', 0],
+  ])('finds an agreed time in a parameter or a local: %s', async (code, count) => {
+    const algorithm = tla`archetype A(ref clock, noon) variables evening = noon + 1, start = clock; { a: ${code} }
+      variables time = NewClock(2);
+      process (P \in 1..2) == instance A(ref time, 1) mapping @1 via Clock;`;
+    expect(await notesOf('clock-skew', { algorithm })).toHaveLength(count);
   });
 
   it('is doubted if a real time would overflow', async () => {
@@ -109,6 +122,7 @@ describe('the end of a clock', () => {
     'start + 2 > clock',
     '(clock - start) * 1000 > 1500',
     'self + 1 > 5',
+    'Len(SelectSeq(<<start>>, LAMBDA time : clock - time < 1)) < 3',
   ])('needs no note for %s', async (test) => {
     expect(await notesOf('short-clock', testing(test))).toEqual([]);
   });

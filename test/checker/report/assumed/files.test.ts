@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -8,8 +8,8 @@ describe('the content of a file', () => {
   const writing = (value: string): Case => ({
     algorithm: `archetype A(ref files[_]) { a: files["f"] := ${value} }
       process (P = Id) == instance A(NewFiles({"f"})) mapping @1[_] via FileSystem;`,
-    constants: 'Id, Nil',
-    config: 'CONSTANTS Id = n1 Nil = Nil',
+    constants: 'Id, Nil, Nobody',
+    config: 'CONSTANTS Id = n1 Nil = Nil Nobody = none',
   });
 
   it.each([
@@ -17,6 +17,7 @@ describe('the content of a file', () => {
     ['<<"a">>', 'the value at Spec.tla:4:'],
     ['CHOOSE n \\in {5} : TRUE', '5.'],
     ['Nil', 'Nil.'],
+    ['Nobody', 'none.'],
   ])('is doubted if it is %s', async (value, content) => {
     expect(await notesOf('file-content', writing(value))).toEqual([
       expect.stringContaining(`can hold ${content}`),
@@ -25,6 +26,11 @@ describe('the content of a file', () => {
 
   it.each(['"text"', 'ToString(5)', 'self'])('may be %s', async (value) => {
     expect(await notesOf('file-content', writing(value))).toEqual([]);
+  });
+
+  it('may be a constant that the settings give', async () => {
+    const options = await withSettings('constants: { Nobody: none }');
+    expect(await notesOf('file-content', { ...writing('Nobody'), options })).toEqual([]);
   });
 });
 

@@ -55,6 +55,7 @@ describe('a loop that sends', () => {
     const waitsLast = 'work: m := jobs[self]; more: m := jobs[self]; wait: m := orders[self];';
     expect(await notesOf('backlog', sending('jobs[2] := sent', waitsLast))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[sent] := 1', waitsFirst))).toEqual([]);
+    expect(await notesOf('backlog', sending('with (to = sent) { jobs[to] := 1 }', waitsFirst))).toEqual([]);
     expect(await notesOf('backlog', sending('jobs[2] := sent', takesEither))).toEqual([]);
   });
 });
@@ -77,6 +78,17 @@ describe('a reader that stops', () => {
     expect(await notesOf('backlog', reading(code))).toEqual([
       expect.stringContaining('the reader of network[2] has stopped reading'),
     ]);
+  });
+
+  it.each([
+    [2, 1],
+    [3, 0],
+  ])('is found behind a relay: one that reads %i of 3 messages gets %i notes', async (last, count) => {
+    const direct = reading(upTo(last), 'NewMailboxes({2, 3})');
+    const relay = 'archetype Pass(ref net[_]) { pass: while (TRUE) { net[2] := net[self] } }';
+    const instance = 'fair process (P = 3) == instance Pass(ref network[_]) mapping @1[_] via TcpMailbox;';
+    const algorithm = `${relay} ${direct.algorithm.replace('net[2]', 'net[3]')} ${instance}`;
+    expect(await notesOf('backlog', { ...direct, algorithm })).toHaveLength(count);
   });
 
   it('may leave a message from after the loop unread', async () => {
