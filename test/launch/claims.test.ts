@@ -69,6 +69,34 @@ itInBulk(
   },
 );
 
+for (const [state, isFilled] of [
+  ['<<7>>', true],
+  ['[queue |-> <<[kind |-> "hello"]>>, enabled |-> TRUE]', true],
+  ['[sender \\in 1..2 |-> {7}]', true],
+  ['[queue |-> <<>>, enabled |-> TRUE]', false],
+  ['[sender \\in 1..2 |-> <<>>]', false],
+] as const)
+  itInBulk(`a claimed mailbox that starts as ${state} is refused: ${isFilled}`, async () => {
+    const files = specOf(`${own}
+      archetype A(ref net[_]) variables m; { a: m := net[self] }
+      variables network = [id \\in {1} |-> ${state}];
+      process (P = 1) == instance A(ref network[_]) mapping @1[_] via Own;`);
+    const { error } = await start(files, 'macros: { Own: TcpMailbox }', 's.tla').ends(Number(isFilled));
+    expect(error.includes('it starts with contents')).toBe(isFilled);
+  });
+
+itInBulk("a parameter's options replace only the same options of its claim", async () => {
+  const files = specOf(`${own}
+    archetype A(ref box, ref out) { a: out := box }
+    process (P = 1) == instance A(0, <<>>) mapping @1 via Own mapping @2 via OutputChannel;`);
+  const claim = 'macros: { Own: { via: IntervalChannel, milliseconds: 1ms, default: claimed } }';
+  const withParams = async (options: string): Promise<unknown> =>
+    (await start(files, `${claim}\narchetypes: { A: { params: { box: ${options} } } }`, 's.tla').ends())
+      .values;
+  expect(await withParams('2ms')).toEqual(['claimed']);
+  expect(await withParams('{ default: own }')).toEqual(['own']);
+});
+
 it('a claimed FileSystem has a folder for each process that has its own files, and one for shared files', async () => {
   const files = specOf(`mapping macro Disk { read { yield $variable } write { yield $value } }
     archetype A(ref own[_], ref common[_]) { a: own["name"] := ToString(self); common[ToString(self)] := "here" }

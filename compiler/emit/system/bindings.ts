@@ -193,7 +193,9 @@ export class Bindings {
       (!passive.includes(model) || users.some((user) => user.mapping.uses.includes('w')));
     const needsNoState = model === 'Dummy' ? !mapping.uses.includes('r') : model === 'Crdt' && isClaimed;
     const hasState = traits.hasState === true && !needsNoState;
-    const whole = hasState ? this.computable.initially(one.argument) : undefined;
+    // The launcher refuses a claimed mailbox that starts with messages.
+    const needsInitial = hasState || (isClaimed && isMailbox(model));
+    const whole = needsInitial ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
     const facts = { ...mapping, ...(isOwnElement && { isOwnElement }), ...(isShared && { isShared }) };
     const obstacle =

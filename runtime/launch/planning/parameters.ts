@@ -103,7 +103,13 @@ export function bindProcess(
   const params = Object.fromEntries(
     mappings.map(([name, mapping]) => [
       name,
-      optionsOf(mapping, settingOf(name), mailboxes, ownFolderOf(placed, name, mapping)),
+      optionsOf(
+        mapping,
+        settingOf(name),
+        claimedOptions(placed, name, planning),
+        mailboxes,
+        ownFolderOf(placed, name, mapping),
+      ),
     ]),
   );
   const start = { ...bare, params: { ...values, ...params } };
@@ -177,31 +183,48 @@ function streamOf({ model, options }: Plan): Reference['stream'] {
   return options['consumer'] === fromLauncher ? 'output' : undefined;
 }
 
-/** sharing.ts proves the `onOneNode` that this claims. */
+/**
+ * sharing.ts proves the `onOneNode` that this claims.
+ * @param ofClaim Its options apply unless `setting` has them too.
+ */
 function optionsOf(
   mapping: CompiledMapping,
   setting: Setting | undefined,
+  ofClaim: Setting | undefined,
   mailboxes: readonly Value[] | undefined,
   ownFolder: string,
 ): unknown {
-  const [model, given] = [bindableModelOf(mapping), setting?.value ?? {}];
+  const model = bindableModelOf(mapping);
+  const given = setting?.value ?? {};
   if (isMaker(given)) return newPlaceholder('planned');
   if (model === undefined || isResource(given)) return given;
   const [main] = makers[model].main ?? [];
   if (!isPlainObject(given) && main === undefined) return given;
-  const options: Record<string, unknown> = isPlainObject(given) ? { ...given } : { [main as string]: given };
-  for (const [name, value] of Object.entries(options)) {
-    if (typeof value !== 'string') continue;
-    if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
-    if (name === 'directory' && value !== '')
-      options[name] = resolve(setting?.folder ?? '', value, ownFolder);
-  }
+  const own = isPlainObject(given) ? given : { [main as string]: given };
+  const options = {
+    ...withUnits((ofClaim?.value ?? {}) as Options, ofClaim, ownFolder),
+    ...withUnits(own, setting, ownFolder),
+  };
   if (main === 'milliseconds') options[main] ??= defaultMilliseconds;
   if (main === 'consumer' || main === 'monitors') options[main] ??= fromLauncher;
   // Equal election timers would split the vote again and again.
   if (model === 'ElectionTimer') options['offsetMilliseconds'] ??= options['milliseconds'];
   if (isMailbox(model) && mapping.elements === undefined) options['local'] ??= mailboxes;
   return { ...options, ...(mapping.isShared === true && { onOneNode: true }) };
+}
+
+type Options = Record<string, unknown>;
+
+/** Reads the durations among the options of a setting, and resolves its directory. */
+function withUnits(given: Readonly<Options>, setting: Setting | undefined, ownFolder: string): Options {
+  const options = { ...given };
+  for (const [name, value] of Object.entries(options)) {
+    if (typeof value !== 'string') continue;
+    if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
+    if (name === 'directory' && value !== '')
+      options[name] = resolve(setting?.folder ?? '', value, ownFolder);
+  }
+  return options;
 }
 
 export function durationOf(text: string, place: string, exitCode?: number): number {

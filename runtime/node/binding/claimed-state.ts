@@ -3,8 +3,9 @@
  * claim stands a macro of the user's, whose variable has some other form. Options then give the same facts.
  */
 import type { BindableModel, Mapping } from '../../../catalogue/resource-models.ts';
-import { asFunction, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
+import { isFunctionLike, isRecord, isSet, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { isListable } from '../../tla/value.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -65,12 +66,34 @@ function commandsAmong(constants: Fields): Value {
   return makeRecordFromObject(commands);
 }
 
-/** True if a claimed queue or log starts with entries in the spec, which a new resource would lack. */
+const queues: readonly BindableModel[] = [
+  'Channel',
+  'IntervalChannel',
+  'PersistentLog',
+  'TcpMailbox',
+  'RelaxedMailbox',
+];
+
+/** True if a claimed queue, mailbox or log starts with entries in the spec, which a new resource would lack. */
 export function startsFilled(model: BindableModel, initial: Value, arity: number): boolean {
-  if (!['Channel', 'IntervalChannel', 'PersistentLog'].includes(model)) return false;
-  if (arity === 0) return isTuple(initial) && initial.length > 0;
-  const elements = asFunction(initial);
-  for (let position = 0; position < elements.size; position += 1)
-    if (startsFilled(model, elements.valueAt(position), arity - 1)) return true;
-  return false;
+  if (!queues.includes(model)) return false;
+  if (arity === 0) return hasEntries(initial);
+  return resultsOf(initial).some((element) => startsFilled(model, element, arity - 1));
+}
+
+/**
+ * The entries may be in a sequence, a set or a bag. That may be a field, as in `[queue |-> <<>>, enabled |-> TRUE]`, or one of
+ * several queues, as in `[sender \in Nodes |-> <<>>]`.
+ */
+function hasEntries(state: Value): boolean {
+  if (isSet(state)) return !isListable(state) || state.size > 0;
+  if (isRecord(state)) return resultsOf(state).some(hasEntries);
+  const isQueue = (part: Value): boolean => isSet(part) || isTuple(part);
+  return resultsOf(state).some((part) => !isQueue(part) || hasEntries(part));
+}
+
+/** None for a value that is no finite function. */
+function resultsOf(value: Value): readonly Value[] {
+  if (!isFunctionLike(value) || !isListable(value)) return [];
+  return Array.from({ length: value.size }, (_, position) => value.valueAt(position));
 }
