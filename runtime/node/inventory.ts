@@ -36,16 +36,12 @@ export interface Contents {
   readonly fileLines: readonly string[];
   /** The names of the constants that a file of settings gave, if any. */
   readonly constantsOfFile?: readonly string[];
-  readonly strings?: StoredNames;
+  /** The kind of each name that the constants have had, by a digest of the name, since a string may be secret. */
+  readonly kindsOfNames?: Readonly<Record<string, KindOfName>>;
 }
 
-/** The names among the constants of the run that has written the data. */
-export interface StoredNames {
-  /** Those that were model values, or stood for one. */
-  readonly standIns: readonly string[];
-  /** Digests of the other strings, which may be secret. */
-  readonly digests: readonly string[];
-}
+/** A stand-in is a string for which the check had a model value. */
+export type KindOfName = 'model value' | 'stand-in' | 'string';
 
 export interface Inventory {
   /** The id of the node that has written the store, in the notation of TLA+. Undefined if that is unknown, or an address. */

@@ -1,70 +1,82 @@
 /**
- * A name in the settings sorts and prints in another way if the configuration has a model value of that name. For example,
- * with `Shards: [east, west]`, `CHOOSE s \in Shards : TRUE` gives `west` under `Shards = {west}`, and `east` under
- * `Shards = {east, west}`. A program that places its keys in this way would no longer find them after an edit of the
- * configuration. So the stored data say which names were model values, and each run compares that.
+ * The configuration decides whether a name such as `west` is a model value, a string that stands for one, or a plain string.
+ * The three kinds sort and print differently, and a model value equals no string. For example, with `Shards: [east, west]`
+ * in the settings, `CHOOSE s \in Shards : TRUE` gives `west` under `Shards = {west}`, and `east` under
+ * `Shards = {east, west}`. A program that places its keys in this way would no longer find them after that edit.
+ *
+ * So the stored data have the kind of each name, and each run compares its own names with them.
  */
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
-import type { Contents, StoredNames } from '../../node/inventory.ts';
-import { defaultInitValue } from '../../tla/index.ts';
+import type { Contents, FormOfIds, KindOfName } from '../../node/inventory.ts';
 import { modelValueNamesIn, stringsIn } from '../../tla/leaves.ts';
-import { listed, Refusal } from '../refusal.ts';
+import { Refusal } from '../refusal.ts';
 import { valuesAmong } from './constants.ts';
 import type { Deployment } from './deployment.ts';
-import { storedFormOfIds } from './form-of-ids.ts';
+import { storedFormOfIds, wantedFormOfIds } from './form-of-ids.ts';
 
-/** The names among the constants of a run. None is in both lists. */
-interface Names {
-  /** Those that are model values, or stand for one. */
-  readonly standIns: readonly string[];
-  readonly others: readonly string[];
-}
-
-function namesOf({ constants, keepsModelValues, standIns: replaced }: Deployment): Names {
+/** The names among the constants of a run. One that is both a model value and a string counts as a model value. */
+function kindsOfNames({ constants, standIns }: Deployment): ReadonlyMap<string, KindOfName> {
   const values = Object.values(valuesAmong(constants));
-  const kept = new Set(values.flatMap(modelValueNamesIn));
-  kept.delete(defaultInitValue.name);
-  const standIns = keepsModelValues ? [...kept] : replaced;
-  const strings = new Set(values.flatMap(stringsIn));
-  return { standIns, others: [...strings].filter((text) => !standIns.includes(text)) };
+  const kinds = new Map<string, KindOfName>();
+  for (const text of values.flatMap(stringsIn))
+    kinds.set(text, standIns.includes(text) ? 'stand-in' : 'string');
+  for (const name of values.flatMap(modelValueNamesIn)) kinds.set(name, 'model value');
+  return kinds;
 }
 
 /** It is short, since it only has to tell a few names apart. */
-function digestOf(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 12);
+function digestOf(name: string): string {
+  return createHash('sha256').update(name).digest('hex').slice(0, 12);
 }
 
-/** The names that have changed their kind since a directory was written. None if the setting `standIns` accepts the present kinds. */
-function changedNames(deployment: Deployment, stored: StoredNames | undefined): readonly string[] {
-  if (stored === undefined) return [];
-  const { standIns, others } = namesOf(deployment);
+/** The value of the setting `standIns` that accepts the present kinds: the ids for which the check has model values. */
+function acceptanceOf(deployment: Deployment): readonly string[] {
+  const wanted: KindOfName = deployment.keepsModelValues ? 'model value' : 'stand-in';
+  return [...kindsOfNames(deployment)].flatMap(([name, kind]) => (kind === wanted ? name : []));
+}
+
+function isAccepted(deployment: Deployment): boolean {
   const given = deployment.settings.get<readonly string[]>('standIns');
-  const isAccepted =
-    given?.folder !== undefined &&
-    standIns.every((name) => given.value.includes(name)) &&
-    others.every((text) => !given.value.includes(text));
-  if (isAccepted) return [];
-  return [
-    ...stored.standIns.filter((name) => others.includes(name)),
-    ...standIns.filter((name) => stored.digests.includes(digestOf(name))),
-  ];
+  if (given?.folder === undefined) return false;
+  const needed = acceptanceOf(deployment);
+  return [...kindsOfNames(deployment).keys()].every(
+    (name) => given.value.includes(name) === needed.includes(name),
+  );
+}
+
+/** Describes each name that has changed its kind since a directory was written, unless the settings accept that. */
+function changesSince(contents: Contents | undefined, deployment: Deployment): readonly string[] {
+  if (isAccepted(deployment)) return [];
+  return [...kindsOfNames(deployment)].flatMap(([name, kind]) => {
+    const earlier = contents?.kindsOfNames?.[digestOf(name)] ?? kind;
+    return earlier === kind ? [] : `${name} was a ${earlier}, and is now a ${kind}`;
+  });
+}
+
+/** A run without ids of the configuration fits both forms, so it leaves the form of the stored data as it is. */
+function formToStore({ standIns, settings, folder, keepsModelValues }: Deployment): FormOfIds {
+  if (standIns.length > 0) return 'strings';
+  return (
+    wantedFormOfIds(settings) ?? storedFormOfIds(folder) ?? (keepsModelValues ? 'model values' : 'strings')
+  );
 }
 
 /**
- * The inventory's part on ids. A change that nobody has accepted is not stored. So each later run warns of it again, and the
- * user can still restore the configuration.
+ * The inventory's part on ids. It keeps the names of earlier runs, which the data may still have. A change that nobody has
+ * accepted is not stored. So each later run warns of it again, and the user can still restore the configuration.
  */
 export function idsToStore(
   deployment: Deployment,
   earlier: Contents | undefined,
-): Pick<Contents, 'formOfIds' | 'strings'> {
-  if (earlier?.strings !== undefined && changedNames(deployment, earlier.strings).length > 0)
-    return { formOfIds: earlier.formOfIds, strings: earlier.strings };
-  const { standIns, others } = namesOf(deployment);
+): Required<Pick<Contents, 'formOfIds' | 'kindsOfNames'>> {
+  const present = Object.fromEntries(
+    [...kindsOfNames(deployment)].map(([name, kind]) => [digestOf(name), kind]),
+  );
+  const stored = earlier?.kindsOfNames;
   return {
-    formOfIds: deployment.keepsModelValues ? 'model values' : 'strings',
-    strings: { standIns, digests: others.map(digestOf) },
+    formOfIds: formToStore(deployment),
+    kindsOfNames: isAccepted(deployment) ? { ...stored, ...present } : { ...present, ...stored },
   };
 }
 
@@ -74,12 +86,13 @@ export function idsToStore(
  */
 export function compareStoredIds(deployment: Deployment): readonly string[] {
   const { directories, path } = deployment.folder;
-  const changed = directories.flatMap(({ contents }) => changedNames(deployment, contents?.strings));
-  if (changed.length === 0) return [];
+  const changes = new Set(directories.flatMap(({ contents }) => changesSince(contents, deployment)));
+  if (changes.size === 0) return [];
   const problem = [
-    `${relative('', path)}: the configuration has gained or lost the model values ${listed(changed)} since these data were written. CHOOSE and ToString may then give other results, for example another server for a key.`,
+    `${relative('', path)}: the configuration has other model values than when these data were written: ${[...changes].join('; ')}.`,
+    '  A stored model value equals no string. CHOOSE and ToString may give other results too, for example another server for a key.',
     '  Restore the configuration, and check other ids with --const or in a second file.',
-    `  If the data do not depend on that, set this key in the file of --settings: standIns: ${JSON.stringify(namesOf(deployment).standIns)}`,
+    `  If the data do not depend on that, set this key in the file of --settings: standIns: ${JSON.stringify(acceptanceOf(deployment))}`,
   ].join('\n');
   if (storedFormOfIds(deployment.folder) === 'model values') return [`warning: ${problem}`];
   throw new Refusal(problem);
