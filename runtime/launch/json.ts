@@ -1,9 +1,9 @@
 /** The JSON form of values, in the standard streams and in the settings. */
 import { reasonOf } from '../kernel/errors.ts';
+import { Ambiguous } from '../schema/ambiguous.ts';
 import type { Schema } from '../schema/index.ts';
 import { isPlainObject } from '../tla/host/plain.ts';
-import { stepTo } from '../tla/host/refusal.ts';
-import { leavesOf, modelValueNamesIn, withStrings } from '../tla/leaves.ts';
+import { leavesOf, modelValueNamesIn, stringsIn, withStrings } from '../tla/leaves.ts';
 import {
   compare,
   defaultInitValue,
@@ -17,8 +17,6 @@ import {
 import type { Plain, Value } from '../tla/index.ts';
 import { isFieldAmong } from '../tla/new-stand-ins.ts';
 import { asChecked, currentStandIns, hasStandIns } from '../tla/stand-ins.ts';
-import { withNeededMarkers } from './marker-places.ts';
-import type { Place } from './marker-places.ts';
 
 /** An id, as flags, settings and lines name it. */
 export function nameOf(id: Value): string {
@@ -92,31 +90,29 @@ export class JsonReader {
    * @param what Begins the message.
    */
   value(json: unknown, what: string, schema?: Schema<unknown>, evidence: Evidence = {}): Value {
-    const read = (valueOf: TextReading): Value =>
-      typed(plainOf(json, [], valueOf, this.standIns), what, schema);
-    if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
-    const places = new Map<string, Place>();
-    /** The texts that the latest reading has left as strings, although a marker has their name. */
-    let namesakes: string[] = [];
-    const readWith = (ids: ReadonlySet<string>, isMarker: (place: Place) => boolean): Value => {
-      namesakes = [];
-      return read((text, fields) => {
-        if (!this.markers.has(text)) return ids.has(text) ? modelValue(text) : text;
-        const place = { path: fields.map(stepTo).join(''), text };
-        places.set(`${place.path} ${text}`, place);
-        if (isMarker(place)) return modelValue(text);
-        namesakes.push(text);
-        return text;
-      });
+    const read = (valueOf: TextReading): Value => {
+      const plain = plainOf(json, [], valueOf, this.standIns);
+      return schema === undefined ? toValue(plain as Plain, what) : schema.toValue(plain, what);
     };
-    const withAllMarkers = (): Value | undefined => unlessRefused(() => readWith(this.ids, () => true));
+    if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
+    const withMarkers: TextReading = (text) =>
+      this.ids.has(text) || this.markers.has(text) ? modelValue(text) : text;
+    const withIds: TextReading = (text) => (this.ids.has(text) ? modelValue(text) : text);
+    const withAllMarkers = (): Value | undefined => unlessRefused(() => read(withMarkers));
+    const withNeededMarkers = (): Value => {
+      const [strings, markers] = [withIds, withMarkers].map((reading) =>
+        plainOf(json, [], reading, this.standIns),
+      );
+      return schema.toValue(ambiguousWhereUnequal(strings, markers), what);
+    };
     const value =
       (evidence.prefersMarkers === true ? withAllMarkers() : undefined) ??
-      unlessRefused(() => readWith(this.ids, () => false)) ??
-      unlessRefused(() => readWith(new Set(), () => false)) ??
-      withNeededMarkers([...places.values()], (isMarker) => readWith(this.ids, isMarker));
-    const [text] = namesakes;
-    if (text !== undefined && evidence.warn !== undefined && !sameValue(withAllMarkers() ?? value, value))
+      unlessRefused(() => read(withIds)) ??
+      unlessRefused(() => read((text) => text)) ??
+      withNeededMarkers();
+    if (evidence.warn === undefined || this.markers.size === 0) return value;
+    const text = stringsIn(value).find((one) => this.markers.has(one));
+    if (text !== undefined && !sameValue(withAllMarkers() ?? value, value))
       evidence.warn(
         `${namesake(what, text)} It is read as a string, since the type allows both. ${explicitForms(text)}. ${earlierReading}`,
       );
@@ -186,6 +182,24 @@ export class JsonReader {
 
 const earlierReading = 'Release 0.3.0 read the model value, and so does the setting keepModelValues: true.';
 
+/** Merges two readings of the same JSON, which differ only in some texts. Returns the first if there is no difference. */
+function ambiguousWhereUnequal(strings: unknown, markers: unknown): unknown {
+  if (typeof strings === 'string') return strings === markers ? strings : new Ambiguous(strings, markers);
+  if (!Array.isArray(strings) && !(strings instanceof Set) && !isPlainObject(strings)) return strings;
+  const partsOf = (data: unknown): unknown[] =>
+    data instanceof Set ? [...data] : Object.values(data as object);
+  const others = partsOf(markers);
+  const parts = partsOf(strings).map((part, position) => ambiguousWhereUnequal(part, others[position]));
+  if (!parts.some((part) => part instanceof Ambiguous)) return strings;
+  if (Array.isArray(strings)) return new Ambiguous(strings, markers, parts);
+  if (strings instanceof Set) return new Ambiguous(strings, markers, new Set(parts));
+  return new Ambiguous(
+    strings,
+    markers,
+    Object.fromEntries(Object.keys(strings).map((key, position) => [key, parts[position]])),
+  );
+}
+
 function hasNull(json: unknown): boolean {
   return json === null || (typeof json === 'object' && Object.values(json).some(hasNull));
 }
@@ -219,19 +233,6 @@ function partAt(value: Value, [field, ...inner]: readonly string[]): Value | und
   if (field === undefined || !isRecord(value)) return value;
   const part = value.get(field);
   return part === undefined ? undefined : partAt(part, inner);
-}
-
-/** A function on `1..n` is printed as an array, which its schema would not take. */
-function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined): Value {
-  if (schema === undefined) return toValue(plain as Plain, what);
-  try {
-    return schema.toValue(plain, what);
-  } catch (error) {
-    // The refusal of toValue is dropped, since its remedy knows nothing of the type.
-    const value = unlessRefused(() => toValue(plain as Plain));
-    if (value === undefined || !schema.accepts(value)) throw error;
-    return value;
-  }
 }
 
 function unlessRefused(read: () => Value): Value | undefined {

@@ -4,6 +4,7 @@ import { inspected } from '../tla/host/to-value.ts';
 import type { Converter } from '../tla/host/to-value.ts';
 import { TlaObject } from '../tla/index.ts';
 import type { TlaValueError, Value } from '../tla/index.ts';
+import { Ambiguous } from './ambiguous.ts';
 import type { Schema, Validation } from './schema.ts';
 import { described } from './wording.ts';
 
@@ -67,9 +68,25 @@ export abstract class CheckedType<T = unknown> implements Schema<T> {
    * @param allowsJson Whether an array may stand for a Set or a Map.
    */
   convert(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
+    if (input instanceof Ambiguous) return this.convertAmbiguous(input, depth, allowsJson);
     if (!(input instanceof TlaObject)) return this.convertPlain(input, depth, allowsJson);
     const value = inspected(input, depth);
     return value instanceof Mismatch ? value : (this.check(value) ?? value);
+  }
+
+  private convertAmbiguous(input: Ambiguous, depth: number, allowsJson: boolean): Value | Mismatch {
+    const withStrings = this.convert(input.withStrings, depth, allowsJson);
+    if (!(withStrings instanceof Mismatch)) return withStrings;
+    const byParts = input.parts && this.convertByParts(input.parts, depth, allowsJson);
+    if (byParts !== undefined && !(byParts instanceof Mismatch)) return byParts;
+    // A type that lists its elements, such as `{<<Put, 1>>}`, has no types for their parts.
+    const withMarkers = this.convert(input.withMarkers, depth, allowsJson);
+    return withMarkers instanceof Mismatch ? (byParts ?? withStrings) : withMarkers;
+  }
+
+  /** Like `convert`, for a list or an object that needs a model value in one of its ambiguous parts. */
+  protected convertByParts(input: object, depth: number, allowsJson: boolean): Value | Mismatch {
+    return this.convert(input, depth, allowsJson);
   }
 
   converter(allowsJson: boolean): Converter {

@@ -7,6 +7,7 @@ import { convertEntries, convertSequence, convertSet } from '../tla/host/to-valu
 import { TlaFunctionLike, TlaSet, TlaTuple, compare } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { isListable } from '../tla/value.ts';
+import { Ambiguous } from './ambiguous.ts';
 import { CheckedType } from './checked-type.ts';
 import { atFirstUse } from './simple-types.ts';
 import type { LateSet } from './simple-types.ts';
@@ -155,7 +156,20 @@ export class FunctionType<T> extends CheckedType<T> {
 
   protected override convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
     const entries = entriesOf(input, allowsJson);
-    if (entries === undefined) return this.mismatch(input);
+    const value =
+      entries === undefined ? this.mismatch(input) : this.#convertEntries(entries, depth, allowsJson);
+    if (!(value instanceof Mismatch) || !allowsJson || !Array.isArray(input)) return value;
+    // A function on `1..n` is a sequence, and is printed as an array.
+    const numbered = Array.from(input, (result: unknown, position) => [position + 1, result] as const);
+    const sequence = this.#convertEntries(numbered, depth, allowsJson);
+    return sequence instanceof Mismatch ? value : sequence;
+  }
+
+  #convertEntries(
+    entries: Iterable<readonly [unknown, unknown]>,
+    depth: number,
+    allowsJson: boolean,
+  ): Value | Mismatch {
     const value = convertEntries(
       entries,
       this.#key.converter(allowsJson),
@@ -185,7 +199,9 @@ export class FunctionType<T> extends CheckedType<T> {
 function entriesOf(input: unknown, allowsJson: boolean): Iterable<readonly [unknown, unknown]> | undefined {
   if (isPlainObject(input)) return Object.entries(input);
   if (!Array.isArray(input)) return isPlainMap(input) ? input : undefined;
-  // Unlike `every`, `findIndex` visits holes.
-  const arePairs = allowsJson && input.findIndex((entry) => !Array.isArray(entry) || entry.length !== 2) < 0;
-  return arePairs ? (input as [unknown, unknown][]) : undefined;
+  if (!allowsJson) return undefined;
+  // Unlike `map`, `Array.from` visits holes.
+  const entries = Array.from(input, (entry: unknown) => (entry instanceof Ambiguous ? entry.parts : entry));
+  const arePairs = entries.every((entry) => Array.isArray(entry) && entry.length === 2);
+  return arePairs ? (entries as [unknown, unknown][]) : undefined;
 }

@@ -4,6 +4,7 @@ import { Mismatch } from '../tla/host/mismatch.ts';
 import { convertAny } from '../tla/host/to-value.ts';
 import { TlaEvaluationError, asSet, fromValue, lazy, sameValue } from '../tla/index.ts';
 import type { Plain, TlaSet, Value } from '../tla/index.ts';
+import { Ambiguous } from './ambiguous.ts';
 import { CheckedType, Scalars, WrongType } from './checked-type.ts';
 import { described, listed } from './wording.ts';
 
@@ -44,7 +45,9 @@ abstract class ScalarType<T> extends CheckedType<T> {
   }
 
   override convert(input: unknown): Value | Mismatch {
-    return this.check(input) ?? (input as Value);
+    const mismatch = this.check(input);
+    if (mismatch === undefined) return input as Value;
+    return input instanceof Ambiguous ? this.convert(input.withStrings) : mismatch;
   }
 
   protected override convertPlain(input: unknown): Value | Mismatch {

@@ -1,6 +1,8 @@
 import { Mismatch } from '../tla/host/mismatch.ts';
 import { TlaObject, TlaRecord, isModelValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { leavesOf } from '../tla/leaves.ts';
+import { Ambiguous } from './ambiguous.ts';
 import { CheckedType } from './checked-type.ts';
 import { RecordType, hasFields } from './record-type.ts';
 import { LiteralType } from './simple-types.ts';
@@ -81,12 +83,26 @@ export class UnionType<T> extends CheckedType<T> {
     return this.#explain(input, nearest);
   }
 
+  /** Several alternatives may fit. The one with the fewest model values leaves the most texts as strings. */
+  protected override convertByParts(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
+    const first = this.convert(input, depth, allowsJson);
+    if (first instanceof Mismatch) return first;
+    let best = first;
+    for (const type of this.#candidatesFor(input)) {
+      const value = type.convert(input, depth, allowsJson);
+      if (!(value instanceof Mismatch) && markerCount(value) < markerCount(best)) best = value;
+    }
+    return best;
+  }
+
   #candidatesFor(input: unknown): readonly CheckedType[] {
     if (this.#dispatch === undefined) this.#dispatch = bestDispatch(this.#alternatives);
     const dispatch = this.#dispatch;
     if (dispatch === null) return this.#alternatives;
     const tag = tagIn(input, dispatch.field);
-    return tag === NO_RECORD ? this.#alternatives : (dispatch.byTag.get(tag) ?? dispatch.untagged);
+    if (tag === NO_RECORD) return this.#alternatives;
+    if (!(tag instanceof Ambiguous)) return dispatch.byTag.get(tag) ?? dispatch.untagged;
+    return [tag.withStrings, tag.withMarkers].flatMap((one) => dispatch.byTag.get(one) ?? dispatch.untagged);
   }
 
   /** Blames an unknown tag, or a part inside the nearest alternative, or else the whole. */
@@ -94,7 +110,8 @@ export class UnionType<T> extends CheckedType<T> {
     const isInside = nearest !== undefined && nearest.steps.length > 0;
     const dispatch = this.#dispatch;
     if (dispatch) {
-      const tag = tagIn(input, dispatch.field);
+      const given = tagIn(input, dispatch.field);
+      const tag = given instanceof Ambiguous ? readingAmong(dispatch, given) : given;
       const isUnknown = tag !== NO_RECORD && !dispatch.byTag.has(tag);
       if (isUnknown && (!isInside || (tag !== undefined && nearest.distance > 0))) {
         const tags = new LiteralType([...dispatch.byTag.keys()] as Value[]);
@@ -110,6 +127,14 @@ const NO_RECORD = Symbol('no record');
 function tagIn(input: unknown, field: string): unknown {
   if (input instanceof TlaRecord) return input.get(field);
   return input instanceof TlaObject || !hasFields(input) ? NO_RECORD : input[field];
+}
+
+function readingAmong({ byTag }: Dispatch, tag: Ambiguous): unknown {
+  return byTag.has(tag.withMarkers) ? tag.withMarkers : tag.withStrings;
+}
+
+function markerCount(value: Value): number {
+  return leavesOf(value).filter(isModelValue).length;
 }
 
 /** The alternative that went deepest into the input is most likely the intended one. */

@@ -8,8 +8,17 @@ import { SearchBounds } from '../../compiler/search-bounds.ts';
 import { JsonReader } from '../../runtime/launch/json.ts';
 import { anyValue } from '../../runtime/schema/index.ts';
 import type { Schema as SchemaOf } from '../../runtime/schema/index.ts';
-import { oneOf, record, string, union } from '../../runtime/schema/builders.ts';
-import { modelValue, parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
+import {
+  map,
+  natural,
+  oneOf,
+  record,
+  sequence,
+  string,
+  tuple,
+  union,
+} from '../../runtime/schema/builders.ts';
+import { modelValue, parseTlaValue, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { unpack } from '../archive.ts';
 import { itInBulk } from '../bulk.ts';
 import { folderWith } from '../cli/check-spec.ts';
@@ -83,13 +92,13 @@ itInBulk('a folder in which 0.3.0 has stored model values resumes with them', as
     'tally.tla': readFileSync(new URL('specs/tally.tla', import.meta.url), 'utf8'),
   });
   unpack(fileURLToPath(new URL('model-values.tar.gz', import.meta.url)), folder);
-  const words = 'tally.tla --settings tally.yaml';
+  const command = 'tally.tla --settings tally.yaml';
   for (const count of [2, 3])
-    expect((await new Run(folder, `${words} --validate`).ends(0, '{"to":"t2","call":"t1"}')).values).toEqual([
-      count,
-    ]);
+    expect(
+      (await new Run(folder, `${command} --validate`).ends(0, '{"to":"t2","call":"t1"}')).values,
+    ).toEqual([count]);
   writeFileSync(join(folder, 'tally.yaml'), 'keepModelValues: false', { flag: 'a' });
-  expect((await new Run(folder, words).ends(1)).error).toContain('t1, t2 as model values');
+  expect((await new Run(folder, command).ends(1)).error).toContain('t1, t2 as model values');
 });
 
 itInBulk('migrate runs on stored model values only if the settings tell the check of them', async () => {
@@ -98,10 +107,10 @@ itInBulk('migrate runs on stored model values only if the settings tell the chec
     'm.mjs': 'export const version = 2; export const migrate = (stored) => stored;',
   });
   unpack(fileURLToPath(new URL('model-values.tar.gz', import.meta.url)), folder);
-  const words = 'tally.tla --settings tally.yaml --module m.mjs';
-  expect((await new Run(folder, words).ends(1, '')).error).toContain('Add keepModelValues: true');
+  const command = 'tally.tla --settings tally.yaml --module m.mjs';
+  expect((await new Run(folder, command).ends(1, '')).error).toContain('Add keepModelValues: true');
   writeFileSync(join(folder, 'tally.yaml'), 'keepModelValues: true', { flag: 'a' });
-  expect((await new Run(folder, words).ends(0, '{"to":"t2","call":"t1"}')).values).toEqual([2]);
+  expect((await new Run(folder, command).ends(0, '{"to":"t2","call":"t1"}')).values).toEqual([2]);
 });
 
 const greeter = {
@@ -346,26 +355,67 @@ describe('a line that needs one marker', () => {
     expect(warnings).toEqual([expect.stringMatching(/the text "Nil".* is read as a string/)]);
   });
 
+  it('takes the alternative that needs the fewest markers', () => {
+    const type = union(record({ op: put, val: nil }), record({ op: put, val: string }));
+    expect(toTlaString(reader.value({ op: 'Put', val: 'Nil' }, 'the call', type))).toBe(
+      '[op |-> Put, val |-> "Nil"]',
+    );
+  });
+
+  it('is decided for each element of a long list', () => {
+    const type = sequence(union(record({ op: put, val: union(string, nil) }), record({ op: get, val: nil })));
+    const batch = Array.from({ length: 10_000 }, (_, at) => ({
+      op: at % 2 === 0 ? 'Put' : 'Get',
+      val: 'Nil',
+    }));
+    const pair = '[op |-> Put, val |-> "Nil"], [op |-> Get, val |-> Nil]';
+    const expected = parseTlaValue(`<<${Array(5_000).fill(pair).join(', ')}>>`);
+    expect(sameValue(reader.value(batch, 'the call', type), expected)).toBe(true);
+  });
+
+  it.each([
+    [['Nil', 'Put'], tuple(string, put), '<<"Nil", Put>>'],
+    [[['Put', 'Nil']], map(put, string), '(Put :> "Nil")'],
+    [{ op: 'Put', val: ['Nil'] }, record({ op: put, val: anyValue }), '[op |-> Put, val |-> <<"Nil">>]'],
+    [['Put', 1], oneOf(parseTlaValue('<<Put, 1>>')), '<<Put, 1>>'],
+    [['Put', 'Nil'], map(natural, union(put, nil)), '<<Put, Nil>>'],
+  ])('is decided for each part of %j', (json, type, expected) => {
+    expect(toTlaString(reader.value(json, 'the call', type as Schema))).toBe(expected);
+  });
+
   it('gets a second one where the type needs that', () => {
     const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(nil));
     expect(toTlaString(value)).toBe('[op |-> Put, val |-> Nil]');
   });
 });
 
-describe("another configuration that changes the order or the text of the program's ids", () => {
-  const words = 's.tla --settings s.yaml';
-  const shardsWith = (yaml: string): string =>
-    folderWith({
-      ...specOf(
-        `archetype A(ref out) { a: out := First }
-        process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
-        'CONSTANT Shards First == CHOOSE one \\in Shards : TRUE',
-      ),
-      's.cfg': 'CONSTANT Shards = {west}',
-      's.yaml': `archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n${yaml}`,
-    });
+const words = 's.tla --settings s.yaml';
 
-  itInBulk('is refused over stored data, until the settings accept it', async () => {
+/** `First` depends on which of the two shards are model values of the configuration. */
+const shardsWith = (yaml: string): string =>
+  folderWith({
+    ...specOf(
+      `archetype A(ref out) { a: out := First }
+        process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+      'CONSTANT Shards First == CHOOSE one \\in Shards : TRUE',
+    ),
+    's.cfg': 'CONSTANT Shards = {west}',
+    's.yaml': `archetypes: { A: { durable: true } }\nconstants: { Shards: [east, west] }\n${yaml}`,
+  });
+
+itInBulk('a run without ids of the configuration leaves the form of the stored data as it is', async () => {
+  const folder = shardsWith('');
+  const settings = join(folder, 's.yaml');
+  writeFileSync(settings, 'archetypes: { A: { durable: true } }\nkeepModelValues: true');
+  await new Run(folder, words).ends();
+  writeFileSync(settings, 'archetypes: { A: { durable: true } }');
+  await new Run(folder, `${words} --const Shards={1}`).ends();
+  expect((await new Run(folder, words).ends()).error).toContain('have west as model values');
+});
+
+itInBulk(
+  'a configuration that changes the order of stored ids is refused, until the settings accept it',
+  async () => {
     const folder = shardsWith('');
     await new Run(folder, words).ends();
     writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west, spare}');
@@ -379,26 +429,44 @@ describe("another configuration that changes the order or the text of the progra
     }
     writeFileSync(join(folder, 's.yaml'), 'standIns: []', { flag: 'a' });
     await new Run(folder, words).ends();
+  },
+);
+
+for (const [config, acceptance] of [
+  ['{east, west}', 'standIns: ["east","west"]'],
+  ['{s1}', 'standIns: []'],
+] as const)
+  itInBulk(`data that keep their model values get a warning at each start with ${config}`, async () => {
+    const folder = shardsWith('keepModelValues: true\n');
+    const errorOfRun = async (): Promise<string> => (await new Run(folder, words).ends()).error;
+    expect(await errorOfRun()).not.toContain('other model values');
+    writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+    expect(await errorOfRun()).toMatch(/warning: .*other model values/);
+    expect(await errorOfRun()).toContain(acceptance);
+    writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west}');
+    expect(await errorOfRun()).not.toContain('other model values');
+    writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
+    writeFileSync(join(folder, 's.yaml'), acceptance, { flag: 'a' });
+    expect(await errorOfRun()).not.toContain('other model values');
   });
 
-  for (const [config, acceptance] of [
-    ['{east, west}', 'standIns: ["east","west"]'],
-    ['{s1}', 'standIns: []'],
-  ] as const)
-    itInBulk(`gets a warning at each start if the data keep their model values: ${config}`, async () => {
-      const folder = shardsWith('keepModelValues: true\n');
-      const errorOfRun = async (): Promise<string> => (await new Run(folder, words).ends()).error;
-      expect(await errorOfRun()).not.toContain('gained or lost');
-      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
-      expect(await errorOfRun()).toMatch(/warning: .*gained or lost/);
-      expect(await errorOfRun()).toContain(acceptance);
-      writeFileSync(join(folder, 's.cfg'), 'CONSTANT Shards = {west}');
-      expect(await errorOfRun()).not.toContain('gained or lost');
-      writeFileSync(join(folder, 's.cfg'), `CONSTANT Shards = ${config}`);
-      writeFileSync(join(folder, 's.yaml'), acceptance, { flag: 'a' });
-      expect(await errorOfRun()).not.toContain('gained or lost');
+itInBulk(
+  'stored data are refused if a marker becomes a stand-in, also after a run that lacks it',
+  async () => {
+    const folder = folderWith({
+      ...specOf(
+        'archetype A(ref out) { a: out := Nobody } process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;',
+        'CONSTANTS Nobody, Users',
+      ),
+      's.cfg': 'CONSTANTS Nobody = none Users = {u1}',
+      's.yaml': 'archetypes: { A: { durable: true } }',
     });
-});
+    await new Run(folder, words).ends();
+    await new Run(folder, `${words} --const Nobody=0`).ends();
+    const { error } = await new Run(folder, `${words} --const Users={u1,none}`).ends(1);
+    expect(error).toContain('none was a model value, and is now a stand-in');
+  },
+);
 
 itInBulk('keepModelValues reads a text as the marker where the type takes both', async () => {
   const files = {

@@ -8,7 +8,7 @@ export const launchMutants: readonly CodeMutant[] = [
     name: 'text-becomes-marker',
     promise: "A user's text never becomes a marker by its name alone.",
     file: 'runtime/launch/json.ts',
-    edit: ['readWith(this.ids, () => false)', 'readWith(this.ids, () => true)'],
+    edit: ['unlessRefused(() => read(withIds))', 'withAllMarkers()'],
     caughtBy: [['launch/stand-ins.test.ts', 'is a string where the type takes one']],
   },
   {
