@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '3e8d7471',
+  digest: '61fe5c38',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -67,7 +67,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 99,
+  memoSize: 105,
   system: () => spec$system,
 };
 
@@ -196,7 +196,15 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
   readonly self: Data$;
   readonly constants: Partial<Constants<Data$>> & Pick<
     Constants<Data$>,
-    'NumServers' | 'AddedServers' | 'ExploreFail' | 'Debug' | 'LeaderTimeoutReset' | 'LogConcat'
+    'NumServers'
+    | 'AddedServers'
+    | 'ExploreFail'
+    | 'Debug'
+    | 'LeaderTimeoutReset'
+    | 'LogConcat'
+    | 'WithoutKey'
+    | 'Rank'
+    | 'KeyAt'
   >;
   readonly params: {
     readonly srvId: Data$;
@@ -208,7 +216,7 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly currentTerm: Indexed<never, Readable>;
     readonly log: Indexed<never, Readable & Writable>;
     readonly plog: Indexed<never, Writable>;
-    readonly commitIndex: Resource;
+    readonly commitIndex: Indexed<never, Readable>;
     readonly nextIndex: Indexed<never, Writable>;
     readonly matchIndex: Indexed<never, Readable & Writable>;
     readonly votedFor: Resource;
@@ -216,19 +224,20 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     readonly votesGranted: Indexed<never, Readable>;
     readonly leader: Indexed<never, Writable>;
     readonly sm: Indexed<never, Readable>;
-    readonly smDomain: Resource;
+    readonly smDomain: Indexed<never, Readable>;
     readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Indexed<never, Writable>;
     readonly becomeLeaderCh: Indexed<never, Readable>;
     readonly quorumTimeout: Writable;
     readonly isLearner: Indexed<never, Writable>;
     readonly members: Indexed<never, Readable>;
-    readonly joining: Indexed<never, Writable>;
+    readonly joining: Indexed<never, Readable & Writable>;
     readonly heard: Indexed<never, Writable>;
     readonly reachable: Indexed<never, Writable>;
     readonly learnerVotes: Indexed<never, Readable>;
     readonly versions: Readable;
     readonly timeOfDay: Readable;
+    readonly remembered: Indexed<never, Readable>;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -250,6 +259,7 @@ export interface AServerBecomeLeaderBindings<Data$ = Value> {
     heard: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     reachable: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     learnerVotes: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    remembered: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -535,6 +545,7 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     readonly isHandingOver: Indexed<never, Readable>;
     readonly hadCluster: Indexed<never, Readable>;
     readonly timeOfDay: Readable;
+    readonly remembered: Indexed<never, Readable>;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -551,6 +562,7 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     incarnation: { model: 'SharedVariable'; constants: 'NumServers' };
     hadCluster: { model: 'SharedVariable'; constants: 'NumServers' };
+    remembered: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -618,6 +630,7 @@ export interface AServerJoinBindings<Data$ = Value> {
     readonly snapshot: Indexed<never, Writable>;
     readonly sm: Indexed<never, Readable & Writable>;
     readonly smDomain: Indexed<never, Readable & Writable>;
+    readonly remembered: Indexed<never, Readable>;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -633,6 +646,7 @@ export interface AServerJoinBindings<Data$ = Value> {
     snapshot: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     sm: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
     smDomain: { model: 'SharedVariable'; constants: 'NumServers'; options: 'onOneNode' };
+    remembered: { model: 'SharedVariable'; constants: 'NumServers' };
   };
 }
 
@@ -1836,6 +1850,15 @@ export type LeaderCommand =
       readonly at: number
     }
   | {
+      readonly type: 'skip';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly at: number;
+      readonly sure: number
+    }
+  | {
       readonly type: 'members';
       readonly session: number;
       readonly idx: number;
@@ -2412,6 +2435,15 @@ function set$schemas(iface: ArchetypeInterface) {
       key: schema.string,
       value: schema.string,
       at: schema.natural
+    }),
+    schema.record({
+      type: schema.oneOf('skip'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      at: schema.natural,
+      sure: schema.natural
     }),
     schema.record({
       type: schema.oneOf('members'),
@@ -3188,6 +3220,13 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       WinsElection: [winsElection, ['members', 'granted', 'learners'], schema.boolean],
       InitialLearnerVotes: [initialLearnerVotes, ['members', 'server', 'isLearner', 'isTrusted']],
       MayLackWrites: [mayLackWrites, ['members', 'granted', 'learners'], schema.boolean],
+      Learner: [learner, ['name', 'since', 'voted'], schema.record({
+        name: schema.any,
+        since: schema.any,
+        voted: schema.any
+      }) as Schema<{ readonly name: Plain; readonly since: Plain; readonly voted: Plain }>],
+      LearnersThatVoted: [learnersThatVoted, ['learners', 'term']],
+      MayBeDeposed: [mayBeDeposed, ['members', 'learners', 'term'], schema.boolean],
       MayFound: [mayFound, ['new'], schema.boolean],
       WithServer: [withServer, ['members', 'server', 'address']],
       Working: [working, ['members', 'learners', 'live']],
@@ -3538,6 +3577,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       ExecutedAll: [executedAll, ['ops', 'xsm']],
       WithResults: [withResults, ['xsm', 'client', 'results', 'weight']],
       ResultsFor: [resultsFor, ['client', 'xsm']],
+      KeysAfter: [keysAfter, ['table', 'sure', 'RevisionOf()']],
+      RevisionOfReceipt: [revisionOfReceipt, ['receipt']],
+      Renumbered: [renumbered, ['xsm', 'time', 'sure']],
+      IsRenumbering: [isRenumbering, ['cmd'], schema.boolean],
+      AfterSkip: [afterSkip, ['cmd', 'xsm']],
       EmptyStateMachine: [emptyStateMachine, [], schema.record({
         data: schema.tuple(),
         sessions: schema.tuple(),
@@ -3657,6 +3701,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       HandOverLevel: [handOverLevel, [], schema.integer],
       RevisionsLevel: [revisionsLevel, [], schema.integer],
       RecoveryLevel: [recoveryLevel, [], schema.integer],
+      RenumberingLevel: [renumberingLevel, [], schema.integer],
       ClusterClient: [clusterClient, [], schema.integer],
       LevelCommand: [levelCommand, ['level', 'index']],
       LevelOf: [levelOf, ['xsm']],
@@ -3874,6 +3919,17 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly isInDoubt: Plain
       }>],
       IsFailure: [isFailure, ['answer'], schema.boolean],
+      ShortEpochSeconds: [shortEpochSeconds, [], schema.integer],
+      ShortRevisionsPerMillisecond: [shortRevisionsPerMillisecond, [], schema.integer],
+      IsLongRevision: [isLongRevision, ['revision'], schema.boolean],
+      HasShortScale: [hasShortScale, ['xsm'], schema.boolean],
+      ShortTime: [shortTime, ['time'], schema.integer],
+      SkipCommand: [skipCommand, ['time', 'isShort']],
+      SureRevision: [sureRevision, ['xsm', 'remembered']],
+      HasDoubt: [hasDoubt, ['whole', 'sure'], schema.boolean],
+      WithDoubt: [withDoubt, ['whole', 'sure']],
+      RecoveryCommand: [recoveryCommand, ['whole', 'sure', 'time', 'level']],
+      WillRenumber: [willRenumber, ['xlog', 'committed'], schema.boolean],
       ServerId: [serverId, [], schema.subset(schemas['ServerId']) as Schema<ReadonlySet<ServerId>>],
       AtMostOne: [atMostOne, ['S']],
       FiniteMap: [finiteMap, ['Keys', 'S']],
@@ -3897,6 +3953,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       SilentServers: [silentServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       NewLevel: [newLevel, [], schema.integer],
       MaxTime: [maxTime, [], schema.integer],
+      InitialTime: [initialTime, [], schema.integer],
+      FoundersMayTimeOut: [foundersMayTimeOut, [], schema.boolean],
+      InitialLeaders: [initialLeaders, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      LostRevision: [lostRevision, [], schema.integer],
       InitialTerm: [initialTerm, [], schema.integer],
       InitialLogs: [initialLogs, []],
       Always: [always, [], schema.boolean],
@@ -3904,10 +3964,14 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       FirstServer: [firstServer, [], schema.subset(schema.oneOf(1)) as Schema<ReadonlySet<1>>],
       SecondServer: [secondServer, [], schema.subset(schema.oneOf(2)) as Schema<ReadonlySet<2>>],
       ThirdServer: [thirdServer, [], schema.subset(schema.oneOf(3)) as Schema<ReadonlySet<3>>],
+      OtherServers: [otherServers, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
       AllServers: [allServers, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
       OneOperator: [oneOperator, [], schema.subset(schema.oneOf(0)) as Schema<ReadonlySet<0>>],
       TwoKeys: [twoKeys, [], schema.subset(schema.oneOf('a', 'b')) as Schema<ReadonlySet<'a' | 'b'>>],
       OneReceipt: [oneReceipt, [], schema.integer],
+      InitialRoles: [initialRoles, []],
+      InitialMatchIndex: [initialMatchIndex, []],
+      InitialSignals: [initialSignals, []],
       InitialPersistentLogs: [initialPersistentLogs, []],
       InitialConfigurations: [initialConfigurations, []],
       InitialIncarnations: [initialIncarnations, []],
@@ -3956,6 +4020,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       FoundedLogs: [foundedLogs, []],
       LogsAfterLoss: [logsAfterLoss, []],
       LogsAfterCopy: [logsAfterCopy, []],
+      SurvivingLogs: [survivingLogs, ['level']],
+      LogsOfSurvivor: [logsOfSurvivor, []],
+      LogsOfLevel6: [logsOfLevel6, []],
       LogsAfterGrowth: [logsAfterGrowth, []],
       RevisionsOf: [revisionsOf, ['key', 'xsm']],
       ValueOf: [valueOf, ['key', 'xsm', 'xsmDomain']],
@@ -3974,7 +4041,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(initialPersistentLogs(iface));
       },
       get state(): Plain {
-        return fromValue(perServer(iface, follower(iface)));
+        return fromValue(initialRoles(iface));
       },
       get commitIndex(): Plain {
         return fromValue(perServer(iface, 0));
@@ -3983,7 +4050,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(perServer$lazy(iface, lazy(() => perServer(iface, 1))));
       },
       get matchIndex(): Plain {
-        return fromValue(perServer$lazy(iface, lazy(() => perServer(iface, 0))));
+        return fromValue(initialMatchIndex(iface));
       },
       get knownLeader(): Plain {
         return fromValue(perServer(iface, nil(iface)));
@@ -4019,7 +4086,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(perServer(iface, 0));
       },
       get appendEntriesCh(): Plain {
-        return fromValue(perServer(iface, emptyTuple));
+        return fromValue(initialSignals(iface));
       },
       get spare(): Plain {
         return fromValue(perServer(iface, emptySet));
@@ -4090,7 +4157,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(true) as boolean;
       },
       get foundingTimeout(): boolean {
-        return fromValue(true) as boolean;
+        return fromValue(foundersMayTimeOut(iface)) as boolean;
       },
       get compaction(): Plain {
         return fromValue(perServer(iface, compactUpTo(iface)));
@@ -4126,10 +4193,13 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(multiply(3, maxHistory(iface), $requests_a38f)) as number;
       },
       get timeOfDay(): number {
-        return fromValue(0) as number;
+        return fromValue(initialTime(iface)) as number;
       },
       get hadCluster(): Plain {
         return fromValue(perServer(iface, false));
+      },
+      get remembered(): Plain {
+        return fromValue(perServer(iface, literal$99a2));
       },
     },
     schemas,
@@ -4144,7 +4214,7 @@ const line$ = {
   ClientRequests: 31, LeaderRequests: 32, FollowerResponses: 33, WithIdentity: 36, LearnerOf: 40, ClusterOf: 42, IsForeign: 45, InstallSnapshot: 79, InstallSnapshotReply: 85,
   ASSUME_696e: 34, ASSUME_58e9: 35, ASSUME_ab1d: 36, ASSUME_35b6: 37, ASSUME_d832: 38, ServerSet: 42, ServerRequestVoteSet: 43, ServerAppendEntriesSet: 44, ServerAdvanceCommitIndexSet: 45, ServerBecomeLeaderSet: 46, ServerCrasherSet: 47, ClientSet: 48, GuestSet: 49, ServerReconfigureSet: 50, ServerTakeSnapshotSet: 51, ServerJoinSet: 52, ServerExpireLeasesSet: 53, Contacts: 59, MaxServerId: 62, NodeSet: 65,
   NextBatch: 6, PersistAfter: 12, IsPending: 15, IsLong: 20, Affordable: 30, LastMatchingIndex: 37, LastOfOtherTerm: 46, RejectHint: 53, IsQuorum: 57, Spare: 61, VoterMatchIndex: 67, FindMaxAgreeIndexRec: 73,
-  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, IsTrusted: 40, WinsElection: 46, InitialLearnerVotes: 49, MayLackWrites: 54, MayFound: 59, WithServer: 62, Working: 69, Refusal: 73, IsUpgraded: 81,
+  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, IsTrusted: 40, WinsElection: 46, InitialLearnerVotes: 49, MayLackWrites: 54, LearnersThatVoted: 61, MayBeDeposed: 65, MayFound: 69, WithServer: 72, Working: 79, Refusal: 83, IsUpgraded: 91,
   InOrder: 18, RoomFor: 27, HasRevisions: 29, WithRevisions: 34, PairAt: 48, RowOf: 58, PairBefore: 63, ChangeOf: 67, RowWeight: 71, OffsetAfter: 72, OffsetAt: 74, Rows: 77, Search: 81, PositionOf: 88, RoomAfterTrimming: 91, KeptFrom: 93, IsWithinRoom: 98, FirstKept: 101, Trimmed: 104, TrimmedByRow: 110, WithRoom: 115, WithRows: 118, Reattached: 126, TablesAfter: 131, StoredFrom: 143, StoredAll: 154, DeletionRows: 164, WithDeletions: 172, AttachmentsOf: 179, WithoutKeys: 186, Deleted: 192,
   HasReceipts: 12, ReceiptsOf: 15, ReceiptFor: 18, IsRepeated: 24, IsReused: 27, RepeatedResult: 32, WithReceipt: 39,
   RevisionAt: 17, GapOf: 19, WithGap: 22, IsSkipped: 27, Unskipped: 30, ReachOf: 33, IsAtGap: 36, IsRenewable: 38,
@@ -4152,17 +4222,19 @@ const line$ = {
   LeasesOf: 16, HasLease: 18, AttachedToFirst: 21, KeyCount: 25, LeasedKeys: 28, ByRemainingTime: 33, Stamped: 39, Renewed: 46, Revoked: 49, Expired: 56, WithTakeover: 65, KnownSince: 72, NextTimed: 79, WithDeadlines: 84, OverdueAfter: 95, ExpiryWeight: 103, Bearable: 112, CurrentStamps: 117,
   Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, WeightOf: 44, Holds: 55, Decided: 62, CostOf: 70, LacksKey: 80, FaultOf: 85, Performed: 108, PerformedAll: 135, Executed: 141, MayGrow: 155,
   KeptResults: 13, IsPlainPut: 16, EndOfPuts: 21, ExecutedFrom: 25, ExecutedAll: 36, WithResults: 38, ResultsFor: 47,
+  KeysAfter: 10, RevisionOfReceipt: 12, Renumbered: 15, IsRenumbering: 40, AfterSkip: 43,
   IsNewRequest: 13, OpenSessionCommand: 20, WithSession: 23, EndSessionsCommand: 32, WithoutSessions: 38, InSession: 43, AfterRequest: 51, AfterBatch: 56, WithValue: 66, WithoutValue: 70, IsAsExpected: 73, NeedsRoom: 76, AfterEntry: 83, WillHaveRevisions: 102, ApplyLogEntry: 106, ApplyLog: 112,
-  RestoredStateMachine: 15, RestoredSnapshot: 20, Acknowledged: 31, AfterSending: 36, PartsSoFar: 45, StoreOf: 50, WithRowsOf: 52, WithPart: 60, IsCoherent: 68,
-  LevelCommand: 20, LevelOf: 22, HasFoundingLevel: 25, LevelsIn: 28, AnnouncedLevel: 30, CommonLevel: 34,
+  RestoredStateMachine: 16, RestoredSnapshot: 21, Acknowledged: 32, AfterSending: 37, PartsSoFar: 46, StoreOf: 51, WithRowsOf: 53, WithPart: 61, IsCoherent: 69,
+  LevelCommand: 22, LevelOf: 24, HasFoundingLevel: 27, LevelsIn: 30, AnnouncedLevel: 32, CommonLevel: 36,
   WithPast: 17, RevisionsIn: 21, Unindexed: 28, Indexed: 31, MaxPinned: 43, MaxUnused: 46, WithinLimits: 49, NewPin: 56, IsPage: 62, AfterPages: 66, Aged: 75,
   IsSwept: 10, NewsSince: 17, MayTouch: 22, KeysPutBy: 28, NewsOf: 34, WithSweep: 43, Recent: 50,
   MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, LatestSpans: 82, WithSpan: 86, FirstInDoubt: 94, CaughtUp: 99, RequestsOf: 103,
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
-  ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 135, SessionTable: 139, ReceiptTable: 140, ResultTable: 141, ReceiptsPart: 143, HistoryRow: 145, StorePart: 149, SnapshotContent: 160, ElectionMessage: 170, ReplicationMessage: 184, SnapshotMessage: 198, JoinMessage: 209, RequestOf: 218, RequestMessage: 222, SimpleResult: 227, CommandResult: 229, ResponseOf: 235, MessageToServer: 241, MessageToClient: 246,
-  PerServer: 17, InitialPersistentLogs: 71, InitialConfigurations: 72, InitialIncarnations: 73, InitialLevels: 74, KeySet: 83, ModelRequest: 87, Keyed: 100, AsGuest: 105, Sent: 110, Received: 112, Persisted: 115, ModelFitting: 124, ModelPart: 127, ModelListing: 135, ModelRank: 142, ModelKeyAt: 145, DivergedLogs: 152, FoundedLogs: 163, LogsAfterLoss: 168, LogsAfterCopy: 178, LogsAfterGrowth: 184,
-  isLearner: 81, network: 86, requests: 91, debug: 96, StopIfCrashed: 98, Send: 101, SendToPeer: 107, Release: 126, ReleaseClients: 133, UpdateTerm: 142, AcceptLeader: 162, StepDown: 171, CheckQuorum: 179, SeekSuccessor: 191, Nominate: 200, OnTimeoutNow: 212, AwaitEligible: 214, serverRequestVoteLoop: 238, requestVoteLoop: 278, OnRequestVoteRequest: 294, RecordLearnerVote: 306, OnRequestVoteResponse: 313, OnPreVoteRequest: 327, OnPreVoteResponse: 336, AppendFirstEntry: 345, serverBecomeLeaderLoop: 365, AppendCommand: 390, Replicate: 407, serverAppendEntriesLoop: 448, appendEntriesLoop: 459, OnAppendEntriesRequest: 484, OnAppendEntriesResponse: 521, SetApplied: 555, serverAdvanceCommitIndexLoop: 566, applyLoop: 585, ApplyCommitted: 612, AppendAtLevel: 626, StartObserving: 635, Advance: 643, Observe: 656, AwaitTurn: 675, OnWatch: 682, AnswerWatcher: 701, ServeWatchers: 715, ServeBacklog: 722, OnClientRequest: 745, Redirect: 783, Settle: 796, clientLoop: 821, sendRequest: 826, receiveResponse: 846, serverExpireLeasesLoop: 890, serverTakeSnapshotLoop: 937, Restore: 961, OnInstallSnapshotRequest: 970, OnInstallSnapshotResponse: 991, AwaitNoPendingChange: 1008, AppendMembers: 1014, AppendLevel: 1025, ReviewLevel: 1032, serverReconfigureLoop: 1053, TrackLearner: 1120, RecordOrigin: 1134, RecordCluster: 1142, RecordOldCandidate: 1145, OnJoinResponse: 1151, SendJoin: 1158, Trust: 1171, ContinueAlone: 1175, restore: 1188, serverJoinLoop: 1201, OnLeaderRequest: 1249, OnFollowerResponse: 1263, OnPeerMessage: 1276, serverLoop: 1321, askLoop: 1349, answerLoop: 1362, serverCrash: 1470, detectCrash: 1471, server: 1476, serverRequestVote: 1490, serverAppendEntries: 1501, serverAdvanceCommitIndex: 1511, serverBecomeLeader: 1518, serverReconfigure: 1528, serverJoin: 1536, serverTakeSnapshot: 1545, serverExpireLeases: 1552, crasher: 1557, operator: 1560, client: 1564, guest: 1570,
-  RevisionsOf: 122, ValueOf: 183,
+  IsLongRevision: 19, HasShortScale: 21, ShortTime: 24, SkipCommand: 28, SureRevision: 31, HasDoubt: 35, WithDoubt: 37, RecoveryCommand: 40, WillRenumber: 45,
+  ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 136, SessionTable: 140, ReceiptTable: 141, ResultTable: 142, ReceiptsPart: 144, HistoryRow: 146, StorePart: 150, SnapshotContent: 161, ElectionMessage: 171, ReplicationMessage: 185, SnapshotMessage: 199, JoinMessage: 210, RequestOf: 219, RequestMessage: 223, SimpleResult: 228, CommandResult: 230, ResponseOf: 236, MessageToServer: 242, MessageToClient: 247,
+  PerServer: 17, OtherServers: 76, InitialRoles: 84, InitialMatchIndex: 85, InitialSignals: 87, InitialPersistentLogs: 88, InitialConfigurations: 89, InitialIncarnations: 90, InitialLevels: 91, KeySet: 100, ModelRequest: 104, Keyed: 117, AsGuest: 122, Sent: 127, Received: 129, Persisted: 132, ModelFitting: 141, ModelPart: 144, ModelListing: 152, ModelRank: 159, ModelKeyAt: 162, DivergedLogs: 169, FoundedLogs: 180, LogsAfterLoss: 185, LogsAfterCopy: 195, SurvivingLogs: 201, LogsAfterGrowth: 212,
+  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 239, requestVoteLoop: 279, OnRequestVoteRequest: 295, RecordLearnerVote: 307, OnRequestVoteResponse: 314, OnPreVoteRequest: 331, OnPreVoteResponse: 340, AppendFirstEntry: 349, serverBecomeLeaderLoop: 372, AppendCommand: 399, Replicate: 416, serverAppendEntriesLoop: 457, appendEntriesLoop: 468, OnAppendEntriesRequest: 493, OnAppendEntriesResponse: 530, SetApplied: 564, serverAdvanceCommitIndexLoop: 575, applyLoop: 594, ApplyCommitted: 621, AppendAtLevel: 635, StartObserving: 644, Advance: 652, Observe: 665, AwaitTurn: 684, OnWatch: 691, AnswerWatcher: 710, ServeWatchers: 724, ServeBacklog: 731, OnClientRequest: 754, Redirect: 793, Settle: 806, clientLoop: 831, sendRequest: 836, receiveResponse: 856, serverExpireLeasesLoop: 900, serverTakeSnapshotLoop: 947, Restore: 971, OnInstallSnapshotRequest: 980, OnInstallSnapshotResponse: 1001, AwaitNoPendingChange: 1018, AppendMembers: 1024, AppendLevel: 1035, ReviewLevel: 1042, serverReconfigureLoop: 1064, TrackLearner: 1133, RecordOrigin: 1150, RecordCluster: 1158, RecordOldCandidate: 1161, OnJoinResponse: 1167, SendJoin: 1174, Trust: 1187, ContinueAlone: 1191, restore: 1204, serverJoinLoop: 1218, OnLeaderRequest: 1266, OnFollowerResponse: 1282, OnPeerMessage: 1296, serverLoop: 1341, askLoop: 1369, answerLoop: 1382, serverCrash: 1490, detectCrash: 1491, server: 1496, serverRequestVote: 1510, serverAppendEntries: 1521, serverAdvanceCommitIndex: 1531, serverBecomeLeader: 1538, serverReconfigure: 1548, serverJoin: 1556, serverTakeSnapshot: 1565, serverExpireLeases: 1572, crasher: 1577, operator: 1580, client: 1584, guest: 1590,
+  RevisionsOf: 123, ValueOf: 201,
 };
 
 const shape$4199 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -4318,6 +4390,11 @@ const record$f9c8 = (
   voters: Value,
   leaving: Value
 ): Value => makeRecord(shape$08a6, [cluster, incarnations, index, leaving, servers, voters]);
+const shape$9059 = recordShape(['name', 'since', 'voted']);
+const record$d7b7 = (name: Value, since: Value, voted: Value): Value => makeRecord(
+  shape$9059,
+  [name, since, voted]
+);
 const literal$ce61 = recordMaker(['stamp', 'granted', 'renewals', 'attached'])([
   0,
   emptyTuple,
@@ -4600,6 +4677,10 @@ const record$8932 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Val
   shape$3ff7,
   [client, failure_2, idx, isInDoubt]
 );
+const shape$1dcc = recordShape(['at']);
+const record$ee4e = (at: Value): Value => makeRecord(shape$1dcc, [at]);
+const shape$bf9b = recordShape(['sure']);
+const record$28cc = (sure: Value): Value => makeRecord(shape$bf9b, [sure]);
 const literal$c820 = makeSet(['=', '!=', '<', '>']);
 const literal$f308 = makeSet(['created', 'modified', 'version']);
 const literal$9144 = makeSet(['value', 'lease']);
@@ -4627,6 +4708,7 @@ const literal$67da = makeSet([1]);
 const literal$dfdd = makeSet([2]);
 const literal$03e0 = makeSet([3]);
 const literal$2b3e = makeSet(['a', 'b']);
+const literal$2ce2 = makeTuple(true);
 const shape$1250 = recordShape(['dropped', 'entries']);
 const record$b7ab = (dropped: Value, entries: Value): Value => makeRecord(shape$1250, [dropped, entries]);
 const shape$ac69 = recordShape(['levels', 'new', 'old']);
@@ -4673,8 +4755,11 @@ const record$efef = (session: Value, idx: Value, type_: Value, key: Value, value
   shape$fb18,
   [idx, key, once_2, session, type_, value]
 );
-const shape$1dcc = recordShape(['at']);
-const record$ee4e = (at: Value): Value => makeRecord(shape$1dcc, [at]);
+const rates$0d79 = { timeOfDay: [1, 1, 1] } as const;
+const rates$1dd0 = { timeOfDay: [1, 1, undefined, 1] } as const;
+const rates$bf3b = { timeOfDay: [1, 1, 2] } as const;
+const rates$a0c1 = { timeOfDay: [1, 1, undefined, 2] } as const;
+const rates$5dc3 = { timeOfDay: [1, 1, undefined, 3] } as const;
 const rates$216f = { clock: [1, 1] } as const;
 const shape$7110 = recordShape(['stamps']);
 const record$527c = (stamps: Value): Value => makeRecord(shape$7110, [stamps]);
@@ -4695,8 +4780,6 @@ const record$09df = (start: Value, members_2: Value, sm: Value): Value => makeRe
   shape$e3c7,
   [members_2, sm, start]
 );
-const shape$5f8f = recordShape(['name', 'since']);
-const record$10cd = (name: Value, since: Value): Value => makeRecord(shape$5f8f, [name, since]);
 const shape$ba16 = recordShape(['mcmd', 'mdest', 'msource']);
 const record$00fb = (mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
   shape$ba16,
@@ -4704,6 +4787,7 @@ const record$00fb = (mcmd: Value, msource: Value, mdest: Value): Value => makeRe
 );
 const shape$ec12 = recordShape(['bag', 'enabled']);
 const record$5be6 = (bag: Value, enabled: Value): Value => makeRecord(shape$ec12, [bag, enabled]);
+const literal$99a2 = recordMaker(['revision', 'isShort'])([0, false]);
 
 let next$memo = 0;
 const memo$of$noOpCommand = next$memo++;
@@ -4792,7 +4876,11 @@ const memo$of$messageToServer = next$memo++;
 const memo$of$messageToClient = next$memo++;
 const memo$of$newLevel = next$memo++;
 const memo$of$initialLogs = next$memo++;
+const memo$of$otherServers = next$memo++;
 const memo$of$allServers = next$memo++;
+const memo$of$initialRoles = next$memo++;
+const memo$of$initialMatchIndex = next$memo++;
+const memo$of$initialSignals = next$memo++;
 const memo$of$initialPersistentLogs = next$memo++;
 const memo$of$initialConfigurations = next$memo++;
 const memo$of$initialIncarnations = next$memo++;
@@ -4804,6 +4892,8 @@ const memo$of$divergedLogs = next$memo++;
 const memo$of$foundedLogs = next$memo++;
 const memo$of$logsAfterLoss = next$memo++;
 const memo$of$logsAfterCopy = next$memo++;
+const memo$of$logsOfSurvivor = next$memo++;
+const memo$of$logsOfLevel6 = next$memo++;
 const memo$of$logsAfterGrowth = next$memo++;
 
 const index$of$numServers = mpcalModule.constantNames.indexOf('NumServers');
@@ -5518,13 +5608,13 @@ export function followerResponses(iface: ArchetypeInterface): Value {
  * WithIdentity, RaftMessages.tla
  * Adds the sender's cluster once that is known, and its incarnation while it is a learner.
  */
-export function withIdentity(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
+export function withIdentity(iface: ArchetypeInterface, message: Value, cluster: Value, learner_2: Value): Value {
   return equals(cluster, unknown_(iface), $WithIdentity_6258) &&
-    equals(learner, unknown_(iface), $WithIdentity_1fe9)
+    equals(learner_2, unknown_(iface), $WithIdentity_1fe9)
     ? message
     : mergeFunctions(
       message,
-      record$ea15(/* mcluster: */ cluster, /* mlearner: */ learner),
+      record$ea15(/* mcluster: */ cluster, /* mlearner: */ learner_2),
       $WithIdentity_5dac
     );
 }
@@ -6464,6 +6554,56 @@ export function mayLackWrites(iface: ArchetypeInterface, members_2: Value, grant
         (j) => notMemberOf(j, granted_2, $MayLackWrites_d632) || memberOf(j, learners, $MayLackWrites_ea48) ||
           memberOf(negate(j, $MayLackWrites_5dcd), learners, $MayLackWrites_f519),
         $MayLackWrites_2da4
+      )
+    )
+  );
+}
+
+/**
+ * Learner, RaftMembership.tla
+ * A leader's `learners` map each one to its incarnation's `name`, the index `since` which the leader knows that, and the
+ * term in which it `voted` for this server, or 0.
+ */
+export function learner(_iface: ArchetypeInterface, name: Value, since: Value, voted: Value): Value {
+  return record$d7b7(/* name: */ name, /* since: */ since, /* voted: */ voted);
+}
+
+/** LearnersThatVoted, RaftMembership.tla */
+export function learnersThatVoted(_iface: ArchetypeInterface, learners: Value, term: Value): Value {
+  return makeRestriction(
+    setFilter(
+      domain(learners, $LearnersThatVoted_ee3a),
+      (k) => equals(
+        fieldOf(applyFunction(learners, k, $LearnersThatVoted_d332), 'voted', $LearnersThatVoted_2a15),
+        term,
+        $LearnersThatVoted_dcee
+      ),
+      $LearnersThatVoted_1fa4
+    ),
+    () => learners,
+    (j) => applyFunction(learners, j, $LearnersThatVoted_d72f),
+    $LearnersThatVoted_716b
+  );
+}
+
+/**
+ * MayBeDeposed, RaftMembership.tla
+ * A majority has directories that did not elect the leader of this term. With their earlier ones, they may have elected
+ * another leader and committed its entries.
+ */
+export function mayBeDeposed(iface: ArchetypeInterface, members_2: Value, learners: Value, term: Value): boolean {
+  return hasQuorum$lazy(
+    iface,
+    members_2,
+    lazy(
+      () => setFilter(
+        domain(learners, $MayBeDeposed_ee3a),
+        (j) => notEquals(
+          fieldOf(applyFunction(learners, j, $MayBeDeposed_d72f), 'voted', $MayBeDeposed_3e69),
+          term,
+          $MayBeDeposed_7076
+        ),
+        $MayBeDeposed_57e0
       )
     )
   );
@@ -7552,7 +7692,7 @@ export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xs
 
 /**
  * RevisionsPerMillisecond, RaftRecovery.tla
- * No store writes faster than this on average.
+ * A Skip leads to this multiple of its time. Logs have such entries, so it cannot change. RaftSkips chooses the time.
  */
 export function revisionsPerMillisecond(_iface: ArchetypeInterface): Value {
   return 500;
@@ -9408,6 +9548,246 @@ export function resultsFor(_iface: ArchetypeInterface, client: Value, xsm: Value
 }
 
 /**
+ * KeysAfter, RaftRenumbering.tla
+ * The keys of a table whose rows have a revision after `sure`.
+ */
+export function keysAfter(
+  _iface: ArchetypeInterface,
+  table: Value,
+  sure: Value,
+  RevisionOf: (x1: Value) => Value
+): Value {
+  return setFilter(
+    domain(table, $KeysAfter_e416),
+    (key) => greaterThan(RevisionOf(applyFunction(table, key, $KeysAfter_0a49)), sure, $KeysAfter_65b4),
+    $KeysAfter_fadc
+  );
+}
+
+/** RevisionOfReceipt, RaftRenumbering.tla */
+export function revisionOfReceipt(_iface: ArchetypeInterface, receipt: Value): Value {
+  return inDomain('revision', receipt, $RevisionOfReceipt_1511, $RevisionOfReceipt_3afa)
+    ? fieldOf(receipt, 'revision', $RevisionOfReceipt_9473)
+    : 0;
+}
+
+/**
+ * Renumbered, RaftRenumbering.tla
+ * The history and the kept results have the old numbers, so they go. A client that repeats its batch is in doubt.
+ */
+export function renumbered(iface: ArchetypeInterface, xsm: Value, time: Value, sure: Value): Value {
+  const skipped = withGap(iface, xsm, time);
+  const receipts = lazy(() => receiptsOf(iface, xsm));
+  const created = lazy(
+    () => keysAfter(iface, fieldOf(xsm, 'created', $Renumbered_854a$3), sure, (revision) => revision)
+  );
+  const updated = lazy(
+    () => keysAfter(
+      iface,
+      fieldOf(xsm, 'updated', $Renumbered_b50c$4),
+      sure,
+      (row) => fieldOf(row, 'modified', $Renumbered_4a4e)
+    )
+  );
+  const recent_2 = lazy(
+    () => keysAfter(
+      iface,
+      fieldOf(receipts(), 'recent', $Renumbered_a5f9$2),
+      sure,
+      (a) => revisionOfReceipt(iface, a)
+    )
+  );
+  const earlier = lazy(
+    () => keysAfter(
+      iface,
+      fieldOf(receipts(), 'earlier', $Renumbered_8d2c$2),
+      sure,
+      (a) => revisionOfReceipt(iface, a)
+    )
+  );
+  const doubtful = lazy(
+    () => union(
+      union(
+        union(
+          union(
+            setMap(
+              created(),
+              (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
+              $Renumbered_3b52
+            ),
+            setMap(
+              updated(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
+                'modified',
+                $Renumbered_a88d
+              ),
+              $Renumbered_a9d5
+            ),
+            $Renumbered_566e
+          ),
+          setFilter(
+            setMap(
+              updated(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
+                'created',
+                $Renumbered_1f0e
+              ),
+              $Renumbered_f17a
+            ),
+            (revision) => greaterThan(revision, sure, $Renumbered_f2e5$2),
+            $Renumbered_28e6
+          ),
+          $Renumbered_566e$2
+        ),
+        setMap(
+          recent_2(),
+          (key) => fieldOf(
+            applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
+            'revision',
+            $Renumbered_1f33
+          ),
+          $Renumbered_6e66
+        ),
+        $Renumbered_566e$3
+      ),
+      setMap(
+        earlier(),
+        (key) => fieldOf(
+          applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
+          'revision',
+          $Renumbered_004a
+        ),
+        $Renumbered_e1e2
+      ),
+      $Renumbered_566e$4
+    )
+  );
+  const last = lazy(
+    () => add(
+      fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+      cardinality(doubtful(), $Renumbered_04df),
+      $Renumbered_fded
+    )
+  );
+  const New = (revision: Value): Value => greaterThan(revision, sure, $Renumbered_f2e5)
+    ? add(fieldOf(skipped, 'revision', $Renumbered_fa9a), rank(iface, doubtful(), revision), $Renumbered_3f57)
+    : revision;
+  const NewReceipts = (table: Value, keys: Value): Value => mergeFunctions(
+    makeFunction(
+      keys,
+      (key) => except(
+        applyFunction(table, key, $Renumbered_0a49),
+        'revision',
+        (old) => New(old),
+        $Renumbered_ff79
+      ),
+      $Renumbered_b705
+    ),
+    table,
+    $Renumbered_0549
+  );
+  const after = except(
+    except(
+      except(
+        except(
+          except(skipped, 'revision', () => last(), $Renumbered_7598),
+          'created',
+          (old) => mergeFunctions(
+            makeFunction(
+              created(),
+              (key) => New(applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed)),
+              $Renumbered_f479
+            ),
+            old,
+            $Renumbered_f6d0
+          ),
+          $Renumbered_7598
+        ),
+        'updated',
+        (old) => mergeFunctions(
+          makeFunction(
+            updated(),
+            (key) => except(
+              except(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
+                'created',
+                (old_2) => New(old_2),
+                $Renumbered_6737
+              ),
+              'modified',
+              (old_2) => New(old_2),
+              $Renumbered_6737
+            ),
+            $Renumbered_c368
+          ),
+          old,
+          $Renumbered_c368$2
+        ),
+        $Renumbered_7598
+      ),
+      'history',
+      (old) => exceptPath(
+        exceptPath(
+          except(
+            except(
+              except(old, 'changes', emptyTuple, $Renumbered_ec3a),
+              'first',
+              () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
+              $Renumbered_ec3a
+            ),
+            'oldest',
+            () => last(),
+            $Renumbered_ec3a
+          ),
+          ['gap', 'from'],
+          (old_2) => lesser(iface, old_2, sure),
+          $Renumbered_ec3a
+        ),
+        ['gap', 'to'],
+        () => last(),
+        $Renumbered_ec3a
+      ),
+      $Renumbered_7598
+    ),
+    'results',
+    literal$fa97,
+    $Renumbered_7598
+  );
+  return !hasReceipts(iface, xsm)
+    ? after
+    : exceptPath(
+      exceptPath(after, ['receipts', 'recent'], (old) => NewReceipts(old, recent_2()), $Renumbered_0eee),
+      ['receipts', 'earlier'],
+      (old) => NewReceipts(old, earlier()),
+      $Renumbered_0eee
+    );
+}
+
+/** IsRenumbering, RaftRenumbering.tla */
+export function isRenumbering(iface: ArchetypeInterface, cmd: Value): boolean {
+  return equals(fieldOf(cmd, 'type', $IsRenumbering_8d9d), skip(iface), $IsRenumbering_b0f0) &&
+    inDomain('sure', cmd, $IsRenumbering_173f, $IsRenumbering_80a7);
+}
+
+/**
+ * AfterSkip, RaftRenumbering.tla
+ * A server that continues alone applies its whole log at once. Its state machine has the field `sure` until the Skip.
+ */
+export function afterSkip(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
+  const settled = inDomain('sure', xsm, $AfterSkip_9a9f, $AfterSkip_9193) ? without(iface, xsm, 'sure') : xsm;
+  return isRenumbering(iface, cmd)
+    ? renumbered$lazy(
+      iface,
+      settled,
+      lazy(() => fieldOf(cmd, 'at', $AfterSkip_1027)),
+      lazy(() => fieldOf(cmd, 'sure', $AfterSkip_2311))
+    )
+    : withGap$lazy(iface, settled, lazy(() => fieldOf(cmd, 'at', $AfterSkip_1027$2)));
+}
+
+/**
  * EmptyStateMachine, RaftStateMachine.tla
  * `opened` counts the sessions that the cluster has opened.
  */
@@ -9762,7 +10142,7 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
         : equals(fieldOf(cmd, 'type', $AfterEntry_8d9d$2), resize(iface), $AfterEntry_ec37)
           ? withRoom$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'room', $AfterEntry_c648)))
           : equals(fieldOf(cmd, 'type', $AfterEntry_8d9d), skip(iface), $AfterEntry_b0f0)
-            ? withGap$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'at', $AfterEntry_1027)))
+            ? afterSkip(iface, cmd, xsm)
             : xsm
     : equals(fieldOf(cmd, 'type', $AfterEntry_8d9d$5), openSession(iface), $AfterEntry_b69b)
       ? withSession(iface, cmd, fieldOf(xentry, 'client', $AfterEntry_690e$2), xsm)
@@ -9936,7 +10316,8 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 
 /**
  * RestoredStateMachine, RaftSnapshots.tla
- * A backup has the fields data, revision, created, updated and leases. The history starts after its revision.
+ * A backup has the fields data, revision, created, updated and leases, and its level in `sessions`. The history starts
+ * after its revision.
  */
 export function restoredStateMachine(iface: ArchetypeInterface, saved: Value): Value {
   const xsm = withRevisions(
@@ -10324,6 +10705,11 @@ export function revisionsLevel(_iface: ArchetypeInterface): Value {
 /** RecoveryLevel, RaftLevels.tla */
 export function recoveryLevel(_iface: ArchetypeInterface): Value {
   return 6;
+}
+
+/** RenumberingLevel, RaftLevels.tla */
+export function renumberingLevel(_iface: ArchetypeInterface): Value {
+  return 7;
 }
 
 /**
@@ -12032,6 +12418,120 @@ export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean 
 }
 
 /**
+ * ShortEpochSeconds, RaftSkips.tla
+ * The short scale counts from the start of 2025, and has 14 digits until 2056.
+ */
+export function shortEpochSeconds(_iface: ArchetypeInterface): Value {
+  return 1735689600;
+}
+
+/**
+ * ShortRevisionsPerMillisecond, RaftSkips.tla
+ * No store writes faster than this on average.
+ */
+export function shortRevisionsPerMillisecond(_iface: ArchetypeInterface): Value {
+  return 100;
+}
+
+/**
+ * IsLongRevision, RaftSkips.tla
+ * The long scale has been beyond 5 * 10^14 since 2001. The short one never gets there.
+ */
+export function isLongRevision(_iface: ArchetypeInterface, revision: Value): boolean {
+  return greaterOrEqual(divide(revision, 1000000, $IsLongRevision_b5d2), 500000000, $IsLongRevision_f58d);
+}
+
+/** HasShortScale, RaftSkips.tla */
+export function hasShortScale(iface: ArchetypeInterface, xsm: Value): boolean {
+  return greaterOrEqual(levelOf(iface, xsm), renumberingLevel(iface), $HasShortScale_7abc) &&
+    (!hasRevisions(iface, xsm) || !isLongRevision(iface, fieldOf(xsm, 'revision', $HasShortScale_8739)));
+}
+
+/**
+ * ShortTime, RaftSkips.tla
+ * The time for which RevisionAt gives the short scale. So servers of level 6 apply the entry alike.
+ */
+export function shortTime(iface: ArchetypeInterface, time: Value): Value {
+  return equals(revisionAt(iface, time), 0, $ShortTime_3896) ||
+    lessThan(divide(time, 1000, $ShortTime_5c76), shortEpochSeconds(iface), $ShortTime_0436)
+    ? 0
+    : divide(
+      subtract(time, multiply(1000, shortEpochSeconds(iface), $ShortTime_a2c1), $ShortTime_581f),
+      divide(revisionsPerMillisecond(iface), shortRevisionsPerMillisecond(iface), $ShortTime_ac89),
+      $ShortTime_ab81
+    );
+}
+
+/** SkipCommand, RaftSkips.tla */
+export function skipCommand(iface: ArchetypeInterface, time: Value, isShort: Value): Value {
+  return mergeFunctions(
+    command(iface, skip(iface)),
+    record$ee4e(/* at: */ asBoolean(isShort, $SkipCommand_3908) ? shortTime(iface, time) : time),
+    $SkipCommand_064b
+  );
+}
+
+/**
+ * SureRevision, RaftSkips.tla
+ * The last revision that a server knows to be committed. A restart loses commitIndex, but not `remembered`.
+ */
+export function sureRevision(iface: ArchetypeInterface, xsm: Value, remembered: Value): Value {
+  return inDomain('sure', xsm, $SureRevision_9a9f, $SureRevision_9193)
+    ? fieldOf(xsm, 'sure', $SureRevision_bfb9)
+    : greater(
+      iface,
+      fieldOf(remembered, 'revision', $SureRevision_1812),
+      hasRevisions(iface, xsm) ? fieldOf(xsm, 'revision', $SureRevision_8739) : 1
+    );
+}
+
+/**
+ * HasDoubt, RaftSkips.tla
+ * `whole` is the state machine after the whole log. Servers of level 6 remember no revision, so all would be in doubt.
+ */
+export function hasDoubt(iface: ArchetypeInterface, whole: Value, sure: Value): boolean {
+  return greaterOrEqual(levelOf(iface, whole), renumberingLevel(iface), $HasDoubt_cf9c) &&
+    hasRevisions(iface, whole) &&
+    greaterThan(fieldOf(whole, 'revision', $HasDoubt_2edd), sure, $HasDoubt_eb9b);
+}
+
+/** WithDoubt, RaftSkips.tla */
+export function withDoubt(iface: ArchetypeInterface, whole: Value, sure: Value): Value {
+  return hasDoubt(iface, whole, sure)
+    ? mergeFunctions(record$28cc(/* sure: */ sure), whole, $WithDoubt_ca4d)
+    : whole;
+}
+
+/**
+ * RecoveryCommand, RaftSkips.tla
+ * The first command of a leader that may lack writes. `level` is that of all members.
+ */
+export function recoveryCommand(
+  iface: ArchetypeInterface,
+  whole: Value,
+  sure: Value,
+  time: Value,
+  level: Value
+): Value {
+  const plain = skipCommand(iface, time, hasShortScale(iface, whole));
+  return greaterOrEqual(level, renumberingLevel(iface), $RecoveryCommand_8b98) && hasDoubt(iface, whole, sure)
+    ? mergeFunctions(plain, record$28cc(/* sure: */ sure), $RecoveryCommand_69e6)
+    : plain;
+}
+
+/**
+ * WillRenumber, RaftSkips.tla
+ * The entries after index `committed` will change revisions that the history has by then.
+ */
+export function willRenumber(iface: ArchetypeInterface, xlog: Value, committed: Value): boolean {
+  return exists(
+    interval(add(committed, 1, $WillRenumber_8b4b), lastIndex(iface, xlog), $WillRenumber_0eee),
+    (k) => isRenumbering(iface, fieldOf(entryAt(iface, xlog, k), 'cmd', $WillRenumber_41db)),
+    $WillRenumber_6438
+  );
+}
+
+/**
  * ServerId, RaftTypes.tla
  * A cluster may gain servers and clients that a configuration file does not list.
  */
@@ -12652,41 +13152,49 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
         union(
           union(
             union(
-              simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $LeaderCommand_48c1)),
-              makeRecordSet(
-                ['type', 'session', 'idx', 'key', 'value', 'stamps'],
-                [
-                  makeSet([expire(iface)], $LeaderCommand_e19f),
-                  Int,
-                  Nat,
-                  Str,
-                  Str,
-                  seqSet(Nat, $LeaderCommand_d28e)
-                ],
-                $LeaderCommand_27c0
+              union(
+                simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $LeaderCommand_48c1)),
+                makeRecordSet(
+                  ['type', 'session', 'idx', 'key', 'value', 'stamps'],
+                  [
+                    makeSet([expire(iface)], $LeaderCommand_e19f),
+                    Int,
+                    Nat,
+                    Str,
+                    Str,
+                    seqSet(Nat, $LeaderCommand_d28e)
+                  ],
+                  $LeaderCommand_27c0
+                ),
+                $LeaderCommand_a06e
               ),
-              $LeaderCommand_a06e
+              makeRecordSet(
+                ['type', 'session', 'idx', 'key', 'value', 'room'],
+                [makeSet([resize(iface)], $LeaderCommand_e9fc), Int, Nat, Str, Str, Nat],
+                $LeaderCommand_83fc
+              ),
+              $LeaderCommand_a06e$2
             ),
             makeRecordSet(
-              ['type', 'session', 'idx', 'key', 'value', 'room'],
-              [makeSet([resize(iface)], $LeaderCommand_e9fc), Int, Nat, Str, Str, Nat],
-              $LeaderCommand_83fc
+              ['type', 'session', 'idx', 'key', 'value', 'at'],
+              [makeSet([skip(iface)], $LeaderCommand_36cd), Int, Nat, Str, Str, Nat],
+              $LeaderCommand_493a
             ),
-            $LeaderCommand_a06e$2
+            $LeaderCommand_a06e$3
           ),
           makeRecordSet(
-            ['type', 'session', 'idx', 'key', 'value', 'at'],
-            [makeSet([skip(iface)], $LeaderCommand_36cd), Int, Nat, Str, Str, Nat],
-            $LeaderCommand_493a
+            ['type', 'session', 'idx', 'key', 'value', 'at', 'sure'],
+            [makeSet([skip(iface)], $LeaderCommand_36cd$2), Int, Nat, Str, Str, Nat, Nat],
+            $LeaderCommand_493a$2
           ),
-          $LeaderCommand_a06e$3
+          $LeaderCommand_a06e$4
         ),
         makeRecordSet(
           ['type', 'session', 'idx', 'key', 'value', 'members'],
           [makeSet([members(iface)], $LeaderCommand_0ad6), Int, Nat, Str, Str, configuration(iface)],
           $LeaderCommand_b773
         ),
-        $LeaderCommand_a06e$4
+        $LeaderCommand_a06e$5
       ),
       makeRecordSet(
         ['type', 'session', 'idx', 'key', 'value', 'server', 'refusal', 'members'],
@@ -12702,7 +13210,7 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
         ],
         $LeaderCommand_7639
       ),
-      $LeaderCommand_a06e$5
+      $LeaderCommand_a06e$6
     ),
     makeRecordSet(
       ['type', 'session', 'idx', 'key', 'value', 'unused'],
@@ -12716,7 +13224,7 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
       ],
       $LeaderCommand_1d13
     ),
-    $LeaderCommand_a06e$6
+    $LeaderCommand_a06e$7
   ));
 }
 
@@ -13596,6 +14104,38 @@ export function maxTime(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
+/**
+ * InitialTime, ModelEnvironment.tla
+ * The Unix time in milliseconds at the start.
+ */
+export function initialTime(_iface: ArchetypeInterface): Value {
+  return 0;
+}
+
+/**
+ * FoundersMayTimeOut, ModelEnvironment.tla
+ * FALSE: new founders wait for all others, as they do when they know of an earlier directory.
+ */
+export function foundersMayTimeOut(_iface: ArchetypeInterface): boolean {
+  return true;
+}
+
+/**
+ * InitialLeaders, ModelEnvironment.tla
+ * The servers that start as leaders.
+ */
+export function initialLeaders(_iface: ArchetypeInterface): Value {
+  return emptySet;
+}
+
+/**
+ * LostRevision, ModelEnvironment.tla
+ * The last revision that the servers gave out before they lost their data.
+ */
+export function lostRevision(_iface: ArchetypeInterface): Value {
+  return 2;
+}
+
 /** InitialTerm, ModelEnvironment.tla */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
@@ -13631,6 +14171,11 @@ export function thirdServer(_iface: ArchetypeInterface): Value {
   return literal$03e0;
 }
 
+/** OtherServers, ModelEnvironment.tla */
+export function otherServers(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$otherServers] ??= differenceWith(serverSet(iface), 1, $OtherServers_5406));
+}
+
 /** AllServers, ModelEnvironment.tla */
 export function allServers(iface: ArchetypeInterface): Value {
   return (iface.memo[memo$of$allServers] ??= serverSet(iface));
@@ -13649,6 +14194,40 @@ export function twoKeys(_iface: ArchetypeInterface): Value {
 /** OneReceipt, ModelEnvironment.tla */
 export function oneReceipt(_iface: ArchetypeInterface): Value {
   return 1;
+}
+
+/** InitialRoles, ModelEnvironment.tla */
+export function initialRoles(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$initialRoles] ??= makeFunction(
+    serverSet(iface),
+    (i) => memberOf(i, initialLeaders(iface), $InitialRoles_5fb3) ? leader(iface) : follower(iface),
+    $InitialRoles_c0fe
+  ));
+}
+
+/** InitialMatchIndex, ModelEnvironment.tla */
+export function initialMatchIndex(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$initialMatchIndex] ??= makeFunction(
+    serverSet(iface),
+    (i) => except(
+      perServer(iface, 0),
+      i,
+      () => memberOf(i, initialLeaders(iface), $InitialMatchIndex_5fb3)
+        ? lastIndex(iface, applyFunction(initialLogs(iface), i, $InitialMatchIndex_ad93))
+        : 0,
+      $InitialMatchIndex_6b61
+    ),
+    $InitialMatchIndex_a6be
+  ));
+}
+
+/** InitialSignals, ModelEnvironment.tla */
+export function initialSignals(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$initialSignals] ??= makeFunction(
+    serverSet(iface),
+    (i) => memberOf(i, initialLeaders(iface), $InitialSignals_5fb3) ? literal$2ce2 : emptyTuple,
+    $InitialSignals_416d
+  ));
 }
 
 /** InitialPersistentLogs, ModelEnvironment.tla */
@@ -14126,6 +14705,55 @@ export function logsAfterCopy(iface: ArchetypeInterface): Value {
     },
     $LogsAfterCopy_da80
   ));
+}
+
+/**
+ * SurvivingLogs, ModelEnvironment.tla
+ * Server 1 has a write of term 2 that nobody else got. The others gave its revision to another, and lost their data.
+ */
+export function survivingLogs(iface: ArchetypeInterface, level: Value): Value {
+  const first = lazy(
+    () => mergeFunctions(
+      levelCommand(iface, level, 1),
+      record$e909(/* members: */ except(initialMembers(iface), 'index', 1, $SurvivingLogs_1ea6)),
+      $SurvivingLogs_c720
+    )
+  );
+  const write = record$1d5d(
+    /* session: */ 0,
+    /* idx: */ 1,
+    /* type: */ put(iface),
+    /* key: */ key1(iface),
+    /* value: */ 'never acknowledged'
+  );
+  const entries = lazy(
+    () => makeTuple(
+      record$e858(/* term: */ 1, /* client: */ clusterClient(iface), /* cmd: */ first()),
+      internalEntry(iface, 1, command(iface, revisions(iface))),
+      record$e858(
+        /* term: */ 2,
+        /* client: */ add(multiply(6, numServers(iface), $SurvivingLogs_c77d), 1, $SurvivingLogs_e0b9),
+        /* cmd: */ write
+      )
+    )
+  );
+  return makeFunction(
+    serverSet(iface),
+    (i) => equals(i, 1, $SurvivingLogs_5e3d)
+      ? except(emptyLog(iface), 'entries', () => entries(), $SurvivingLogs_93b9)
+      : emptyLog(iface),
+    $SurvivingLogs_ef5b
+  );
+}
+
+/** LogsOfSurvivor, ModelEnvironment.tla */
+export function logsOfSurvivor(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$logsOfSurvivor] ??= survivingLogs(iface, renumberingLevel(iface)));
+}
+
+/** LogsOfLevel6, ModelEnvironment.tla */
+export function logsOfLevel6(iface: ArchetypeInterface): Value {
+  return (iface.memo[memo$of$logsOfLevel6] ??= survivingLogs(iface, recoveryLevel(iface)));
 }
 
 /**
@@ -14723,6 +15351,235 @@ function executedFrom$lazy(
   }
 }
 
+/** Renumbered, with arguments that are evaluated only when needed. */
+function renumbered$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Value, sure: () => Value): Value {
+  const skipped = withGap$lazy(iface, xsm, time);
+  const receipts = lazy(() => receiptsOf(iface, xsm));
+  const created = lazy(
+    () => keysAfter$lazy(iface, fieldOf(xsm, 'created', $Renumbered_854a$3), sure, (revision) => revision)
+  );
+  const updated = lazy(
+    () => keysAfter$lazy(
+      iface,
+      fieldOf(xsm, 'updated', $Renumbered_b50c$4),
+      sure,
+      (row) => fieldOf(row, 'modified', $Renumbered_4a4e)
+    )
+  );
+  const recent_2 = lazy(
+    () => keysAfter$lazy(
+      iface,
+      fieldOf(receipts(), 'recent', $Renumbered_a5f9$2),
+      sure,
+      (a) => revisionOfReceipt(iface, a)
+    )
+  );
+  const earlier = lazy(
+    () => keysAfter$lazy(
+      iface,
+      fieldOf(receipts(), 'earlier', $Renumbered_8d2c$2),
+      sure,
+      (a) => revisionOfReceipt(iface, a)
+    )
+  );
+  const doubtful = lazy(
+    () => union(
+      union(
+        union(
+          union(
+            setMap(
+              created(),
+              (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
+              $Renumbered_3b52
+            ),
+            setMap(
+              updated(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
+                'modified',
+                $Renumbered_a88d
+              ),
+              $Renumbered_a9d5
+            ),
+            $Renumbered_566e
+          ),
+          setFilter(
+            setMap(
+              updated(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
+                'created',
+                $Renumbered_1f0e
+              ),
+              $Renumbered_f17a
+            ),
+            (revision) => greaterThan(revision, sure(), $Renumbered_f2e5$2),
+            $Renumbered_28e6
+          ),
+          $Renumbered_566e$2
+        ),
+        setMap(
+          recent_2(),
+          (key) => fieldOf(
+            applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
+            'revision',
+            $Renumbered_1f33
+          ),
+          $Renumbered_6e66
+        ),
+        $Renumbered_566e$3
+      ),
+      setMap(
+        earlier(),
+        (key) => fieldOf(
+          applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
+          'revision',
+          $Renumbered_004a
+        ),
+        $Renumbered_e1e2
+      ),
+      $Renumbered_566e$4
+    )
+  );
+  const last = lazy(
+    () => add(
+      fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+      cardinality(doubtful(), $Renumbered_04df),
+      $Renumbered_fded
+    )
+  );
+  const New = (revision: Value): Value => greaterThan(revision, sure(), $Renumbered_f2e5)
+    ? add(fieldOf(skipped, 'revision', $Renumbered_fa9a), rank(iface, doubtful(), revision), $Renumbered_3f57)
+    : revision;
+  const NewReceipts = (table: Value, keys: Value): Value => mergeFunctions(
+    makeFunction(
+      keys,
+      (key) => except(
+        applyFunction(table, key, $Renumbered_0a49),
+        'revision',
+        (old) => New(old),
+        $Renumbered_ff79
+      ),
+      $Renumbered_b705
+    ),
+    table,
+    $Renumbered_0549
+  );
+  const after = except(
+    except(
+      except(
+        except(
+          except(skipped, 'revision', () => last(), $Renumbered_7598),
+          'created',
+          (old) => mergeFunctions(
+            makeFunction(
+              created(),
+              (key) => New(applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed)),
+              $Renumbered_f479
+            ),
+            old,
+            $Renumbered_f6d0
+          ),
+          $Renumbered_7598
+        ),
+        'updated',
+        (old) => mergeFunctions(
+          makeFunction(
+            updated(),
+            (key) => except(
+              except(
+                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
+                'created',
+                (old_2) => New(old_2),
+                $Renumbered_6737
+              ),
+              'modified',
+              (old_2) => New(old_2),
+              $Renumbered_6737
+            ),
+            $Renumbered_c368
+          ),
+          old,
+          $Renumbered_c368$2
+        ),
+        $Renumbered_7598
+      ),
+      'history',
+      (old) => exceptPath(
+        exceptPath(
+          except(
+            except(
+              except(old, 'changes', emptyTuple, $Renumbered_ec3a),
+              'first',
+              () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
+              $Renumbered_ec3a
+            ),
+            'oldest',
+            () => last(),
+            $Renumbered_ec3a
+          ),
+          ['gap', 'from'],
+          (old_2) => lesser(iface, old_2, sure()),
+          $Renumbered_ec3a
+        ),
+        ['gap', 'to'],
+        () => last(),
+        $Renumbered_ec3a
+      ),
+      $Renumbered_7598
+    ),
+    'results',
+    literal$fa97,
+    $Renumbered_7598
+  );
+  return !hasReceipts(iface, xsm)
+    ? after
+    : exceptPath(
+      exceptPath(after, ['receipts', 'recent'], (old) => NewReceipts(old, recent_2()), $Renumbered_0eee),
+      ['receipts', 'earlier'],
+      (old) => NewReceipts(old, earlier()),
+      $Renumbered_0eee
+    );
+}
+
+/** WithGap, with arguments that are evaluated only when needed. */
+function withGap$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Value): Value {
+  const to = lazy(
+    () => greaterThan(
+      revisionAt(iface, time()),
+      add(fieldOf(xsm, 'revision', $WithGap_8739$2), 1, $WithGap_83cb),
+      $WithGap_2b6c
+    )
+      ? revisionAt(iface, time())
+      : add(fieldOf(xsm, 'revision', $WithGap_8739$3), blindJump(iface), $WithGap_6a60)
+  );
+  const from_ = lazy(
+    () => lessOrEqual(
+      fieldOf(fieldOf(xsm, 'history', $WithGap_4b9e), 'oldest', $WithGap_74d8),
+      fieldOf(gapOf(iface, xsm), 'to', $WithGap_ac07),
+      $WithGap_3da3
+    )
+      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9a95)
+      : fieldOf(xsm, 'revision', $WithGap_8739)
+  );
+  return except(
+    except(xsm, 'revision', () => to(), $WithGap_cf2f),
+    'history',
+    (old) => mergeFunctions(
+      record$7bf3(
+        /* gap: */ record$9303(
+          /* from: */ from_(),
+          /* to: */ to(),
+          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_e87b), 'stamp', $WithGap_f3f1)
+        )
+      ),
+      old,
+      $WithGap_4c35
+    ),
+    $WithGap_cf2f
+  );
+}
+
 /** WithReceipt, with arguments that are evaluated only when needed. */
 function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () => Value, xsm: Value): Value {
   const had = receiptsOf(iface, xsm);
@@ -14840,44 +15697,6 @@ function mayGrow$lazy(iface: ArchetypeInterface, op: Value, data: () => Value): 
     );
   }
   return equals(fieldOf(op, 'op', $MayGrow_8f9c$3), 'grant', $MayGrow_88bd);
-}
-
-/** WithGap, with arguments that are evaluated only when needed. */
-function withGap$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Value): Value {
-  const to = lazy(
-    () => greaterThan(
-      revisionAt(iface, time()),
-      add(fieldOf(xsm, 'revision', $WithGap_8739$2), 1, $WithGap_83cb),
-      $WithGap_2b6c
-    )
-      ? revisionAt(iface, time())
-      : add(fieldOf(xsm, 'revision', $WithGap_8739$3), blindJump(iface), $WithGap_6a60)
-  );
-  const from_ = lazy(
-    () => lessOrEqual(
-      fieldOf(fieldOf(xsm, 'history', $WithGap_4b9e), 'oldest', $WithGap_74d8),
-      fieldOf(gapOf(iface, xsm), 'to', $WithGap_ac07),
-      $WithGap_3da3
-    )
-      ? fieldOf(gapOf(iface, xsm), 'from', $WithGap_9a95)
-      : fieldOf(xsm, 'revision', $WithGap_8739)
-  );
-  return except(
-    except(xsm, 'revision', () => to(), $WithGap_cf2f),
-    'history',
-    (old) => mergeFunctions(
-      record$7bf3(
-        /* gap: */ record$9303(
-          /* from: */ from_(),
-          /* to: */ to(),
-          /* stamp: */ fieldOf(fieldOf(xsm, 'leases', $WithGap_e87b), 'stamp', $WithGap_f3f1)
-        )
-      ),
-      old,
-      $WithGap_4c35
-    ),
-    $WithGap_cf2f
-  );
 }
 
 /** WithRoom, with arguments that are evaluated only when needed. */
@@ -15277,15 +16096,22 @@ function winsElection$lazy(
 }
 
 /** WithIdentity, with arguments that are evaluated only when needed. */
-function withIdentity$lazy(iface: ArchetypeInterface, message: Value, cluster: Value, learner: () => Value): Value {
+function withIdentity$lazy(iface: ArchetypeInterface, message: Value, cluster: Value, learner_2: () => Value): Value {
   return equals(cluster, unknown_(iface), $WithIdentity_6258) &&
-    equals(learner(), unknown_(iface), $WithIdentity_1fe9)
+    equals(learner_2(), unknown_(iface), $WithIdentity_1fe9)
     ? message
     : mergeFunctions(
       message,
-      record$ea15(/* mcluster: */ cluster, /* mlearner: */ learner()),
+      record$ea15(/* mcluster: */ cluster, /* mlearner: */ learner_2()),
       $WithIdentity_5dac
     );
+}
+
+/** HasDoubt, with arguments that are evaluated only when needed. */
+function hasDoubt$lazy(iface: ArchetypeInterface, whole: Value, sure: () => Value): boolean {
+  return greaterOrEqual(levelOf(iface, whole), renumberingLevel(iface), $HasDoubt_cf9c) &&
+    hasRevisions(iface, whole) &&
+    greaterThan(fieldOf(whole, 'revision', $HasDoubt_2edd), sure(), $HasDoubt_eb9b);
 }
 
 /** Spare, with arguments that are evaluated only when needed. */
@@ -15520,6 +16346,13 @@ function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: ()
     );
 }
 
+/** WithDoubt, with arguments that are evaluated only when needed. */
+function withDoubt$lazy(iface: ArchetypeInterface, whole: Value, sure: () => Value): Value {
+  return hasDoubt$lazy(iface, whole, sure)
+    ? mergeFunctions(record$28cc(/* sure: */ sure()), whole, $WithDoubt_ca4d)
+    : whole;
+}
+
 /** QuietUpTo, with arguments that are evaluated only when needed. */
 function quietUpTo$lazy(iface: ArchetypeInterface, request: Value, revision: () => Value): Value {
   return exceptPath(
@@ -15565,6 +16398,30 @@ function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Val
     (isNewRequest(iface, cmd, client(), fieldOf(xsm(), 'sessions', $NeedsRoom_0d89)) ||
       !inDomain(client(), fieldOf(xsm(), 'sessions', $NeedsRoom_0d89$2), $NeedsRoom_0c3b, $NeedsRoom_2277)) &&
     !isRepeated$lazy(iface, cmd, xsm);
+}
+
+/** MayBeDeposed, with arguments that are evaluated only when needed. */
+function mayBeDeposed$lazy(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  learners: () => Value,
+  term: () => Value
+): boolean {
+  return hasQuorum$lazy(
+    iface,
+    members_2,
+    lazy(
+      () => setFilter(
+        domain(learners(), $MayBeDeposed_ee3a),
+        (j) => notEquals(
+          fieldOf(applyFunction(learners(), j, $MayBeDeposed_d72f), 'voted', $MayBeDeposed_3e69),
+          term(),
+          $MayBeDeposed_7076
+        ),
+        $MayBeDeposed_57e0
+      )
+    )
+  );
 }
 
 /** Acknowledged, with arguments that are evaluated only when needed. */
@@ -15978,6 +16835,20 @@ function isSkipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => V
   return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_4b9e), $IsSkipped_ca70, $IsSkipped_7cbd) &&
     lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_9a95), revision(), $IsSkipped_e6c2) &&
     lessThan(revision(), fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_ac07), $IsSkipped_3757);
+}
+
+/** KeysAfter, with arguments that are evaluated only when needed. */
+function keysAfter$lazy(
+  _iface: ArchetypeInterface,
+  table: Value,
+  sure: () => Value,
+  RevisionOf: (x1: Value) => Value
+): Value {
+  return setFilter(
+    domain(table, $KeysAfter_e416),
+    (key) => greaterThan(RevisionOf(applyFunction(table, key, $KeysAfter_0a49)), sure(), $KeysAfter_65b4),
+    $KeysAfter_fadc
+  );
 }
 
 /** InSession, with arguments that are evaluated only when needed. */
@@ -16872,6 +17743,7 @@ class AServerBecomeLeaderFrame extends Frame {
   learnerVotes!: Resource;
   versions!: Resource;
   timeOfDay!: Resource;
+  remembered!: Resource;
 }
 
 function AServerBecomeLeader_serverBecomeLeaderLoop(
@@ -16932,8 +17804,23 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
       // isLearner[srvId] := FALSE
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // joining[srvId] := <<>>
-      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
+      // joining[srvId] := IF MayLackWrites(config, votesGranted[srvId], learn...
+      const votesGranted_2 = iface.readAt(frame.votesGranted, srvId);
+      if (votesGranted_2 === undefined) return BLOCKED;
+      const learnerVotes_2 = iface.readAt(frame.learnerVotes, srvId);
+      if (learnerVotes_2 === undefined) return BLOCKED;
+      const joining = iface.readAt(frame.joining, srvId);
+      if (joining === undefined) return BLOCKED;
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      if (!iface.writeAt(
+        frame.joining,
+        srvId,
+        mayLackWrites(iface, config, votesGranted_2, learnerVotes_2)
+          ? learnersThatVoted(iface, joining, currentTerm)
+          : emptyTuple
+      ))
+        return BLOCKED;
       // heard[srvId] := {}
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
       // reachable[srvId] := config.voters
@@ -16944,36 +17831,114 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
       // if (config.index > 0) { AppendFirstEntry(config, xlog); }
       if (greaterThan(fieldOf(config, 'index', $serverBecomeLeaderLoop_3553), 0, $serverBecomeLeaderLoop_a95f)) {
         // if (/\ MayLackWrites(config, votesGranted[srvId], learnerVotes[srvId]...  (macro AppendFirstEntry)
-        const votesGranted_2 = iface.readAt(frame.votesGranted, srvId);
-        if (votesGranted_2 === undefined) return BLOCKED;
-        const learnerVotes_2 = iface.readAt(frame.learnerVotes, srvId);
-        if (learnerVotes_2 === undefined) return BLOCKED;
+        const votesGranted_3 = iface.readAt(frame.votesGranted, srvId);
+        if (votesGranted_3 === undefined) return BLOCKED;
+        const learnerVotes_3 = iface.readAt(frame.learnerVotes, srvId);
+        if (learnerVotes_3 === undefined) return BLOCKED;
         const sm = iface.readAt(frame.sm, srvId);
         if (sm === undefined) return BLOCKED;
         const versions = iface.read(frame.versions);
         if (versions === undefined) return BLOCKED;
-        if (mayLackWrites(iface, config, votesGranted_2, learnerVotes_2) && willHaveRevisions(iface, sm, xlog) &&
+        if (mayLackWrites(iface, config, votesGranted_3, learnerVotes_3) && willHaveRevisions(iface, sm, xlog) &&
           greaterOrEqual(
             commonLevel(iface, versions, config, recoveryLevel(iface)),
             recoveryLevel(iface),
             $AppendFirstEntry_10f5
           )) {
-          // with (first = InternalEntry(currentTerm[srvId], Command(Skip) @@ [at ...
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          const timeOfDay = iface.read(frame.timeOfDay);
-          if (timeOfDay === undefined) return BLOCKED;
-          const first = lazy(
-            () => internalEntry(
-              iface,
-              currentTerm,
-              mergeFunctions(
-                command(iface, skip(iface)),
-                record$ee4e(/* at: */ timeOfDay),
-                $AppendFirstEntry_7275
-              )
+          // with (whole = ApplyLog(xlog, commitIndex[srvId] + 1, LastIndex(xlog),...
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          const sm_2 = iface.readAt(frame.sm, srvId);
+          if (sm_2 === undefined) return BLOCKED;
+          const smDomain = iface.readAt(frame.smDomain, srvId);
+          if (smDomain === undefined) return BLOCKED;
+          const whole = lazy(
+            () => applyFunction(
+              applyLog(
+                iface,
+                xlog,
+                add(commitIndex, 1, $AppendFirstEntry_79a4),
+                lastIndex(iface, xlog),
+                sm_2,
+                smDomain
+              ),
+              1,
+              $AppendFirstEntry_0ec4
             )
           );
+          const sm_3 = iface.readAt(frame.sm, srvId);
+          if (sm_3 === undefined) return BLOCKED;
+          const remembered = iface.readAt(frame.remembered, srvId);
+          if (remembered === undefined) return BLOCKED;
+          const timeOfDay = iface.read(frame.timeOfDay);
+          if (timeOfDay === undefined) return BLOCKED;
+          const versions_2 = iface.read(frame.versions);
+          if (versions_2 === undefined) return BLOCKED;
+          const command_2 = lazy(
+            () => {
+              const sure = lazy(() => sureRevision(iface, sm_3, remembered));
+              const level = commonLevel(iface, versions_2, config, renumberingLevel(iface));
+              const isShort = hasShortScale(iface, whole());
+              const plain = mergeFunctions(
+                command(iface, skip(iface)),
+                record$ee4e(
+                  /* at: */ isShort
+                    ? equals(
+                      multiply(
+                        revisionsPerMillisecond(iface),
+                        timedComparison(
+                          iface,
+                          rates$0d79,
+                          lessThan,
+                          timedDivision(iface, rates$1dd0, divide, timeOfDay, 1000000, $RevisionAt_02e2),
+                          4000000,
+                          $RevisionAt_59a4
+                        )
+                          ? timeOfDay
+                          : 0,
+                        $RevisionAt_e65f
+                      ),
+                      0,
+                      $ShortTime_3896
+                    ) ||
+                      timedComparison(
+                        iface,
+                        rates$bf3b,
+                        lessThan,
+                        timedDivision(iface, rates$a0c1, divide, timeOfDay, 1000, $ShortTime_5c76),
+                        shortEpochSeconds(iface),
+                        $ShortTime_0436
+                      )
+                      ? 0
+                      : timedDivision(
+                        iface,
+                        rates$5dc3,
+                        divide,
+                        subtract(
+                          timeOfDay,
+                          multiply(1000, shortEpochSeconds(iface), $ShortTime_a2c1),
+                          $ShortTime_581f
+                        ),
+                        divide(
+                          revisionsPerMillisecond(iface),
+                          shortRevisionsPerMillisecond(iface),
+                          $ShortTime_ac89
+                        ),
+                        $ShortTime_ab81
+                      )
+                    : timeOfDay
+                ),
+                $SkipCommand_064b
+              );
+              return greaterOrEqual(level, renumberingLevel(iface), $RecoveryCommand_8b98) &&
+                hasDoubt$lazy(iface, whole(), sure)
+                ? mergeFunctions(plain, record$28cc(/* sure: */ sure()), $RecoveryCommand_69e6)
+                : plain;
+            }
+          );
+          const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm_2 === undefined) return BLOCKED;
+          const first = lazy(() => internalEntry(iface, currentTerm_2, command_2()));
           // log[srvId] := AppendToLog(xlog, first)
           if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, first))) return BLOCKED;
           // plog[srvId] := [cmd |-> LogConcat, entries |-> <<first>>]
@@ -16994,12 +17959,12 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
             return BLOCKED;
         } else {
           // log[srvId] := AppendToLog(xlog, InternalEntry(currentTerm[srvId], NoO...
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
+          const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm_2 === undefined) return BLOCKED;
           if (!iface.writeAt(
             frame.log,
             srvId,
-            appendToLog$lazy(iface, xlog, lazy(() => internalEntry(iface, currentTerm, noOpCommand(iface))))
+            appendToLog$lazy(iface, xlog, lazy(() => internalEntry(iface, currentTerm_2, noOpCommand(iface))))
           ))
             return BLOCKED;
         }
@@ -17009,9 +17974,9 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
       // if (Debug) { print x; }  (macro debug)
       if (asBoolean(debug(iface), $debug_2a61)) {
         // print x
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        iface.print(makeTuple('leader', srvId, currentTerm));
+        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm_2 === undefined) return BLOCKED;
+        iface.print(makeTuple('leader', srvId, currentTerm_2));
       }
     }
   }
@@ -18452,6 +19417,7 @@ class AServerReconfigureFrame extends Frame {
   isHandingOver!: Resource;
   hadCluster!: Resource;
   timeOfDay!: Resource;
+  remembered!: Resource;
   reviewed: Value = defaultInitValue;
 }
 
@@ -18613,6 +19579,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         if (currentTerm === undefined) return BLOCKED;
         const timeOfDay = iface.read(frame.timeOfDay);
         if (timeOfDay === undefined) return BLOCKED;
+        const remembered = iface.readAt(frame.remembered, srvId);
+        if (remembered === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.log,
           srvId,
@@ -18625,8 +19593,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 currentTerm,
                 mergeFunctions(
                   command(iface, skip(iface)),
-                  record$ee4e(/* at: */ timeOfDay),
-                  $serverReconfigureLoop_7275
+                  record$ee4e(
+                    /* at: */ asBoolean(
+                      fieldOf(remembered, 'isShort', $serverReconfigureLoop_406a),
+                      $serverReconfigureLoop_406a
+                    )
+                      ? equals(
+                        multiply(
+                          revisionsPerMillisecond(iface),
+                          timedComparison(
+                            iface,
+                            rates$0d79,
+                            lessThan,
+                            timedDivision(iface, rates$1dd0, divide, timeOfDay, 1000000, $RevisionAt_02e2),
+                            4000000,
+                            $RevisionAt_59a4
+                          )
+                            ? timeOfDay
+                            : 0,
+                          $RevisionAt_e65f
+                        ),
+                        0,
+                        $ShortTime_3896
+                      ) ||
+                        timedComparison(
+                          iface,
+                          rates$bf3b,
+                          lessThan,
+                          timedDivision(iface, rates$a0c1, divide, timeOfDay, 1000, $ShortTime_5c76),
+                          shortEpochSeconds(iface),
+                          $ShortTime_0436
+                        )
+                        ? 0
+                        : timedDivision(
+                          iface,
+                          rates$5dc3,
+                          divide,
+                          subtract(
+                            timeOfDay,
+                            multiply(1000, shortEpochSeconds(iface), $ShortTime_a2c1),
+                            $ShortTime_581f
+                          ),
+                          divide(
+                            revisionsPerMillisecond(iface),
+                            shortRevisionsPerMillisecond(iface),
+                            $ShortTime_ac89
+                          ),
+                          $ShortTime_ab81
+                        )
+                      : timeOfDay
+                  ),
+                  $SkipCommand_064b
                 )
               )
             )
@@ -19283,6 +20300,7 @@ class AServerJoinFrame extends Frame {
   snapshot!: Resource;
   sm!: Resource;
   smDomain!: Resource;
+  remembered!: Resource;
   greeted: Value = defaultInitValue;
 }
 
@@ -19483,6 +20501,10 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$8026, $Restore_82b4)))
                 return BLOCKED;
               // snapshot[srvId] := last @@ [start |-> last, members |-> config, sm |-...
+              const sm_2 = iface.readAt(frame.sm, srvId);
+              if (sm_2 === undefined) return BLOCKED;
+              const remembered = iface.readAt(frame.remembered, srvId);
+              if (remembered === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -19491,7 +20513,11 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$09df(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $ContinueAlone_4420)
+                    /* sm: */ withDoubt$lazy(
+                      iface,
+                      applyFunction(applied(), 1, $ContinueAlone_4420),
+                      lazy(() => sureRevision(iface, sm_2, remembered))
+                    )
                   ),
                   $Restore_8ec2
                 )
@@ -19500,14 +20526,38 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               // members[srvId] := config
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
               // sm[srvId] := xsm
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $ContinueAlone_4420)))
+              const sm_3 = iface.readAt(frame.sm, srvId);
+              if (sm_3 === undefined) return BLOCKED;
+              const remembered_2 = iface.readAt(frame.remembered, srvId);
+              if (remembered_2 === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.sm,
+                srvId,
+                withDoubt$lazy(
+                  iface,
+                  applyFunction(applied(), 1, $ContinueAlone_4420),
+                  lazy(() => sureRevision(iface, sm_3, remembered_2))
+                )
+              ))
                 return BLOCKED;
               // smDomain[srvId] := DOMAIN xsm.data
+              const sm_4 = iface.readAt(frame.sm, srvId);
+              if (sm_4 === undefined) return BLOCKED;
+              const remembered_3 = iface.readAt(frame.remembered, srvId);
+              if (remembered_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
                 domain(
-                  fieldOf(applyFunction(applied(), 1, $ContinueAlone_4420), 'data', $Restore_6ab3),
+                  fieldOf(
+                    withDoubt$lazy(
+                      iface,
+                      applyFunction(applied(), 1, $ContinueAlone_4420),
+                      lazy(() => sureRevision(iface, sm_4, remembered_3))
+                    ),
+                    'data',
+                    $Restore_6ab3
+                  ),
                   $Restore_7c14
                 )
               ))
@@ -20298,87 +21348,95 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 $OnClientRequest_d539
               ) &&
                 !isFirst()) {
-                // if (seen = <<>>)  (macro StartObserving)
-                if (equals(seen, emptyTuple, $StartObserving_850d)) {
-                  // seen := <<commitIndex[srvId], xsm>>
-                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                  if (commitIndex === undefined) return BLOCKED;
-                  seen = makeTuple(commitIndex, xsm);
-                  // watched := xsm.revision
-                  watched = fieldOf(xsm, 'revision', $StartObserving_8739);
-                  // past := [NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.histor...
-                  past = except(
-                    except(
-                      noPast(iface),
-                      'revision',
-                      () => fieldOf(xsm, 'revision', $StartObserving_8739$2),
+                // if (TermAt(xlog, committed) = term \/ ~WillRenumber(xlog, committed))...
+                if (equals(termAt(iface, xlog, committed), term, $OnClientRequest_93df) ||
+                  !willRenumber(iface, xlog, committed)) {
+                  // if (seen = <<>>)  (macro StartObserving)
+                  if (equals(seen, emptyTuple, $StartObserving_850d)) {
+                    // seen := <<commitIndex[srvId], xsm>>
+                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                    if (commitIndex === undefined) return BLOCKED;
+                    seen = makeTuple(commitIndex, xsm);
+                    // watched := xsm.revision
+                    watched = fieldOf(xsm, 'revision', $StartObserving_8739);
+                    // past := [NoPast EXCEPT !.revision = xsm.revision, !.size = xsm.histor...
+                    past = except(
+                      except(
+                        noPast(iface),
+                        'revision',
+                        () => fieldOf(xsm, 'revision', $StartObserving_8739$2),
+                        $StartObserving_0553
+                      ),
+                      'size',
+                      () => fieldOf(
+                        fieldOf(xsm, 'history', $StartObserving_4b9e),
+                        'size',
+                        $StartObserving_62a4
+                      ),
                       $StartObserving_0553
-                    ),
-                    'size',
-                    () => fieldOf(fieldOf(xsm, 'history', $StartObserving_4b9e), 'size', $StartObserving_62a4),
-                    $StartObserving_0553
-                  );
-                }
-                // with (from = m.msource)  (macro OnWatch)
-                const from_ = fieldOf(m, 'msource', $OnWatch_7082);
-                // if (from \in DOMAIN watchers /\ IsSameRequest(watchers[from], m))
-                if (inDomain(from_, watchers, $OnWatch_d359, $OnWatch_b829) &&
-                  isSameRequest(iface, applyFunction(watchers, from_, $OnWatch_ae0d), m)) {
-                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                  due = concat(
-                    due,
-                    requestsOf(iface, watchers, makeSet([from_], $OnWatch_0f1d), watched),
-                    $Release_4f28
-                  );
-                  // watchers := WithoutKeys(watchers, clients)
-                  watchers = withoutKeys(iface, watchers, makeSet([from_], $OnWatch_0f1d));
-                } else if (isFar(iface, fieldOf(m, 'mcmd', $OnWatch_883e), xsm)) {
-                  // if (IsFar(m.mcmd, xsm))  (macro OnWatch)
-                  // due := Enqueued(due, m)
-                  due = enqueued(iface, due, m);
-                } else {
-                  // with (result = WatchResult(m.mcmd, xsm))
-                  const result = watchResult(iface, fieldOf(m, 'mcmd', $OnWatch_883e$2), xsm);
-                  // if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm) \/ Lagging(fr...
-                  if (!isNothingNew(iface, result, xsm) ||
-                    isUrgent(iface, fieldOf(m, 'mcmd', $OnWatch_883e$3), xsm) ||
-                    notEquals(lagging(iface, singletonFunction(from_, m), xsm), emptySet, $OnWatch_8b56)) {
-                    // net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from)
-                    if (!iface.writeAt(
-                      frame.net,
-                      from_,
-                      resultsResponse(
-                        iface,
-                        fieldOf(m, 'mcmd', $OnWatch_883e$4),
-                        makeTuple(result),
-                        srvId,
-                        from_
-                      )
-                    ))
-                      return BLOCKED;
-                  } else {
-                    // if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watc...
-                    if (greaterThan(
-                      cardinality(domain(watchers, $OnWatch_d359$2), $OnWatch_924b),
-                      maxSessions(iface),
-                      $OnWatch_6cc1
-                    )) {
-                      // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                      due = concat(
-                        due,
-                        requestsOf(iface, watchers, domain(watchers, $OnWatch_d359$3), watched),
-                        $Release_4f28
-                      );
-                      // watchers := WithoutKeys(watchers, clients)
-                      watchers = withoutKeys(iface, watchers, domain(watchers, $OnWatch_d359$3));
-                    }
-                    // watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers  (macro OnWatch)
-                    watchers = mergeWithPair(
-                      from_,
-                      quietUpTo$lazy(iface, m, lazy(() => fieldOf(xsm, 'revision', $OnWatch_8739))),
-                      watchers,
-                      $OnWatch_c18f
                     );
+                  }
+                  // with (from = m.msource)  (macro OnWatch)
+                  const from_ = fieldOf(m, 'msource', $OnWatch_7082);
+                  // if (from \in DOMAIN watchers /\ IsSameRequest(watchers[from], m))
+                  if (inDomain(from_, watchers, $OnWatch_d359, $OnWatch_b829) &&
+                    isSameRequest(iface, applyFunction(watchers, from_, $OnWatch_ae0d), m)) {
+                    // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                    due = concat(
+                      due,
+                      requestsOf(iface, watchers, makeSet([from_], $OnWatch_0f1d), watched),
+                      $Release_4f28
+                    );
+                    // watchers := WithoutKeys(watchers, clients)
+                    watchers = withoutKeys(iface, watchers, makeSet([from_], $OnWatch_0f1d));
+                  } else if (isFar(iface, fieldOf(m, 'mcmd', $OnWatch_883e), xsm)) {
+                    // if (IsFar(m.mcmd, xsm))  (macro OnWatch)
+                    // due := Enqueued(due, m)
+                    due = enqueued(iface, due, m);
+                  } else {
+                    // with (result = WatchResult(m.mcmd, xsm))
+                    const result = watchResult(iface, fieldOf(m, 'mcmd', $OnWatch_883e$2), xsm);
+                    // if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm) \/ Lagging(fr...
+                    if (!isNothingNew(iface, result, xsm) ||
+                      isUrgent(iface, fieldOf(m, 'mcmd', $OnWatch_883e$3), xsm) ||
+                      notEquals(lagging(iface, singletonFunction(from_, m), xsm), emptySet, $OnWatch_8b56)) {
+                      // net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from)
+                      if (!iface.writeAt(
+                        frame.net,
+                        from_,
+                        resultsResponse(
+                          iface,
+                          fieldOf(m, 'mcmd', $OnWatch_883e$4),
+                          makeTuple(result),
+                          srvId,
+                          from_
+                        )
+                      ))
+                        return BLOCKED;
+                    } else {
+                      // if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watc...
+                      if (greaterThan(
+                        cardinality(domain(watchers, $OnWatch_d359$2), $OnWatch_924b),
+                        maxSessions(iface),
+                        $OnWatch_6cc1
+                      )) {
+                        // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                        due = concat(
+                          due,
+                          requestsOf(iface, watchers, domain(watchers, $OnWatch_d359$3), watched),
+                          $Release_4f28
+                        );
+                        // watchers := WithoutKeys(watchers, clients)
+                        watchers = withoutKeys(iface, watchers, domain(watchers, $OnWatch_d359$3));
+                      }
+                      // watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers  (macro OnWatch)
+                      watchers = mergeWithPair(
+                        from_,
+                        quietUpTo$lazy(iface, m, lazy(() => fieldOf(xsm, 'revision', $OnWatch_8739))),
+                        watchers,
+                        $OnWatch_c18f
+                      );
+                    }
                   }
                 }
               } else if (isRead(iface, fieldOf(m, 'mcmd', $OnClientRequest_883e$7)) && !isFirst() &&
@@ -20387,7 +21445,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   query(iface),
                   $OnClientRequest_176f
                 ) ||
-                  equals(termAt(iface, xlog, committed), term, $OnClientRequest_93df))) {
+                  equals(termAt(iface, xlog, committed), term, $OnClientRequest_93df$2))) {
                 // if (IsRead(m.mcmd) /\ ~isFirst /\ (m.mcmd.type = Query \/ TermAt(xlog...  (macro OnClientRequest)
                 // reads := Append(reads, m)
                 reads = append(reads, m, $OnClientRequest_2bca);
@@ -20792,7 +21850,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           name(),
                           $TrackLearner_c7bf
                         )) {
-                        // joining[srvId] := (j :> [name |-> name, since |-> LastIndex(log[srvId...
+                        // joining[srvId] := (j :> Learner(name, LastIndex(log[srvId]), 0)) @@ l...
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -20800,9 +21858,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeWithPair(
                             fieldOf(m, 'msource', $OnFollowerResponse_7082$2),
-                            record$10cd(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
+                            learner(iface, name(), lastIndex(iface, log_2), 0),
                             learners,
-                            $TrackLearner_6867
+                            $TrackLearner_4d64
                           )
                         ))
                           return BLOCKED;
@@ -20820,6 +21878,134 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           )
                         ))
                           return BLOCKED;
+                        // if (members[srvId].index > 0 /\ MayBeDeposed(members[srvId], joining[...
+                        const members_2 = iface.readAt(frame.members, srvId);
+                        if (members_2 === undefined) return BLOCKED;
+                        const members_3 = iface.readAt(frame.members, srvId);
+                        if (members_3 === undefined) return BLOCKED;
+                        const joining = iface.readAt(frame.joining, srvId);
+                        if (joining === undefined) return BLOCKED;
+                        if (greaterThan(
+                          fieldOf(members_2, 'index', $TrackLearner_b603),
+                          0,
+                          $TrackLearner_70ec
+                        ) &&
+                          mayBeDeposed$lazy(
+                            iface,
+                            members_3,
+                            () => joining,
+                            lazy(() => fieldOf(m, 'mterm', $TrackLearner_4a0c))
+                          )) {
+                          // if (term > currentTerm[srvId])  (macro UpdateTerm)
+                          const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+                          if (currentTerm_2 === undefined) return BLOCKED;
+                          if (greaterThan(
+                            add(fieldOf(m, 'mterm', $TrackLearner_4a0c$2), 1, $TrackLearner_f48d),
+                            currentTerm_2,
+                            $UpdateTerm_4f5e
+                          )) {
+                            // if (state[srvId] = Leader)
+                            const state_2 = iface.readAt(frame.state, srvId);
+                            if (state_2 === undefined) return BLOCKED;
+                            if (equals(state_2, leader(iface), $UpdateTerm_89fb)) {
+                              // leaderTimeout := LeaderTimeoutReset
+                              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface)))
+                                return BLOCKED;
+                              // with (xlog = log[srvId], written = matchIndex[srvId][srvId])
+                              const xlog = iface.readAt(frame.log, srvId);
+                              if (xlog === undefined) return BLOCKED;
+                              {
+                                const matchIndex_3 = iface.readAt(frame.matchIndex, srvId);
+                                if (matchIndex_3 === undefined) return BLOCKED;
+                                const written = applyFunction(matchIndex_3, srvId, $UpdateTerm_5dcc);
+                                // if (written < LastIndex(xlog)) { plog[srvId] := PersistAfter(xlog, wr...
+                                if (lessThan(written, lastIndex(iface, xlog), $UpdateTerm_7037)) {
+                                  // plog[srvId] := PersistAfter(xlog, written)
+                                  if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written)))
+                                    return BLOCKED;
+                                }
+                              }
+                              // with (pending = reads \o asked \o backlog) { waiting := waiting \cup ...  (macro ReleaseClients)
+                              {
+                                const pending = concat(
+                                  concat(reads, asked, $ReleaseClients_3b2b),
+                                  backlog,
+                                  $ReleaseClients_3724
+                                );
+                                // waiting := waiting \cup {pending[k] : k \in 1..Len(pending)}
+                                waiting = union(
+                                  waiting,
+                                  setMap(
+                                    interval(1, len(pending, $ReleaseClients_aaf6), $ReleaseClients_1173),
+                                    (k) => applyFunction(pending, k, $ReleaseClients_3d1e),
+                                    $ReleaseClients_30ca
+                                  ),
+                                  $ReleaseClients_15e3
+                                );
+                              }
+                              // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                              due = concat(
+                                due,
+                                requestsOf(iface, watchers, domain(watchers, $ReleaseClients_d359), watched),
+                                $Release_4f28
+                              );
+                              // watchers := WithoutKeys(watchers, clients)
+                              watchers = withoutKeys(iface, watchers, domain(watchers, $ReleaseClients_d359));
+                              // owed := owed \o Unanswered(log[srvId], commitIndex[srvId], currentTer...  (macro ReleaseClients)
+                              const log_3 = iface.readAt(frame.log, srvId);
+                              if (log_3 === undefined) return BLOCKED;
+                              const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                              if (commitIndex === undefined) return BLOCKED;
+                              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
+                              if (currentTerm_3 === undefined) return BLOCKED;
+                              owed = concat(
+                                owed,
+                                unanswered(iface, log_3, commitIndex, currentTerm_3),
+                                $ReleaseClients_db56
+                              );
+                              // reads := <<>>
+                              reads = emptyTuple;
+                              // asked := <<>>
+                              asked = emptyTuple;
+                              // backlog := <<>>
+                              backlog = emptyTuple;
+                              // seen := <<>>
+                              seen = emptyTuple;
+                              // trail := EmptyLog
+                              trail = emptyLog(iface);
+                              // past := NoPast
+                              past = noPast(iface);
+                              // sweeps := <<>>
+                              sweeps = emptyTuple;
+                              // spans := <<>>
+                              spans = emptyTuple;
+                              // transfers[srvId] := <<>>  (macro UpdateTerm)
+                              if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
+                              // if (Debug) { print x; }  (macro debug)
+                              if (asBoolean(debug(iface), $debug_2a61)) {
+                                // print x
+                                iface.print(makeTuple(
+                                  'stepping down',
+                                  srvId,
+                                  add(fieldOf(m, 'mterm', $TrackLearner_4a0c$2), 1, $TrackLearner_f48d)
+                                ));
+                              }
+                            }
+                            // currentTerm[srvId] := term  (macro UpdateTerm)
+                            if (!iface.writeAt(
+                              frame.currentTerm,
+                              srvId,
+                              add(fieldOf(m, 'mterm', $TrackLearner_4a0c$2), 1, $TrackLearner_f48d)
+                            ))
+                              return BLOCKED;
+                            // votedFor[srvId] := Nil
+                            if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+                            // state[srvId] := Follower
+                            if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+                            // leader[srvId] := Nil
+                            if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+                          }
+                        }
                       }
                     } else if (inDomain(
                       fieldOf(m, 'msource', $OnFollowerResponse_7082$2),
@@ -20841,7 +22027,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         ),
                         $TrackLearner_a5b0
                       )) {
-                      // if (j \in DOMAIN learners /\ m.msuccess /\ m.mmatchIndex > learners[j...
+                      // if (j \in DOMAIN learners /\ m.msuccess /\ m.mmatchIndex > learners[j...  (macro TrackLearner)
                       // joining[srvId] := Without(learners, j)
                       if (!iface.writeAt(
                         frame.joining,
@@ -20851,298 +22037,303 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         return BLOCKED;
                     }
                   }
-                  // with (j = m.msource, xlog = log[srvId], next = nextIndex[srvId], matc...  (macro OnAppendEntriesResponse)
-                  {
-                    const j = lazy(() => fieldOf(m, 'msource', $OnAppendEntriesResponse_7082));
-                    const xlog = iface.readAt(frame.log, srvId);
-                    if (xlog === undefined) return BLOCKED;
-                    const next_2 = iface.readAt(frame.nextIndex, srvId);
-                    if (next_2 === undefined) return BLOCKED;
-                    const matched = iface.readAt(frame.matchIndex, srvId);
-                    if (matched === undefined) return BLOCKED;
-                    // if (m.msuccess)
-                    if (asBoolean(
-                      fieldOf(m, 'msuccess', $OnAppendEntriesResponse_fc7f),
-                      $OnAppendEntriesResponse_fc7f
-                    )) {
-                      // with (active = transfers[srvId]) { \* A follower that has caught up n...
-                      const active = iface.readAt(frame.transfers, srvId);
-                      if (active === undefined) return BLOCKED;
-                      {
-                        // if (j \in DOMAIN active /\ m.mmatchIndex >= Lesser(active[j].snapshot...
-                        if (inDomain(
-                          j(),
-                          active,
-                          $OnAppendEntriesResponse_da69,
-                          $OnAppendEntriesResponse_03f2
-                        ) &&
-                          greaterOrEqual(
-                            fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff),
-                            lesser(
-                              iface,
-                              fieldOf(
-                                fieldOf(
-                                  applyFunction(active, j(), $OnAppendEntriesResponse_1fd6),
-                                  'snapshot',
-                                  $OnAppendEntriesResponse_11ea
-                                ),
-                                'index',
-                                $OnAppendEntriesResponse_7e25
-                              ),
-                              fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92)
-                            ),
-                            $OnAppendEntriesResponse_7cf3
-                          )) {
-                          // transfers[srvId] := Without(active, j)
-                          if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
-                            return BLOCKED;
-                        }
-                      }
-                      // if (m.mmatchIndex > matched[j]) { \* A late reply must not lower matc...
-                      if (greaterThan(
-                        fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$2),
-                        applyFunction(matched, j(), $OnAppendEntriesResponse_19c9),
-                        $OnAppendEntriesResponse_1060
+                  // if (state[srvId] = Leader) { OnAppendEntriesResponse(); Nominate(m.ms...  (macro OnFollowerResponse)
+                  const state_2 = iface.readAt(frame.state, srvId);
+                  if (state_2 === undefined) return BLOCKED;
+                  if (equals(state_2, leader(iface), $OnFollowerResponse_89fb$2)) {
+                    // with (j = m.msource, xlog = log[srvId], next = nextIndex[srvId], matc...  (macro OnAppendEntriesResponse)
+                    {
+                      const j = lazy(() => fieldOf(m, 'msource', $OnAppendEntriesResponse_7082));
+                      const xlog = iface.readAt(frame.log, srvId);
+                      if (xlog === undefined) return BLOCKED;
+                      const next_2 = iface.readAt(frame.nextIndex, srvId);
+                      if (next_2 === undefined) return BLOCKED;
+                      const matched = iface.readAt(frame.matchIndex, srvId);
+                      if (matched === undefined) return BLOCKED;
+                      // if (m.msuccess)
+                      if (asBoolean(
+                        fieldOf(m, 'msuccess', $OnAppendEntriesResponse_fc7f),
+                        $OnAppendEntriesResponse_fc7f
                       )) {
-                        // matchIndex[srvId] := [matched EXCEPT ![j] = m.mmatchIndex]
-                        if (!iface.writeAt(
-                          frame.matchIndex,
-                          srvId,
-                          except(
-                            matched,
+                        // with (active = transfers[srvId]) { \* A follower that has caught up n...
+                        const active = iface.readAt(frame.transfers, srvId);
+                        if (active === undefined) return BLOCKED;
+                        {
+                          // if (j \in DOMAIN active /\ m.mmatchIndex >= Lesser(active[j].snapshot...
+                          if (inDomain(
                             j(),
-                            () => fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$3),
-                            $OnAppendEntriesResponse_29e9
-                          )
-                        ))
-                          return BLOCKED;
-                        // if (m.mmatchIndex >= next[j] - 1) { \* The batch in flight has arrive...
-                        if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$4),
-                          subtract(
-                            applyFunction(next_2, j(), $OnAppendEntriesResponse_fe03),
-                            1,
-                            $OnAppendEntriesResponse_ffdd
-                          ),
-                          $OnAppendEntriesResponse_6e6f
-                        )) {
-                          // if (m.mmatchIndex >= next[j]) { nextIndex[srvId] := [next EXCEPT ![j]...
-                          if (greaterOrEqual(
-                            fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$5),
-                            applyFunction(next_2, j(), $OnAppendEntriesResponse_fe03$2),
-                            $OnAppendEntriesResponse_af85
-                          )) {
-                            // nextIndex[srvId] := [next EXCEPT ![j] = m.mmatchIndex + 1]
-                            if (!iface.writeAt(
-                              frame.nextIndex,
-                              srvId,
-                              except(
-                                next_2,
-                                j(),
-                                () => add(
-                                  fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$6),
-                                  1,
-                                  $OnAppendEntriesResponse_abdd
+                            active,
+                            $OnAppendEntriesResponse_da69,
+                            $OnAppendEntriesResponse_03f2
+                          ) &&
+                            greaterOrEqual(
+                              fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff),
+                              lesser(
+                                iface,
+                                fieldOf(
+                                  fieldOf(
+                                    applyFunction(active, j(), $OnAppendEntriesResponse_1fd6),
+                                    'snapshot',
+                                    $OnAppendEntriesResponse_11ea
+                                  ),
+                                  'index',
+                                  $OnAppendEntriesResponse_7e25
                                 ),
-                                $OnAppendEntriesResponse_bf59
-                              )
-                            ))
+                                fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92)
+                              ),
+                              $OnAppendEntriesResponse_7cf3
+                            )) {
+                            // transfers[srvId] := Without(active, j)
+                            if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
                               return BLOCKED;
                           }
-                          // if (LastIndex(xlog) > m.mmatchIndex) { appendEntriesCh[srvId] := FALS...
-                          if (greaterThan(
-                            lastIndex(iface, xlog),
-                            fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$7),
-                            $OnAppendEntriesResponse_4087
-                          )) {
-                            // appendEntriesCh[srvId] := FALSE
-                            if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-                          }
                         }
-                      } else if (notEquals(asked, emptyTuple, $OnAppendEntriesResponse_535d) &&
-                        notMemberOf(j(), confirmed, $OnAppendEntriesResponse_4dc7)) {
-                        // if (asked # <<>> /\ j \notin confirmed)
-                        // reply := <<ReadIndex(m.mterm, round, srvId, j)>>
-                        reply = makeTuple(
-                          readIndex(
-                            iface,
-                            fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c),
-                            round,
-                            srvId,
-                            j()
-                          )
-                        );
-                      }
-                    } else if (greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $OnAppendEntriesResponse_fe9e),
-                      0,
-                      $OnAppendEntriesResponse_c197
-                    )) {
-                      // if (m.mprevLogIndex > 0)
-                      // with (known = IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,...
-                      const known = greaterThan(
-                        fieldOf(m, 'mprevLogIndex', $OnAppendEntriesResponse_fe9e$2),
-                        applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$2),
-                        $OnAppendEntriesResponse_b8dd
-                      )
-                        ? applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$3)
-                        : 0;
-                      const prev = lazy(
-                        () => greater(
-                          iface,
-                          fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$8),
-                          known
-                        )
-                      );
-                      const entries = lazy(
-                        () => lessThan(
-                          prev(),
-                          fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92$2),
-                          $OnAppendEntriesResponse_1696
-                        )
-                          ? emptyTuple
-                          : nextBatch(iface, xlog, prev())
-                      );
-                      // if (known < matched[j]) { matchIndex[srvId] := [matched EXCEPT ![j] =...
-                      if (lessThan(
-                        known,
-                        applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$4),
-                        $OnAppendEntriesResponse_3c7d
-                      )) {
-                        // matchIndex[srvId] := [matched EXCEPT ![j] = known]
-                        if (!iface.writeAt(
-                          frame.matchIndex,
-                          srvId,
-                          except(matched, j(), known, $OnAppendEntriesResponse_bcd0)
-                        ))
-                          return BLOCKED;
-                      }
-                      // nextIndex[srvId] := [next EXCEPT ![j] = prev + Len(entries) + 1]
-                      if (!iface.writeAt(
-                        frame.nextIndex,
-                        srvId,
-                        except(
-                          next_2,
-                          j(),
-                          () => add(
-                            add(
-                              prev(),
-                              len(entries(), $OnAppendEntriesResponse_8b95),
-                              $OnAppendEntriesResponse_a6cd
-                            ),
-                            1,
-                            $OnAppendEntriesResponse_ce7f
-                          ),
-                          $OnAppendEntriesResponse_caf8
-                        )
-                      ))
-                        return BLOCKED;
-                      // if (prev >= xlog.index)
-                      if (greaterOrEqual(
-                        prev(),
-                        fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92$3),
-                        $OnAppendEntriesResponse_5e8d
-                      )) {
-                        // reply := <<AppendEntries(m.mterm, xlog, prev, entries, commitIndex[sr...
-                        const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                        if (commitIndex === undefined) return BLOCKED;
-                        reply = makeTuple(
-                          appendEntries(
-                            iface,
-                            fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c$2),
-                            xlog,
-                            prev(),
-                            entries(),
-                            commitIndex,
-                            srvId,
-                            j()
-                          )
-                        );
-                      } else {
-                        // if (j \notin DOMAIN transfers[srvId])
-                        const transfers = iface.readAt(frame.transfers, srvId);
-                        if (transfers === undefined) return BLOCKED;
-                        if (!inDomain(
-                          j(),
-                          transfers,
-                          $OnAppendEntriesResponse_31de,
-                          $OnAppendEntriesResponse_5ae9
+                        // if (m.mmatchIndex > matched[j]) { \* A late reply must not lower matc...
+                        if (greaterThan(
+                          fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$2),
+                          applyFunction(matched, j(), $OnAppendEntriesResponse_19c9),
+                          $OnAppendEntriesResponse_1060
                         )) {
-                          // reply := <<InstallSnapshot(m.mterm, snapshot[srvId], 0, <<>>, srvId, ...
-                          const snapshot = iface.readAt(frame.snapshot, srvId);
-                          if (snapshot === undefined) return BLOCKED;
+                          // matchIndex[srvId] := [matched EXCEPT ![j] = m.mmatchIndex]
+                          if (!iface.writeAt(
+                            frame.matchIndex,
+                            srvId,
+                            except(
+                              matched,
+                              j(),
+                              () => fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$3),
+                              $OnAppendEntriesResponse_29e9
+                            )
+                          ))
+                            return BLOCKED;
+                          // if (m.mmatchIndex >= next[j] - 1) { \* The batch in flight has arrive...
+                          if (greaterOrEqual(
+                            fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$4),
+                            subtract(
+                              applyFunction(next_2, j(), $OnAppendEntriesResponse_fe03),
+                              1,
+                              $OnAppendEntriesResponse_ffdd
+                            ),
+                            $OnAppendEntriesResponse_6e6f
+                          )) {
+                            // if (m.mmatchIndex >= next[j]) { nextIndex[srvId] := [next EXCEPT ![j]...
+                            if (greaterOrEqual(
+                              fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$5),
+                              applyFunction(next_2, j(), $OnAppendEntriesResponse_fe03$2),
+                              $OnAppendEntriesResponse_af85
+                            )) {
+                              // nextIndex[srvId] := [next EXCEPT ![j] = m.mmatchIndex + 1]
+                              if (!iface.writeAt(
+                                frame.nextIndex,
+                                srvId,
+                                except(
+                                  next_2,
+                                  j(),
+                                  () => add(
+                                    fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$6),
+                                    1,
+                                    $OnAppendEntriesResponse_abdd
+                                  ),
+                                  $OnAppendEntriesResponse_bf59
+                                )
+                              ))
+                                return BLOCKED;
+                            }
+                            // if (LastIndex(xlog) > m.mmatchIndex) { appendEntriesCh[srvId] := FALS...
+                            if (greaterThan(
+                              lastIndex(iface, xlog),
+                              fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$7),
+                              $OnAppendEntriesResponse_4087
+                            )) {
+                              // appendEntriesCh[srvId] := FALSE
+                              if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                            }
+                          }
+                        } else if (notEquals(asked, emptyTuple, $OnAppendEntriesResponse_535d) &&
+                          notMemberOf(j(), confirmed, $OnAppendEntriesResponse_4dc7)) {
+                          // if (asked # <<>> /\ j \notin confirmed)
+                          // reply := <<ReadIndex(m.mterm, round, srvId, j)>>
                           reply = makeTuple(
-                            installSnapshot(
+                            readIndex(
                               iface,
-                              fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c$3),
-                              snapshot,
-                              0,
-                              emptyTuple,
+                              fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c),
+                              round,
                               srvId,
                               j()
                             )
                           );
                         }
+                      } else if (greaterThan(
+                        fieldOf(m, 'mprevLogIndex', $OnAppendEntriesResponse_fe9e),
+                        0,
+                        $OnAppendEntriesResponse_c197
+                      )) {
+                        // if (m.mprevLogIndex > 0)
+                        // with (known = IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,...
+                        const known = greaterThan(
+                          fieldOf(m, 'mprevLogIndex', $OnAppendEntriesResponse_fe9e$2),
+                          applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$2),
+                          $OnAppendEntriesResponse_b8dd
+                        )
+                          ? applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$3)
+                          : 0;
+                        const prev = lazy(
+                          () => greater(
+                            iface,
+                            fieldOf(m, 'mmatchIndex', $OnAppendEntriesResponse_7aff$8),
+                            known
+                          )
+                        );
+                        const entries = lazy(
+                          () => lessThan(
+                            prev(),
+                            fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92$2),
+                            $OnAppendEntriesResponse_1696
+                          )
+                            ? emptyTuple
+                            : nextBatch(iface, xlog, prev())
+                        );
+                        // if (known < matched[j]) { matchIndex[srvId] := [matched EXCEPT ![j] =...
+                        if (lessThan(
+                          known,
+                          applyFunction(matched, j(), $OnAppendEntriesResponse_19c9$4),
+                          $OnAppendEntriesResponse_3c7d
+                        )) {
+                          // matchIndex[srvId] := [matched EXCEPT ![j] = known]
+                          if (!iface.writeAt(
+                            frame.matchIndex,
+                            srvId,
+                            except(matched, j(), known, $OnAppendEntriesResponse_bcd0)
+                          ))
+                            return BLOCKED;
+                        }
+                        // nextIndex[srvId] := [next EXCEPT ![j] = prev + Len(entries) + 1]
+                        if (!iface.writeAt(
+                          frame.nextIndex,
+                          srvId,
+                          except(
+                            next_2,
+                            j(),
+                            () => add(
+                              add(
+                                prev(),
+                                len(entries(), $OnAppendEntriesResponse_8b95),
+                                $OnAppendEntriesResponse_a6cd
+                              ),
+                              1,
+                              $OnAppendEntriesResponse_ce7f
+                            ),
+                            $OnAppendEntriesResponse_caf8
+                          )
+                        ))
+                          return BLOCKED;
+                        // if (prev >= xlog.index)
+                        if (greaterOrEqual(
+                          prev(),
+                          fieldOf(xlog, 'index', $OnAppendEntriesResponse_da92$3),
+                          $OnAppendEntriesResponse_5e8d
+                        )) {
+                          // reply := <<AppendEntries(m.mterm, xlog, prev, entries, commitIndex[sr...
+                          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                          if (commitIndex === undefined) return BLOCKED;
+                          reply = makeTuple(
+                            appendEntries(
+                              iface,
+                              fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c$2),
+                              xlog,
+                              prev(),
+                              entries(),
+                              commitIndex,
+                              srvId,
+                              j()
+                            )
+                          );
+                        } else {
+                          // if (j \notin DOMAIN transfers[srvId])
+                          const transfers = iface.readAt(frame.transfers, srvId);
+                          if (transfers === undefined) return BLOCKED;
+                          if (!inDomain(
+                            j(),
+                            transfers,
+                            $OnAppendEntriesResponse_31de,
+                            $OnAppendEntriesResponse_5ae9
+                          )) {
+                            // reply := <<InstallSnapshot(m.mterm, snapshot[srvId], 0, <<>>, srvId, ...
+                            const snapshot = iface.readAt(frame.snapshot, srvId);
+                            if (snapshot === undefined) return BLOCKED;
+                            reply = makeTuple(
+                              installSnapshot(
+                                iface,
+                                fieldOf(m, 'mterm', $OnAppendEntriesResponse_4a0c$3),
+                                snapshot,
+                                0,
+                                emptyTuple,
+                                srvId,
+                                j()
+                              )
+                            );
+                          }
+                        }
                       }
                     }
-                  }
-                  // if (~isHandingOver[srvId]) { successor := Nil; }  (macro Nominate)
-                  const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
-                  if (isHandingOver === undefined) return BLOCKED;
-                  if (!asBoolean(isHandingOver, $Nominate_b67f)) {
-                    // successor := Nil
-                    successor = nil(iface);
-                  } else {
-                    // with (config = members[srvId], last = LastIndex(log[srvId]))
-                    const config = iface.readAt(frame.members, srvId);
-                    if (config === undefined) return BLOCKED;
-                    const log_2 = iface.readAt(frame.log, srvId);
-                    if (log_2 === undefined) return BLOCKED;
-                    const last = lazy(() => lastIndex(iface, log_2));
-                    // if (/\ m.msuccess /\ m.mmatchIndex = last /\ commitIndex[srvId] = las...
-                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                    if (commitIndex === undefined) return BLOCKED;
-                    const versions = iface.read(frame.versions);
-                    if (versions === undefined) return BLOCKED;
-                    if (asBoolean(fieldOf(m, 'msuccess', $Nominate_fc7f), $Nominate_fc7f) &&
-                      equals(fieldOf(m, 'mmatchIndex', $Nominate_7aff), last(), $Nominate_cef2) &&
-                      equals(commitIndex, last(), $Nominate_2890) &&
-                      memberOf(
-                        successor,
-                        makeSet(
-                          [nil(iface), fieldOf(m, 'msource', $OnFollowerResponse_7082$3)],
-                          $Nominate_ffd6
-                        ),
-                        $Nominate_62d1
-                      ) &&
-                      (greaterThan(fieldOf(config, 'index', $Nominate_3553), 0, $Nominate_a95f) &&
+                    // if (~isHandingOver[srvId]) { successor := Nil; }  (macro Nominate)
+                    const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+                    if (isHandingOver === undefined) return BLOCKED;
+                    if (!asBoolean(isHandingOver, $Nominate_b67f)) {
+                      // successor := Nil
+                      successor = nil(iface);
+                    } else {
+                      // with (config = members[srvId], last = LastIndex(log[srvId]))
+                      const config = iface.readAt(frame.members, srvId);
+                      if (config === undefined) return BLOCKED;
+                      const log_2 = iface.readAt(frame.log, srvId);
+                      if (log_2 === undefined) return BLOCKED;
+                      const last = lazy(() => lastIndex(iface, log_2));
+                      // if (/\ m.msuccess /\ m.mmatchIndex = last /\ commitIndex[srvId] = las...
+                      const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                      if (commitIndex === undefined) return BLOCKED;
+                      const versions = iface.read(frame.versions);
+                      if (versions === undefined) return BLOCKED;
+                      if (asBoolean(fieldOf(m, 'msuccess', $Nominate_fc7f), $Nominate_fc7f) &&
+                        equals(fieldOf(m, 'mmatchIndex', $Nominate_7aff), last(), $Nominate_cef2) &&
+                        equals(commitIndex, last(), $Nominate_2890) &&
                         memberOf(
-                          fieldOf(m, 'msource', $OnFollowerResponse_7082$3),
-                          fieldOf(config, 'voters', $Nominate_108b),
-                          $Nominate_65e5
+                          successor,
+                          makeSet(
+                            [nil(iface), fieldOf(m, 'msource', $OnFollowerResponse_7082$3)],
+                            $Nominate_ffd6
+                          ),
+                          $Nominate_62d1
                         ) &&
-                        equals(learnerOf(iface, m), unknown_(iface), $Nominate_6b07)) &&
-                      greaterOrEqual(
-                        announcedLevel(
-                          iface,
-                          versions,
-                          fieldOf(m, 'msource', $OnFollowerResponse_7082$3),
-                          firstLevel(iface)
-                        ),
-                        handOverLevel(iface),
-                        $Nominate_7e4b
-                      )) {
-                      // successor := j
-                      successor = fieldOf(m, 'msource', $OnFollowerResponse_7082$3);
-                      // reply := <<TimeoutNow(m.mterm, srvId, j)>>
-                      reply = makeTuple(
-                        timeoutNow(
-                          iface,
-                          fieldOf(m, 'mterm', $Nominate_4a0c),
-                          srvId,
-                          fieldOf(m, 'msource', $OnFollowerResponse_7082$3)
-                        )
-                      );
+                        (greaterThan(fieldOf(config, 'index', $Nominate_3553), 0, $Nominate_a95f) &&
+                          memberOf(
+                            fieldOf(m, 'msource', $OnFollowerResponse_7082$3),
+                            fieldOf(config, 'voters', $Nominate_108b),
+                            $Nominate_65e5
+                          ) &&
+                          equals(learnerOf(iface, m), unknown_(iface), $Nominate_6b07)) &&
+                        greaterOrEqual(
+                          announcedLevel(
+                            iface,
+                            versions,
+                            fieldOf(m, 'msource', $OnFollowerResponse_7082$3),
+                            firstLevel(iface)
+                          ),
+                          handOverLevel(iface),
+                          $Nominate_7e4b
+                        )) {
+                        // successor := j
+                        successor = fieldOf(m, 'msource', $OnFollowerResponse_7082$3);
+                        // reply := <<TimeoutNow(m.mterm, srvId, j)>>
+                        reply = makeTuple(
+                          timeoutNow(
+                            iface,
+                            fieldOf(m, 'mterm', $Nominate_4a0c),
+                            srvId,
+                            fieldOf(m, 'msource', $OnFollowerResponse_7082$3)
+                          )
+                        );
+                      }
                     }
                   }
                 }
@@ -21268,10 +22459,128 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             $OnPeerMessage_4209
           )) {
             // if (m.mtype \in LeaderRequests) { OnLeaderRequest(); }  (macro OnPeerMessage)
+            // if (isLearner[srvId] /\ IsTrusted(srvId, origins[srvId]) /\ votedFor[...  (macro OnLeaderRequest)
+            const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+            if (isLearner_2 === undefined) return BLOCKED;
+            const origins = iface.readAt(frame.origins, srvId);
+            if (origins === undefined) return BLOCKED;
+            const votedFor = iface.readAt(frame.votedFor, srvId);
+            if (votedFor === undefined) return BLOCKED;
+            if (asBoolean(isLearner_2, $OnLeaderRequest_03d1) && isTrusted(iface, srvId, origins) &&
+              notEquals(votedFor, fieldOf(m, 'msource', $OnLeaderRequest_7082), $OnLeaderRequest_4bdc)) {
+              // if (term > currentTerm[srvId])  (macro UpdateTerm)
+              const currentTerm = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm === undefined) return BLOCKED;
+              if (greaterThan(
+                add(fieldOf(m, 'mterm', $OnLeaderRequest_4a0c), 1, $OnLeaderRequest_f48d),
+                currentTerm,
+                $UpdateTerm_4f5e
+              )) {
+                // if (state[srvId] = Leader)
+                const state = iface.readAt(frame.state, srvId);
+                if (state === undefined) return BLOCKED;
+                if (equals(state, leader(iface), $UpdateTerm_89fb)) {
+                  // leaderTimeout := LeaderTimeoutReset
+                  if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                  // with (xlog = log[srvId], written = matchIndex[srvId][srvId])
+                  const xlog = iface.readAt(frame.log, srvId);
+                  if (xlog === undefined) return BLOCKED;
+                  {
+                    const matchIndex = iface.readAt(frame.matchIndex, srvId);
+                    if (matchIndex === undefined) return BLOCKED;
+                    const written = applyFunction(matchIndex, srvId, $UpdateTerm_5dcc);
+                    // if (written < LastIndex(xlog)) { plog[srvId] := PersistAfter(xlog, wr...
+                    if (lessThan(written, lastIndex(iface, xlog), $UpdateTerm_7037)) {
+                      // plog[srvId] := PersistAfter(xlog, written)
+                      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written)))
+                        return BLOCKED;
+                    }
+                  }
+                  // with (pending = reads \o asked \o backlog) { waiting := waiting \cup ...  (macro ReleaseClients)
+                  {
+                    const pending = concat(
+                      concat(reads, asked, $ReleaseClients_3b2b),
+                      backlog,
+                      $ReleaseClients_3724
+                    );
+                    // waiting := waiting \cup {pending[k] : k \in 1..Len(pending)}
+                    waiting = union(
+                      waiting,
+                      setMap(
+                        interval(1, len(pending, $ReleaseClients_aaf6), $ReleaseClients_1173),
+                        (k) => applyFunction(pending, k, $ReleaseClients_3d1e),
+                        $ReleaseClients_30ca
+                      ),
+                      $ReleaseClients_15e3
+                    );
+                  }
+                  // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  due = concat(
+                    due,
+                    requestsOf(iface, watchers, domain(watchers, $ReleaseClients_d359), watched),
+                    $Release_4f28
+                  );
+                  // watchers := WithoutKeys(watchers, clients)
+                  watchers = withoutKeys(iface, watchers, domain(watchers, $ReleaseClients_d359));
+                  // owed := owed \o Unanswered(log[srvId], commitIndex[srvId], currentTer...  (macro ReleaseClients)
+                  const log = iface.readAt(frame.log, srvId);
+                  if (log === undefined) return BLOCKED;
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
+                  const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+                  if (currentTerm_2 === undefined) return BLOCKED;
+                  owed = concat(
+                    owed,
+                    unanswered(iface, log, commitIndex, currentTerm_2),
+                    $ReleaseClients_db56
+                  );
+                  // reads := <<>>
+                  reads = emptyTuple;
+                  // asked := <<>>
+                  asked = emptyTuple;
+                  // backlog := <<>>
+                  backlog = emptyTuple;
+                  // seen := <<>>
+                  seen = emptyTuple;
+                  // trail := EmptyLog
+                  trail = emptyLog(iface);
+                  // past := NoPast
+                  past = noPast(iface);
+                  // sweeps := <<>>
+                  sweeps = emptyTuple;
+                  // spans := <<>>
+                  spans = emptyTuple;
+                  // transfers[srvId] := <<>>  (macro UpdateTerm)
+                  if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
+                  // if (Debug) { print x; }  (macro debug)
+                  if (asBoolean(debug(iface), $debug_2a61)) {
+                    // print x
+                    iface.print(makeTuple(
+                      'stepping down',
+                      srvId,
+                      add(fieldOf(m, 'mterm', $OnLeaderRequest_4a0c), 1, $OnLeaderRequest_f48d)
+                    ));
+                  }
+                }
+                // currentTerm[srvId] := term  (macro UpdateTerm)
+                if (!iface.writeAt(
+                  frame.currentTerm,
+                  srvId,
+                  add(fieldOf(m, 'mterm', $OnLeaderRequest_4a0c), 1, $OnLeaderRequest_f48d)
+                ))
+                  return BLOCKED;
+                // votedFor[srvId] := Nil
+                if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+                // state[srvId] := Follower
+                if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+                // leader[srvId] := Nil
+                if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+              }
+            }
             // if (m.mterm < currentTerm[srvId])  (macro OnLeaderRequest)
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $OnLeaderRequest_4a0c), currentTerm, $OnLeaderRequest_a06a)) {
+            if (lessThan(fieldOf(m, 'mterm', $OnLeaderRequest_4a0c$2), currentTerm, $OnLeaderRequest_a06a)) {
               // reply := <<AppendEntriesReply(currentTerm[srvId], FALSE, 0, 0, srvId,...
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
@@ -21283,7 +22592,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $OnLeaderRequest_7082)
+                  fieldOf(m, 'msource', $OnLeaderRequest_7082$2)
                 )
               );
             } else {
@@ -21302,9 +22611,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // if (leader[srvId] # source) { leader[srvId] := source; }
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $OnLeaderRequest_7082$2), $AcceptLeader_1574)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $OnLeaderRequest_7082$3), $AcceptLeader_1574)) {
                 // leader[srvId] := source
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $OnLeaderRequest_7082$2)))
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $OnLeaderRequest_7082$3)))
                   return BLOCKED;
               }
               // leaderTimeout := LeaderTimeoutReset
@@ -21442,9 +22751,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     idx = add(committed(), 1, $OnAppendEntriesRequest_8b4b);
                   }
                   // if (isLearner[srvId])
-                  const isLearner_2 = iface.readAt(frame.isLearner, srvId);
-                  if (isLearner_2 === undefined) return BLOCKED;
-                  if (asBoolean(isLearner_2, $OnAppendEntriesRequest_03d1)) {
+                  const isLearner_3 = iface.readAt(frame.isLearner, srvId);
+                  if (isLearner_3 === undefined) return BLOCKED;
+                  if (asBoolean(isLearner_3, $OnAppendEntriesRequest_03d1)) {
                     // if (/\ versions.old # {} /\ members[srvId].index = 0 /\ last >= m.mco...
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
@@ -21479,11 +22788,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     } else {
                       // if (IsTrusted(srvId, origins[srvId]) /\ LastTerm(log[srvId]) = m.mter...  (macro OnAppendEntriesRequest)
-                      const origins = iface.readAt(frame.origins, srvId);
-                      if (origins === undefined) return BLOCKED;
+                      const origins_2 = iface.readAt(frame.origins, srvId);
+                      if (origins_2 === undefined) return BLOCKED;
                       const log_2 = iface.readAt(frame.log, srvId);
                       if (log_2 === undefined) return BLOCKED;
-                      if (isTrusted(iface, srvId, origins) &&
+                      if (isTrusted(iface, srvId, origins_2) &&
                         equals(
                           lastTerm(iface, log_2),
                           fieldOf(m, 'mterm', $OnAppendEntriesRequest_4a0c$3),
@@ -21519,10 +22828,10 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $OnLeaderRequest_4a0c$2),
+                    fieldOf(m, 'mterm', $OnLeaderRequest_4a0c$3),
                     fieldOf(m, 'mround', $OnLeaderRequest_b4ea),
                     srvId,
-                    fieldOf(m, 'msource', $OnLeaderRequest_7082$3)
+                    fieldOf(m, 'msource', $OnLeaderRequest_7082$4)
                   )
                 );
               } else if (equals(
@@ -21857,22 +23166,57 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   ))
                     return BLOCKED;
                 }
-                // with (granted = votesGranted[srvId] \cup {m.msource})  (macro OnRequestVoteResponse)
+                // if (LearnerOf(m) \notin {Unknown, Trusted} /\ members[srvId].index > ...  (macro OnRequestVoteResponse)
+                const members_2 = iface.readAt(frame.members, srvId);
+                if (members_2 === undefined) return BLOCKED;
+                if (notMemberOf(
+                  learnerOf(iface, m),
+                  makeSet([unknown_(iface), trusted(iface)], $OnRequestVoteResponse_3340),
+                  $OnRequestVoteResponse_7e09
+                ) &&
+                  greaterThan(
+                    fieldOf(members_2, 'index', $OnRequestVoteResponse_b603),
+                    0,
+                    $OnRequestVoteResponse_70ec
+                  )) {
+                  // joining[srvId] := (m.msource :> Learner(LearnerOf(m), LastIndex(log[s...
+                  const log = iface.readAt(frame.log, srvId);
+                  if (log === undefined) return BLOCKED;
+                  const joining = iface.readAt(frame.joining, srvId);
+                  if (joining === undefined) return BLOCKED;
+                  if (!iface.writeAt(
+                    frame.joining,
+                    srvId,
+                    mergeWithPair(
+                      fieldOf(m, 'msource', $OnRequestVoteResponse_7082$2),
+                      learner(
+                        iface,
+                        learnerOf(iface, m),
+                        lastIndex(iface, log),
+                        fieldOf(m, 'mterm', $OnRequestVoteResponse_4a0c$2)
+                      ),
+                      joining,
+                      $OnRequestVoteResponse_9470
+                    )
+                  ))
+                    return BLOCKED;
+                }
+                // with (granted = votesGranted[srvId] \cup {m.msource})
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
                 const granted_2 = unionWith(
                   votesGranted,
-                  fieldOf(m, 'msource', $OnRequestVoteResponse_7082$2),
+                  fieldOf(m, 'msource', $OnRequestVoteResponse_7082$3),
                   $OnRequestVoteResponse_5f56
                 );
                 // votesGranted[srvId] := granted
                 if (!iface.writeAt(frame.votesGranted, srvId, granted_2)) return BLOCKED;
                 // if (WinsElection(members[srvId], granted, learnerVotes[srvId])) { bec...
-                const members_2 = iface.readAt(frame.members, srvId);
-                if (members_2 === undefined) return BLOCKED;
+                const members_3 = iface.readAt(frame.members, srvId);
+                if (members_3 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
-                if (winsElection(iface, members_2, granted_2, learnerVotes)) {
+                if (winsElection(iface, members_3, granted_2, learnerVotes)) {
                   // becomeLeaderCh[srvId] := TRUE
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
@@ -23139,7 +24483,8 @@ export const AServerBecomeLeader: MPCalArchetype = {
     'AServerBecomeLeader.reachable',
     'AServerBecomeLeader.learnerVotes',
     'AServerBecomeLeader.versions',
-    'AServerBecomeLeader.timeOfDay'
+    'AServerBecomeLeader.timeOfDay',
+    'AServerBecomeLeader.remembered'
   ],
   requiredValParams: ['AServerBecomeLeader.srvId'],
   module: mpcalModule,
@@ -23166,10 +24511,7 @@ export const AServerBecomeLeader: MPCalArchetype = {
     'BufferSize',
     'Fitting',
     'SnapshotPart',
-    'Listing',
-    'WithoutKey',
-    'Rank',
-    'KeyAt'
+    'Listing'
   ],
   jumpTable,
   procTable,
@@ -23498,7 +24840,8 @@ export const AServerReconfigure: MPCalArchetype = {
     'AServerReconfigure.versions',
     'AServerReconfigure.isHandingOver',
     'AServerReconfigure.hadCluster',
-    'AServerReconfigure.timeOfDay'
+    'AServerReconfigure.timeOfDay',
+    'AServerReconfigure.remembered'
   ],
   requiredValParams: ['AServerReconfigure.srvId'],
   module: mpcalModule,
@@ -23608,7 +24951,8 @@ export const AServerJoin: MPCalArchetype = {
     'AServerJoin.plog',
     'AServerJoin.snapshot',
     'AServerJoin.sm',
-    'AServerJoin.smDomain'
+    'AServerJoin.smDomain',
+    'AServerJoin.remembered'
   ],
   requiredValParams: ['AServerJoin.srvId'],
   module: mpcalModule,
@@ -23804,7 +25148,7 @@ linkFactory(newAServerCrasher, AServerCrasher);
 
 const variable$state: MPCalVariable = {
   variable: 'state', arity: 1, isShared: true, constants: ['NumServers'],
-  initial: (iface) => perServer(iface, follower(iface)),
+  initial: (iface) => initialRoles(iface),
   elements: (_iface, argument$) => [makeSet([argument$('srvId')], $OnPreVoteRequest_48e5)]
 };
 const variable$currentTerm: MPCalVariable = {
@@ -23829,7 +25173,7 @@ const variable$nextIndex: MPCalVariable = {
 };
 const variable$matchIndex: MPCalVariable = {
   variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
-  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 0))),
+  initial: (iface) => initialMatchIndex(iface),
   elements: (_iface, argument$) => [makeSet([argument$('srvId')], $askLoop_48e5$2)]
 };
 const variable$votedFor: MPCalVariable = {
@@ -23888,7 +25232,7 @@ const variable$members: MPCalVariable = {
 const variable$joining: MPCalVariable = {
   variable: 'joining', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => perServer(iface, emptyTuple),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $TrackLearner_48e5)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $OnRequestVoteResponse_48e5$3)]
 };
 const variable$origins: MPCalVariable = {
   variable: 'origins', arity: 1, isShared: true, constants: ['NumServers'],
@@ -23908,7 +25252,7 @@ const variable$snapshot: MPCalVariable = {
 const variable$transfers: MPCalVariable = {
   variable: 'transfers', arity: 1, isShared: true, constants: ['NumServers'],
   initial: (iface) => perServer(iface, emptyTuple),
-  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $OnInstallSnapshotResponse_48e5$2)]
+  elements: (_iface, argument$) => [makeSet([argument$('srvId')], $UpdateTerm_48e5)]
 };
 const variable$preVotes: MPCalVariable = {
   variable: 'preVotes', arity: 1, isShared: true, constants: ['NumServers'],
@@ -23932,7 +25276,7 @@ const variable$nextIndex_2: MPCalVariable = {
 };
 const variable$matchIndex_2: MPCalVariable = {
   variable: 'matchIndex', arity: 1, isShared: true, constants: ['NumServers'],
-  initial: (iface) => perServer$lazy(iface, lazy(() => perServer(iface, 0))),
+  initial: (iface) => initialMatchIndex(iface),
   elements: () => []
 };
 const variable$sm_2: MPCalVariable = {
@@ -23980,10 +25324,9 @@ const variable$isAnswering: MPCalVariable = {
   initial: (iface) => perServer(iface, false),
   elements: (_iface, argument$) => [makeSet([argument$('srvId')], $appendEntriesLoop_48e5$2)]
 };
-const variable$commitIndex_2: MPCalVariable = {
-  variable: 'commitIndex', arity: 1, isShared: true, constants: ['NumServers'],
-  initial: (iface) => perServer(iface, 0),
-  elements: () => []
+const variable$remembered: MPCalVariable = {
+  variable: 'remembered', arity: 1, constants: ['NumServers'],
+  initial: (iface) => perServer(iface, literal$99a2)
 };
 const variable$knownServers: MPCalVariable = {
   variable: 'knownServers', constants: ['NumServers'],
@@ -24332,7 +25675,7 @@ const spec$system: MPCalSystem = {
         plog: {
           place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'PersistentLog', isOwnMacro: true, variable: 'plog', arity: 1, uses: 'w'
         },
-        commitIndex: { ...variable$commitIndex_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: '' },
+        commitIndex: { ...variable$commitIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'r' },
         nextIndex: { ...variable$nextIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'w' },
         matchIndex: { ...variable$matchIndex, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: 'rw' },
         votedFor: { ...variable$votedFor_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 2}`, uses: '' },
@@ -24340,7 +25683,7 @@ const spec$system: MPCalSystem = {
         votesGranted: { ...variable$votesGranted, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'r' },
         leader: { ...variable$knownLeader, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'w' },
         sm: { ...variable$sm, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'r' },
-        smDomain: { ...variable$smDomain_2, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: '' },
+        smDomain: { ...variable$smDomain, place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, uses: 'r' },
         leaderTimeout: {
           place: `raftkvs.tla:${line$.serverBecomeLeader + 3}`, variable: 'elections', uses: '', isShared: true, obstacle: `raftkvs.tla:${line$.server + 10} maps elections via LeaderTimeout`
         },
@@ -24355,7 +25698,7 @@ const spec$system: MPCalSystem = {
         },
         isLearner: { ...variable$isLearner, place: `raftkvs.tla:${line$.serverBecomeLeader + 4}`, uses: 'w' },
         members: { ...variable$members, place: `raftkvs.tla:${line$.serverBecomeLeader + 4}`, uses: 'r' },
-        joining: { ...variable$joining, place: `raftkvs.tla:${line$.serverBecomeLeader + 4}`, uses: 'w' },
+        joining: { ...variable$joining, place: `raftkvs.tla:${line$.serverBecomeLeader + 4}`, uses: 'rw' },
         heard: { ...variable$heard, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'w' },
         reachable: { ...variable$reachable, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'w' },
         learnerVotes: { ...variable$learnerVotes, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'r' },
@@ -24365,6 +25708,7 @@ const spec$system: MPCalSystem = {
         timeOfDay: {
           place: `raftkvs.tla:${line$.serverBecomeLeader + 7}`, macro: 'Stopwatch', isOwnMacro: true, variable: 'timeOfDay', uses: 'r'
         },
+        remembered: { ...variable$remembered, place: `raftkvs.tla:${line$.serverBecomeLeader + 5}`, uses: 'r' },
       },
     },
     {
@@ -24410,6 +25754,7 @@ const spec$system: MPCalSystem = {
         timeOfDay: {
           place: `raftkvs.tla:${line$.serverReconfigure + 6}`, macro: 'Stopwatch', isOwnMacro: true, variable: 'timeOfDay', uses: 'r'
         },
+        remembered: { ...variable$remembered, place: `raftkvs.tla:${line$.serverReconfigure + 4}`, uses: 'r' },
       },
     },
     {
@@ -24466,6 +25811,7 @@ const spec$system: MPCalSystem = {
         snapshot: { ...variable$snapshot, place: `raftkvs.tla:${line$.serverJoin + 3}`, uses: 'w' },
         sm: { ...variable$sm, place: `raftkvs.tla:${line$.serverJoin + 4}`, uses: 'rw' },
         smDomain: { ...variable$smDomain, place: `raftkvs.tla:${line$.serverJoin + 4}`, uses: 'rw' },
+        remembered: { ...variable$remembered, place: `raftkvs.tla:${line$.serverJoin + 4}`, uses: 'r' },
       },
     },
     {
@@ -24976,6 +26322,18 @@ const $MayLackWrites_ea48 = site('RaftMembership.tla', line$.MayLackWrites + 1, 
 const $MayLackWrites_5dcd = site('RaftMembership.tla', line$.MayLackWrites + 1, 84, '-j');
 const $MayLackWrites_f519 = site('RaftMembership.tla', line$.MayLackWrites + 1, 84, '-j \\in learners');
 const $MayLackWrites_2da4 = site('RaftMembership.tla', line$.MayLackWrites + 1, 22, '{j \\in members.voters : j \\notin granted \\/ j \\in learners \\/ -j \\in ...');
+const $LearnersThatVoted_ee3a = site('RaftMembership.tla', line$.LearnersThatVoted, 52, 'DOMAIN learners');
+const $LearnersThatVoted_d332 = site('RaftMembership.tla', line$.LearnersThatVoted, 70, 'learners[k]');
+const $LearnersThatVoted_2a15 = site('RaftMembership.tla', line$.LearnersThatVoted, 70, 'learners[k].voted');
+const $LearnersThatVoted_dcee = site('RaftMembership.tla', line$.LearnersThatVoted, 70, 'learners[k].voted = term');
+const $LearnersThatVoted_1fa4 = site('RaftMembership.tla', line$.LearnersThatVoted, 45, '{k \\in DOMAIN learners : learners[k].voted = term}');
+const $LearnersThatVoted_d72f = site('RaftMembership.tla', line$.LearnersThatVoted, 100, 'learners[j]');
+const $LearnersThatVoted_716b = site('RaftMembership.tla', line$.LearnersThatVoted, 38, '[j \\in {k \\in DOMAIN learners : learners[k].voted = term} |-> learner...');
+const $MayBeDeposed_ee3a = site('RaftMembership.tla', line$.MayBeDeposed, 68, 'DOMAIN learners');
+const $MayBeDeposed_d72f = site('RaftMembership.tla', line$.MayBeDeposed, 86, 'learners[j]');
+const $MayBeDeposed_3e69 = site('RaftMembership.tla', line$.MayBeDeposed, 86, 'learners[j].voted');
+const $MayBeDeposed_7076 = site('RaftMembership.tla', line$.MayBeDeposed, 86, 'learners[j].voted # term');
+const $MayBeDeposed_57e0 = site('RaftMembership.tla', line$.MayBeDeposed, 61, '{j \\in DOMAIN learners : learners[j].voted # term}');
 const $MayFound_4790 = site('RaftMembership.tla', line$.MayFound, 30, 'new \\cap Founders');
 const $MayFound_90ab = site('RaftMembership.tla', line$.MayFound, 18, 'Cardinality(new \\cap Founders)');
 const $MayFound_12d7 = site('RaftMembership.tla', line$.MayFound, 18, 'Cardinality(new \\cap Founders) * 2');
@@ -26079,6 +27437,76 @@ const $ResultsFor_5522$4 = site('RaftBatches.tla', line$.ResultsFor + 2, 54, 'xs
 const $ResultsFor_5e52$2 = site('RaftBatches.tla', line$.ResultsFor + 2, 54, 'xsm.results.earlier');
 const $ResultsFor_3099 = site('RaftBatches.tla', line$.ResultsFor + 2, 54, 'xsm.results.earlier[client]');
 const $ResultsFor_44f0 = site('RaftBatches.tla', line$.ResultsFor + 2, 54, 'xsm.results.earlier[client].results');
+const $KeysAfter_e416 = site('RaftRenumbering.tla', line$.KeysAfter, 51, 'DOMAIN table');
+const $KeysAfter_0a49 = site('RaftRenumbering.tla', line$.KeysAfter, 77, 'table[key]');
+const $KeysAfter_65b4 = site('RaftRenumbering.tla', line$.KeysAfter, 66, 'RevisionOf(table[key]) > sure');
+const $KeysAfter_fadc = site('RaftRenumbering.tla', line$.KeysAfter, 42, '{key \\in DOMAIN table : RevisionOf(table[key]) > sure}');
+const $RevisionOfReceipt_1511 = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 49, 'DOMAIN receipt');
+const $RevisionOfReceipt_3afa = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 34, '"revision" \\in DOMAIN receipt');
+const $RevisionOfReceipt_9473 = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 69, 'receipt.revision');
+const $Renumbered_0eee = site('RaftRenumbering.tla', line$.Renumbered + 23, 11, '[after EXCEPT !.receipts.recent = NewReceipts(@, recent), !.receipts....');
+const $Renumbered_7598 = site('RaftRenumbering.tla', line$.Renumbered + 14, 16, '[skipped EXCEPT !.revision = last, !.created = [key \\in created |-> N...');
+const $Renumbered_854a = site('RaftRenumbering.tla', line$.Renumbered + 16, 57, 'xsm.created');
+const $Renumbered_c4ed = site('RaftRenumbering.tla', line$.Renumbered + 16, 57, 'xsm.created[key]');
+const $Renumbered_f479 = site('RaftRenumbering.tla', line$.Renumbered + 16, 32, '[key \\in created |-> New(xsm.created[key])]');
+const $Renumbered_f6d0 = site('RaftRenumbering.tla', line$.Renumbered + 16, 32, '[key \\in created |-> New(xsm.created[key])] @@ @');
+const $Renumbered_b50c = site('RaftRenumbering.tla', line$.Renumbered + 17, 54, 'xsm.updated');
+const $Renumbered_2c64 = site('RaftRenumbering.tla', line$.Renumbered + 17, 54, 'xsm.updated[key]');
+const $Renumbered_6737 = site('RaftRenumbering.tla', line$.Renumbered + 17, 53, '[xsm.updated[key] EXCEPT !.created = New(@), !.modified = New(@)]');
+const $Renumbered_c368 = site('RaftRenumbering.tla', line$.Renumbered + 17, 32, '[key \\in updated |-> [xsm.updated[key] EXCEPT !.created = New(@), !.m...');
+const $Renumbered_c368$2 = site('RaftRenumbering.tla', line$.Renumbered + 17, 32, '[key \\in updated |-> [xsm.updated[key] EXCEPT !.created = New(@), !.m...');
+const $Renumbered_ec3a = site('RaftRenumbering.tla', line$.Renumbered + 19, 32, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = la...');
+const $Renumbered_4b9e = site('RaftRenumbering.tla', line$.Renumbered + 19, 70, 'xsm.history');
+const $Renumbered_826b = site('RaftRenumbering.tla', line$.Renumbered + 19, 70, 'xsm.history.next');
+const $Renumbered_0a49 = site('RaftRenumbering.tla', line$.Renumbered + 13, 54, 'table[key]');
+const $Renumbered_ff79 = site('RaftRenumbering.tla', line$.Renumbered + 13, 53, '[table[key] EXCEPT !.revision = New(@)]');
+const $Renumbered_b705 = site('RaftRenumbering.tla', line$.Renumbered + 13, 35, '[key \\in keys |-> [table[key] EXCEPT !.revision = New(@)]]');
+const $Renumbered_0549 = site('RaftRenumbering.tla', line$.Renumbered + 13, 35, '[key \\in keys |-> [table[key] EXCEPT !.revision = New(@)]] @@ table');
+const $Renumbered_f2e5 = site('RaftRenumbering.tla', line$.Renumbered + 12, 27, 'revision > sure');
+const $Renumbered_fa9a = site('RaftRenumbering.tla', line$.Renumbered + 12, 48, 'skipped.revision');
+const $Renumbered_3f57 = site('RaftRenumbering.tla', line$.Renumbered + 12, 48, 'skipped.revision + Rank(doubtful, revision)');
+const $Renumbered_fa9a$2 = site('RaftRenumbering.tla', line$.Renumbered + 11, 19, 'skipped.revision');
+const $Renumbered_04df = site('RaftRenumbering.tla', line$.Renumbered + 11, 38, 'Cardinality(doubtful)');
+const $Renumbered_fded = site('RaftRenumbering.tla', line$.Renumbered + 11, 19, 'skipped.revision + Cardinality(doubtful)');
+const $Renumbered_854a$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 20, 'xsm.created');
+const $Renumbered_c4ed$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 20, 'xsm.created[key]');
+const $Renumbered_3b52 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created}');
+const $Renumbered_b50c$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated');
+const $Renumbered_2c64$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated[key]');
+const $Renumbered_a88d = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated[key].modified');
+const $Renumbered_a9d5 = site('RaftRenumbering.tla', line$.Renumbered + 7, 61, '{xsm.updated[key].modified : key \\in updated}');
+const $Renumbered_566e = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_b50c$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated');
+const $Renumbered_2c64$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated[key]');
+const $Renumbered_1f0e = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated[key].created');
+const $Renumbered_f17a = site('RaftRenumbering.tla', line$.Renumbered + 8, 38, '{xsm.updated[key].created : key \\in updated}');
+const $Renumbered_f2e5$2 = site('RaftRenumbering.tla', line$.Renumbered + 8, 85, 'revision > sure');
+const $Renumbered_28e6 = site('RaftRenumbering.tla', line$.Renumbered + 8, 24, '{revision \\in {xsm.updated[key].created : key \\in updated} : revision...');
+const $Renumbered_566e$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_a5f9 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent');
+const $Renumbered_06e4 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent[key]');
+const $Renumbered_1f33 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent[key].revision');
+const $Renumbered_6e66 = site('RaftRenumbering.tla', line$.Renumbered + 9, 24, '{receipts.recent[key].revision : key \\in recent}');
+const $Renumbered_566e$3 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_8d2c = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier');
+const $Renumbered_45e6 = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier[key]');
+const $Renumbered_004a = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier[key].revision');
+const $Renumbered_e1e2 = site('RaftRenumbering.tla', line$.Renumbered + 10, 24, '{receipts.earlier[key].revision : key \\in earlier}');
+const $Renumbered_566e$4 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_8d2c$2 = site('RaftRenumbering.tla', line$.Renumbered + 6, 29, 'receipts.earlier');
+const $Renumbered_a5f9$2 = site('RaftRenumbering.tla', line$.Renumbered + 5, 29, 'receipts.recent');
+const $Renumbered_b50c$4 = site('RaftRenumbering.tla', line$.Renumbered + 4, 29, 'xsm.updated');
+const $Renumbered_4a4e = site('RaftRenumbering.tla', line$.Renumbered + 4, 61, 'row.modified');
+const $Renumbered_854a$3 = site('RaftRenumbering.tla', line$.Renumbered + 3, 29, 'xsm.created');
+const $IsRenumbering_8d9d = site('RaftRenumbering.tla', line$.IsRenumbering, 23, 'cmd.type');
+const $IsRenumbering_b0f0 = site('RaftRenumbering.tla', line$.IsRenumbering, 23, 'cmd.type = Skip');
+const $IsRenumbering_173f = site('RaftRenumbering.tla', line$.IsRenumbering, 53, 'DOMAIN cmd');
+const $IsRenumbering_80a7 = site('RaftRenumbering.tla', line$.IsRenumbering, 42, '"sure" \\in DOMAIN cmd');
+const $AfterSkip_1027 = site('RaftRenumbering.tla', line$.AfterSkip + 2, 53, 'cmd.at');
+const $AfterSkip_2311 = site('RaftRenumbering.tla', line$.AfterSkip + 2, 61, 'cmd.sure');
+const $AfterSkip_1027$2 = site('RaftRenumbering.tla', line$.AfterSkip + 2, 93, 'cmd.at');
+const $AfterSkip_9a9f = site('RaftRenumbering.tla', line$.AfterSkip + 1, 32, 'DOMAIN xsm');
+const $AfterSkip_9193 = site('RaftRenumbering.tla', line$.AfterSkip + 1, 21, '"sure" \\in DOMAIN xsm');
 const $IsNewRequest_8f8d = site('RaftStateMachine.tla', line$.IsNewRequest + 1, 17, 'DOMAIN sessions');
 const $IsNewRequest_c78e = site('RaftStateMachine.tla', line$.IsNewRequest + 1, 6, 'client \\in DOMAIN sessions');
 const $IsNewRequest_1380 = site('RaftStateMachine.tla', line$.IsNewRequest + 3, 14, 'cmd.session');
@@ -26236,7 +27664,6 @@ const $AfterEntry_690e = site('RaftStateMachine.tla', line$.AfterEntry + 2, 9, '
 const $AfterEntry_7560 = site('RaftStateMachine.tla', line$.AfterEntry + 2, 9, 'xentry.client = Nil');
 const $AfterEntry_8d9d = site('RaftStateMachine.tla', line$.AfterEntry + 6, 16, 'cmd.type');
 const $AfterEntry_b0f0 = site('RaftStateMachine.tla', line$.AfterEntry + 6, 16, 'cmd.type = Skip');
-const $AfterEntry_1027 = site('RaftStateMachine.tla', line$.AfterEntry + 6, 48, 'cmd.at');
 const $AfterEntry_8d9d$2 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type');
 const $AfterEntry_ec37 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 16, 'cmd.type = Resize');
 const $AfterEntry_c648 = site('RaftStateMachine.tla', line$.AfterEntry + 5, 51, 'cmd.room');
@@ -27033,6 +28460,34 @@ const $Answer_706e = site('RaftClients.tla', line$.Answer + 4, 66, 'result.value
 const $Answer_99ca = site('RaftClients.tla', line$.Answer + 1, 17, 'response.mresponse');
 const $IsFailure_244a = site('RaftClients.tla', line$.IsFailure, 36, 'DOMAIN answer');
 const $IsFailure_5026 = site('RaftClients.tla', line$.IsFailure, 22, '"failure" \\in DOMAIN answer');
+const $IsLongRevision_b5d2 = site('RaftSkips.tla', line$.IsLongRevision, 29, 'revision \\div 1000000');
+const $IsLongRevision_f58d = site('RaftSkips.tla', line$.IsLongRevision, 29, 'revision \\div 1000000 >= 500000000');
+const $HasShortScale_7abc = site('RaftSkips.tla', line$.HasShortScale, 23, 'LevelOf(xsm) >= RenumberingLevel');
+const $HasShortScale_8739 = site('RaftSkips.tla', line$.HasShortScale, 97, 'xsm.revision');
+const $ShortTime_3896 = site('RaftSkips.tla', line$.ShortTime + 1, 6, 'RevisionAt(time) = 0');
+const $ShortTime_5c76 = site('RaftSkips.tla', line$.ShortTime + 1, 30, 'time \\div 1000');
+const $ShortTime_0436 = site('RaftSkips.tla', line$.ShortTime + 1, 30, 'time \\div 1000 < ShortEpochSeconds');
+const $ShortTime_a2c1 = site('RaftSkips.tla', line$.ShortTime + 2, 16, '1000 * ShortEpochSeconds');
+const $ShortTime_581f = site('RaftSkips.tla', line$.ShortTime + 2, 9, 'time - 1000 * ShortEpochSeconds');
+const $ShortTime_ac89 = site('RaftSkips.tla', line$.ShortTime + 2, 48, 'RevisionsPerMillisecond \\div ShortRevisionsPerMillisecond');
+const $ShortTime_ab81 = site('RaftSkips.tla', line$.ShortTime + 2, 8, '(time - 1000 * ShortEpochSeconds) \\div (RevisionsPerMillisecond \\div ...');
+const $SkipCommand_3908 = site('RaftSkips.tla', line$.SkipCommand, 59, 'isShort');
+const $SkipCommand_064b = site('RaftSkips.tla', line$.SkipCommand, 31, 'Command(Skip) @@ [at |-> IF isShort THEN ShortTime(time) ELSE time]');
+const $SureRevision_9a9f = site('RaftSkips.tla', line$.SureRevision + 1, 17, 'DOMAIN xsm');
+const $SureRevision_9193 = site('RaftSkips.tla', line$.SureRevision + 1, 6, '"sure" \\in DOMAIN xsm');
+const $SureRevision_bfb9 = site('RaftSkips.tla', line$.SureRevision + 1, 33, 'xsm.sure');
+const $SureRevision_1812 = site('RaftSkips.tla', line$.SureRevision + 1, 55, 'remembered.revision');
+const $SureRevision_8739 = site('RaftSkips.tla', line$.SureRevision + 1, 102, 'xsm.revision');
+const $HasDoubt_cf9c = site('RaftSkips.tla', line$.HasDoubt, 26, 'LevelOf(whole) >= RenumberingLevel');
+const $HasDoubt_2edd = site('RaftSkips.tla', line$.HasDoubt, 87, 'whole.revision');
+const $HasDoubt_eb9b = site('RaftSkips.tla', line$.HasDoubt, 87, 'whole.revision > sure');
+const $WithDoubt_ca4d = site('RaftSkips.tla', line$.WithDoubt, 57, '[sure |-> sure] @@ whole');
+const $RecoveryCommand_8b98 = site('RaftSkips.tla', line$.RecoveryCommand + 2, 9, 'level >= RenumberingLevel');
+const $RecoveryCommand_69e6 = site('RaftSkips.tla', line$.RecoveryCommand + 2, 65, 'plain @@ [sure |-> sure]');
+const $WillRenumber_8b4b = site('RaftSkips.tla', line$.WillRenumber, 44, 'committed + 1');
+const $WillRenumber_0eee = site('RaftSkips.tla', line$.WillRenumber, 43, '(committed + 1)..LastIndex(xlog)');
+const $WillRenumber_41db = site('RaftSkips.tla', line$.WillRenumber, 92, 'EntryAt(xlog, k).cmd');
+const $WillRenumber_6438 = site('RaftSkips.tla', line$.WillRenumber, 34, '\\E k \\in (committed + 1)..LastIndex(xlog) : IsRenumbering(EntryAt(xlo...');
 const $ServerId_3c0b = site('RaftTypes.tla', line$.ServerId, 13, '1..MaxServerId');
 const $ClientId_d044 = site('RaftTypes.tla', line$.ClientId, 27, 'id > MaxServerId');
 const $ClientId_2ed8 = site('RaftTypes.tla', line$.ClientId, 13, '{id \\in Nat : id > MaxServerId}');
@@ -27183,15 +28638,18 @@ const $LeaderCommand_a06e$2 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 
 const $LeaderCommand_36cd = site('RaftTypes.tla', line$.LeaderCommand + 4, 15, '{Skip}');
 const $LeaderCommand_493a = site('RaftTypes.tla', line$.LeaderCommand + 4, 8, '[type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at...');
 const $LeaderCommand_a06e$3 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_0ad6 = site('RaftTypes.tla', line$.LeaderCommand + 5, 15, '{Members}');
-const $LeaderCommand_b773 = site('RaftTypes.tla', line$.LeaderCommand + 5, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
+const $LeaderCommand_36cd$2 = site('RaftTypes.tla', line$.LeaderCommand + 5, 15, '{Skip}');
+const $LeaderCommand_493a$2 = site('RaftTypes.tla', line$.LeaderCommand + 5, 8, '[type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at...');
 const $LeaderCommand_a06e$4 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_2fec = site('RaftTypes.tla', line$.LeaderCommand + 6, 15, '{ChangeServer}');
-const $LeaderCommand_7639 = site('RaftTypes.tla', line$.LeaderCommand + 6, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $LeaderCommand_0ad6 = site('RaftTypes.tla', line$.LeaderCommand + 6, 15, '{Members}');
+const $LeaderCommand_b773 = site('RaftTypes.tla', line$.LeaderCommand + 6, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $LeaderCommand_a06e$5 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $LeaderCommand_134c = site('RaftTypes.tla', line$.LeaderCommand + 8, 15, '{EndSessions}');
-const $LeaderCommand_1d13 = site('RaftTypes.tla', line$.LeaderCommand + 8, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $LeaderCommand_2fec = site('RaftTypes.tla', line$.LeaderCommand + 7, 15, '{ChangeServer}');
+const $LeaderCommand_7639 = site('RaftTypes.tla', line$.LeaderCommand + 7, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $LeaderCommand_a06e$6 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
+const $LeaderCommand_134c = site('RaftTypes.tla', line$.LeaderCommand + 9, 15, '{EndSessions}');
+const $LeaderCommand_1d13 = site('RaftTypes.tla', line$.LeaderCommand + 9, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $LeaderCommand_a06e$7 = site('RaftTypes.tla', line$.LeaderCommand + 1, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $LogEntry_1e1e = site('RaftTypes.tla', line$.LogEntry + 1, 23, 'ClientId \\cup {Nil}');
 const $LogEntry_10d4 = site('RaftTypes.tla', line$.LogEntry + 2, 9, 'Version1Command \\cup Version2Command');
 const $LogEntry_0e11 = site('RaftTypes.tla', line$.LogEntry + 2, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
@@ -27333,6 +28791,15 @@ const $MessageToClient_8c45 = site('RaftTypes.tla', line$.MessageToClient + 1, 1
 const $MessageToClient_f5e8 = site('RaftTypes.tla', line$.MessageToClient + 2, 19, '{ClientCommandResponse}');
 const $MessageToClient_f247 = site('RaftTypes.tla', line$.MessageToClient + 1, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
 const $PerServer_1013 = site('ModelEnvironment.tla', line$.PerServer, 21, '[i \\in ServerSet |-> value]');
+const $OtherServers_5406 = site('ModelEnvironment.tla', line$.OtherServers, 17, 'ServerSet \\ {1}');
+const $InitialRoles_5fb3 = site('ModelEnvironment.tla', line$.InitialRoles, 50, 'i \\in InitialLeaders');
+const $InitialRoles_c0fe = site('ModelEnvironment.tla', line$.InitialRoles, 26, '[i \\in ServerSet |-> IF i \\in InitialLeaders THEN Leader ELSE Follower]');
+const $InitialMatchIndex_5fb3 = site('ModelEnvironment.tla', line$.InitialMatchIndex + 1, 60, 'i \\in InitialLeaders');
+const $InitialMatchIndex_ad93 = site('ModelEnvironment.tla', line$.InitialMatchIndex + 1, 96, 'InitialLogs[i]');
+const $InitialMatchIndex_6b61 = site('ModelEnvironment.tla', line$.InitialMatchIndex + 1, 29, '[PerServer(0) EXCEPT ![i] = IF i \\in InitialLeaders THEN LastIndex(In...');
+const $InitialMatchIndex_a6be = site('ModelEnvironment.tla', line$.InitialMatchIndex, 26, '[i \\in ServerSet |-> [PerServer(0) EXCEPT ![i] = IF i \\in InitialLead...');
+const $InitialSignals_5fb3 = site('ModelEnvironment.tla', line$.InitialSignals, 50, 'i \\in InitialLeaders');
+const $InitialSignals_416d = site('ModelEnvironment.tla', line$.InitialSignals, 26, '[i \\in ServerSet |-> IF i \\in InitialLeaders THEN <<TRUE>> ELSE <<>>]');
 const $InitialPersistentLogs_ad93 = site('ModelEnvironment.tla', line$.InitialPersistentLogs, 60, 'InitialLogs[i]');
 const $InitialPersistentLogs_4cf9 = site('ModelEnvironment.tla', line$.InitialPersistentLogs, 60, 'InitialLogs[i].index');
 const $InitialPersistentLogs_ad93$2 = site('ModelEnvironment.tla', line$.InitialPersistentLogs, 94, 'InitialLogs[i]');
@@ -27459,6 +28926,13 @@ const $LogsAfterCopy_10c3 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3
 const $LogsAfterCopy_8175 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 3, 41, 'LogsAfterLoss[1].entries[2]');
 const $LogsAfterCopy_0e96 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 2, 30, 'FoundedLogs[i]');
 const $LogsAfterCopy_da80 = site('ModelEnvironment.tla', line$.LogsAfterCopy + 1, 3, '[i \\in ServerSet |-> LET copy == AppendToLog(FoundedLogs[i], Internal...');
+const $SurvivingLogs_5e3d = site('ModelEnvironment.tla', line$.SurvivingLogs + 5, 30, 'i = 1');
+const $SurvivingLogs_93b9 = site('ModelEnvironment.tla', line$.SurvivingLogs + 5, 41, '[EmptyLog EXCEPT !.entries = entries]');
+const $SurvivingLogs_ef5b = site('ModelEnvironment.tla', line$.SurvivingLogs + 5, 6, '[i \\in ServerSet |-> IF i = 1 THEN [EmptyLog EXCEPT !.entries = entri...');
+const $SurvivingLogs_c77d = site('ModelEnvironment.tla', line$.SurvivingLogs + 4, 44, '6 * NumServers');
+const $SurvivingLogs_e0b9 = site('ModelEnvironment.tla', line$.SurvivingLogs + 4, 44, '6 * NumServers + 1');
+const $SurvivingLogs_1ea6 = site('ModelEnvironment.tla', line$.SurvivingLogs + 1, 57, '[InitialMembers EXCEPT !.index = 1]');
+const $SurvivingLogs_c720 = site('ModelEnvironment.tla', line$.SurvivingLogs + 1, 18, 'LevelCommand(level, 1) @@ [members |-> [InitialMembers EXCEPT !.index...');
 const $LogsAfterGrowth_5e3d = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 4, 12, 'i = 1');
 const $LogsAfterGrowth_b44d = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 4, 76, 'Command(Members) @@ [members |-> grown]');
 const $LogsAfterGrowth_b39a = site('ModelEnvironment.tla', line$.LogsAfterGrowth + 3, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
@@ -27557,13 +29031,14 @@ const $serverBecomeLeaderLoop_547f$2 = site('raftkvs.tla', line$.serverBecomeLea
 const $serverBecomeLeaderLoop_b969$2 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 7, 37, 'DOMAIN config.servers');
 const $serverBecomeLeaderLoop_72b9 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 7, 66, 'j = srvId');
 const $serverBecomeLeaderLoop_8dfa = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 7, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $serverBecomeLeaderLoop_108b = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 11, 75, 'config.voters');
-const $serverBecomeLeaderLoop_3553 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 14, 13, 'config.index');
-const $serverBecomeLeaderLoop_a95f = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 14, 13, 'config.index > 0');
+const $serverBecomeLeaderLoop_108b = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 13, 50, 'config.voters');
+const $serverBecomeLeaderLoop_3553 = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 16, 13, 'config.index');
+const $serverBecomeLeaderLoop_a95f = site('raftkvs.tla', line$.serverBecomeLeaderLoop + 16, 13, 'config.index > 0');
 const $AppendFirstEntry_10f5 = site('raftkvs.tla', line$.AppendFirstEntry + 2, 10, 'CommonLevel(versions, config, RecoveryLevel) >= RecoveryLevel');
-const $AppendFirstEntry_7275 = site('raftkvs.tla', line$.AppendFirstEntry + 3, 53, 'Command(Skip) @@ [at |-> timeOfDay]');
-const $AppendFirstEntry_2952 = site('raftkvs.tla', line$.AppendFirstEntry + 6, 65, '@ + 1');
-const $AppendFirstEntry_e608 = site('raftkvs.tla', line$.AppendFirstEntry + 6, 28, '[matchIndex[srvId] EXCEPT ![srvId] = @ + 1]');
+const $AppendFirstEntry_79a4 = site('raftkvs.tla', line$.AppendFirstEntry + 3, 34, 'commitIndex[srvId] + 1');
+const $AppendFirstEntry_0ec4 = site('raftkvs.tla', line$.AppendFirstEntry + 3, 19, 'ApplyLog(xlog, commitIndex[srvId] + 1, LastIndex(xlog), sm[srvId], sm...');
+const $AppendFirstEntry_2952 = site('raftkvs.tla', line$.AppendFirstEntry + 9, 65, '@ + 1');
+const $AppendFirstEntry_e608 = site('raftkvs.tla', line$.AppendFirstEntry + 9, 28, '[matchIndex[srvId] EXCEPT ![srvId] = @ + 1]');
 const $serverAppendEntriesLoop_89fb = site('raftkvs.tla', line$.serverAppendEntriesLoop + 3, 11, 'state[srvId] = Leader');
 const $serverAppendEntriesLoop_2e79 = site('raftkvs.tla', line$.serverAppendEntriesLoop + 4, 9, 'isOwing');
 const $serverAppendEntriesLoop_f106 = site('raftkvs.tla', line$.serverAppendEntriesLoop + 5, 9, 'inBulk');
@@ -27786,7 +29261,7 @@ const $serverReconfigureLoop_b88a = site('raftkvs.tla', line$.serverReconfigureL
 const $serverReconfigureLoop_1f73 = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 15, 'level >= RecoveryLevel');
 const $serverReconfigureLoop_0ddf = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 41, 'LastIndex(log[srvId]) = 1');
 const $serverReconfigureLoop_97bc = site('raftkvs.tla', line$.serverReconfigureLoop + 15, 70, 'hadCluster[srvId]');
-const $serverReconfigureLoop_7275 = site('raftkvs.tla', line$.serverReconfigureLoop + 16, 28, 'Command(Skip) @@ [at |-> timeOfDay]');
+const $serverReconfigureLoop_406a = site('raftkvs.tla', line$.serverReconfigureLoop + 16, 51, 'remembered[srvId].isShort');
 const $serverReconfigureLoop_08da = site('raftkvs.tla', line$.serverReconfigureLoop + 21, 49, 'request.mcmd');
 const $serverReconfigureLoop_8dd5 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 53, 'reachable[srvId] \\cup heard[srvId]');
 const $serverReconfigureLoop_8d22 = site('raftkvs.tla', line$.serverReconfigureLoop + 24, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
@@ -27904,7 +29379,7 @@ const $ContinueAlone_79a4 = site('raftkvs.tla', line$.ContinueAlone + 2, 34, 'co
 const $ContinueAlone_f6b1 = site('raftkvs.tla', line$.ContinueAlone + 2, 58, 'last.index');
 const $ContinueAlone_baa0 = site('raftkvs.tla', line$.ContinueAlone + 3, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
 const $ContinueAlone_f86c = site('raftkvs.tla', line$.ContinueAlone + 3, 75, '{srvId}');
-const $ContinueAlone_4420 = site('raftkvs.tla', line$.ContinueAlone + 4, 26, 'applied[1]');
+const $ContinueAlone_4420 = site('raftkvs.tla', line$.ContinueAlone + 4, 36, 'applied[1]');
 const $ContinueAlone_0315 = site('raftkvs.tla', line$.ContinueAlone + 5, 23, 'alone.cluster');
 const $Restore_f6b1 = site('raftkvs.tla', line$.Restore + 1, 49, 'last.index');
 const $Restore_82b4 = site('raftkvs.tla', line$.Restore + 2, 17, 'last @@ [entries |-> <<>>]');
@@ -27967,30 +29442,31 @@ const $OnClientRequest_883e$5 = site('raftkvs.tla', line$.OnClientRequest + 15, 
 const $OnClientRequest_883e$6 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, 'm.mcmd');
 const $OnClientRequest_5946$3 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, 'm.mcmd.type');
 const $OnClientRequest_d539 = site('raftkvs.tla', line$.OnClientRequest + 16, 9, 'm.mcmd.type = Watch');
-const $OnClientRequest_883e$7 = site('raftkvs.tla', line$.OnClientRequest + 18, 23, 'm.mcmd');
-const $OnClientRequest_883e$8 = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd');
-const $OnClientRequest_5946$4 = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd.type');
-const $OnClientRequest_176f = site('raftkvs.tla', line$.OnClientRequest + 18, 47, 'm.mcmd.type = Query');
-const $OnClientRequest_93df = site('raftkvs.tla', line$.OnClientRequest + 18, 70, 'TermAt(xlog, committed) = term');
-const $OnClientRequest_2bca = site('raftkvs.tla', line$.OnClientRequest + 21, 16, 'Append(reads, m)');
-const $OnClientRequest_504d = site('raftkvs.tla', line$.OnClientRequest + 22, 16, 'isFull[srvId]');
-const $OnClientRequest_883e$9 = site('raftkvs.tla', line$.OnClientRequest + 22, 43, 'm.mcmd');
-const $OnClientRequest_7082$3 = site('raftkvs.tla', line$.OnClientRequest + 22, 51, 'm.msource');
-const $OnClientRequest_e4a9 = site('raftkvs.tla', line$.OnClientRequest + 24, 11, 'ClusterOf(m) # Unknown');
-const $OnClientRequest_883e$10 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd');
-const $OnClientRequest_afa4 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd.session');
-const $OnClientRequest_1793 = site('raftkvs.tla', line$.OnClientRequest + 24, 55, 'xsm.opened');
-const $OnClientRequest_2387 = site('raftkvs.tla', line$.OnClientRequest + 24, 37, 'm.mcmd.session <= xsm.opened');
-const $OnClientRequest_7082$4 = site('raftkvs.tla', line$.OnClientRequest + 25, 13, 'm.msource');
-const $OnClientRequest_883e$11 = site('raftkvs.tla', line$.OnClientRequest + 25, 43, 'm.mcmd');
-const $OnClientRequest_7082$5 = site('raftkvs.tla', line$.OnClientRequest + 25, 69, 'm.msource');
-const $OnClientRequest_883e$12 = site('raftkvs.tla', line$.OnClientRequest + 27, 36, 'm.mcmd');
-const $OnClientRequest_883e$13 = site('raftkvs.tla', line$.OnClientRequest + 30, 24, 'm.mcmd');
-const $OnClientRequest_9d14 = site('raftkvs.tla', line$.OnClientRequest + 32, 11, 'seen # <<>>');
-const $OnClientRequest_da92 = site('raftkvs.tla', line$.OnClientRequest + 32, 26, 'xlog.index');
-const $OnClientRequest_c114 = site('raftkvs.tla', line$.OnClientRequest + 32, 40, 'seen[1]');
-const $OnClientRequest_c4a0 = site('raftkvs.tla', line$.OnClientRequest + 32, 26, 'xlog.index <= seen[1]');
-const $OnClientRequest_883e$14 = site('raftkvs.tla', line$.OnClientRequest + 32, 58, 'm.mcmd');
+const $OnClientRequest_93df = site('raftkvs.tla', line$.OnClientRequest + 18, 11, 'TermAt(xlog, committed) = term');
+const $OnClientRequest_883e$7 = site('raftkvs.tla', line$.OnClientRequest + 19, 23, 'm.mcmd');
+const $OnClientRequest_883e$8 = site('raftkvs.tla', line$.OnClientRequest + 19, 47, 'm.mcmd');
+const $OnClientRequest_5946$4 = site('raftkvs.tla', line$.OnClientRequest + 19, 47, 'm.mcmd.type');
+const $OnClientRequest_176f = site('raftkvs.tla', line$.OnClientRequest + 19, 47, 'm.mcmd.type = Query');
+const $OnClientRequest_93df$2 = site('raftkvs.tla', line$.OnClientRequest + 19, 70, 'TermAt(xlog, committed) = term');
+const $OnClientRequest_2bca = site('raftkvs.tla', line$.OnClientRequest + 22, 16, 'Append(reads, m)');
+const $OnClientRequest_504d = site('raftkvs.tla', line$.OnClientRequest + 23, 16, 'isFull[srvId]');
+const $OnClientRequest_883e$9 = site('raftkvs.tla', line$.OnClientRequest + 23, 43, 'm.mcmd');
+const $OnClientRequest_7082$3 = site('raftkvs.tla', line$.OnClientRequest + 23, 51, 'm.msource');
+const $OnClientRequest_e4a9 = site('raftkvs.tla', line$.OnClientRequest + 25, 11, 'ClusterOf(m) # Unknown');
+const $OnClientRequest_883e$10 = site('raftkvs.tla', line$.OnClientRequest + 25, 37, 'm.mcmd');
+const $OnClientRequest_afa4 = site('raftkvs.tla', line$.OnClientRequest + 25, 37, 'm.mcmd.session');
+const $OnClientRequest_1793 = site('raftkvs.tla', line$.OnClientRequest + 25, 55, 'xsm.opened');
+const $OnClientRequest_2387 = site('raftkvs.tla', line$.OnClientRequest + 25, 37, 'm.mcmd.session <= xsm.opened');
+const $OnClientRequest_7082$4 = site('raftkvs.tla', line$.OnClientRequest + 26, 13, 'm.msource');
+const $OnClientRequest_883e$11 = site('raftkvs.tla', line$.OnClientRequest + 26, 43, 'm.mcmd');
+const $OnClientRequest_7082$5 = site('raftkvs.tla', line$.OnClientRequest + 26, 69, 'm.msource');
+const $OnClientRequest_883e$12 = site('raftkvs.tla', line$.OnClientRequest + 28, 36, 'm.mcmd');
+const $OnClientRequest_883e$13 = site('raftkvs.tla', line$.OnClientRequest + 31, 24, 'm.mcmd');
+const $OnClientRequest_9d14 = site('raftkvs.tla', line$.OnClientRequest + 33, 11, 'seen # <<>>');
+const $OnClientRequest_da92 = site('raftkvs.tla', line$.OnClientRequest + 33, 26, 'xlog.index');
+const $OnClientRequest_c114 = site('raftkvs.tla', line$.OnClientRequest + 33, 40, 'seen[1]');
+const $OnClientRequest_c4a0 = site('raftkvs.tla', line$.OnClientRequest + 33, 26, 'xlog.index <= seen[1]');
+const $OnClientRequest_883e$14 = site('raftkvs.tla', line$.OnClientRequest + 33, 58, 'm.mcmd');
 const $StartObserving_850d = site('raftkvs.tla', line$.StartObserving + 1, 7, 'seen = <<>>');
 const $StartObserving_8739 = site('raftkvs.tla', line$.StartObserving + 2, 54, 'xsm.revision');
 const $StartObserving_8739$2 = site('raftkvs.tla', line$.StartObserving + 3, 41, 'xsm.revision');
@@ -28068,6 +29544,7 @@ const $UpdateTerm_4f5e = site('raftkvs.tla', line$.UpdateTerm + 1, 7, 'term > cu
 const $UpdateTerm_89fb = site('raftkvs.tla', line$.UpdateTerm + 2, 9, 'state[srvId] = Leader');
 const $UpdateTerm_5dcc = site('raftkvs.tla', line$.UpdateTerm + 5, 42, 'matchIndex[srvId][srvId]');
 const $UpdateTerm_7037 = site('raftkvs.tla', line$.UpdateTerm + 6, 13, 'written < LastIndex(xlog)');
+const $UpdateTerm_48e5 = site('raftkvs.tla', line$.UpdateTerm + 9, 17, 'srvId');
 const $ReleaseClients_3b2b = site('raftkvs.tla', line$.ReleaseClients + 1, 19, 'reads \\o asked');
 const $ReleaseClients_3724 = site('raftkvs.tla', line$.ReleaseClients + 1, 19, 'reads \\o asked \\o backlog');
 const $ReleaseClients_aaf6 = site('raftkvs.tla', line$.ReleaseClients + 1, 95, 'Len(pending)');
@@ -28088,35 +29565,40 @@ const $OnFollowerResponse_a333 = site('raftkvs.tla', line$.OnFollowerResponse + 
 const $OnFollowerResponse_7aff = site('raftkvs.tla', line$.OnFollowerResponse + 3, 11, 'm.mmatchIndex');
 const $OnFollowerResponse_7752 = site('raftkvs.tla', line$.OnFollowerResponse + 3, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
 const $OnFollowerResponse_7082$2 = site('raftkvs.tla', line$.OnFollowerResponse + 4, 22, 'm.msource');
-const $OnFollowerResponse_7082$3 = site('raftkvs.tla', line$.OnFollowerResponse + 4, 72, 'm.msource');
-const $OnFollowerResponse_1a9a$2 = site('raftkvs.tla', line$.OnFollowerResponse + 7, 14, 'm.mtype');
-const $OnFollowerResponse_a1ed = site('raftkvs.tla', line$.OnFollowerResponse + 7, 14, 'm.mtype = InstallSnapshotResponse');
-const $OnFollowerResponse_b4ea = site('raftkvs.tla', line$.OnFollowerResponse + 8, 14, 'm.mround');
-const $OnFollowerResponse_697f = site('raftkvs.tla', line$.OnFollowerResponse + 8, 14, 'm.mround = 0');
-const $OnFollowerResponse_7082$4 = site('raftkvs.tla', line$.OnFollowerResponse + 8, 65, 'm.msource');
-const $OnFollowerResponse_f008 = site('raftkvs.tla', line$.OnFollowerResponse + 8, 46, 'heard[srvId] \\cup {m.msource}');
-const $OnFollowerResponse_b4ea$2 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 14, 'm.mround');
-const $OnFollowerResponse_aec6 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 14, 'm.mround = round');
-const $OnFollowerResponse_6b07 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 34, 'LearnerOf(m) = Unknown');
-const $OnFollowerResponse_7082$5 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 89, 'm.msource');
-const $OnFollowerResponse_3548 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 73, 'confirmed \\cup {m.msource}');
-const $OnFollowerResponse_48e5 = site('raftkvs.tla', line$.OnFollowerResponse + 8, 36, 'srvId');
+const $OnFollowerResponse_89fb$2 = site('raftkvs.tla', line$.OnFollowerResponse + 5, 13, 'state[srvId] = Leader');
+const $OnFollowerResponse_7082$3 = site('raftkvs.tla', line$.OnFollowerResponse + 5, 75, 'm.msource');
+const $OnFollowerResponse_1a9a$2 = site('raftkvs.tla', line$.OnFollowerResponse + 8, 14, 'm.mtype');
+const $OnFollowerResponse_a1ed = site('raftkvs.tla', line$.OnFollowerResponse + 8, 14, 'm.mtype = InstallSnapshotResponse');
+const $OnFollowerResponse_b4ea = site('raftkvs.tla', line$.OnFollowerResponse + 9, 14, 'm.mround');
+const $OnFollowerResponse_697f = site('raftkvs.tla', line$.OnFollowerResponse + 9, 14, 'm.mround = 0');
+const $OnFollowerResponse_7082$4 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 65, 'm.msource');
+const $OnFollowerResponse_f008 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 46, 'heard[srvId] \\cup {m.msource}');
+const $OnFollowerResponse_b4ea$2 = site('raftkvs.tla', line$.OnFollowerResponse + 10, 14, 'm.mround');
+const $OnFollowerResponse_aec6 = site('raftkvs.tla', line$.OnFollowerResponse + 10, 14, 'm.mround = round');
+const $OnFollowerResponse_6b07 = site('raftkvs.tla', line$.OnFollowerResponse + 10, 34, 'LearnerOf(m) = Unknown');
+const $OnFollowerResponse_7082$5 = site('raftkvs.tla', line$.OnFollowerResponse + 10, 89, 'm.msource');
+const $OnFollowerResponse_3548 = site('raftkvs.tla', line$.OnFollowerResponse + 10, 73, 'confirmed \\cup {m.msource}');
+const $OnFollowerResponse_48e5 = site('raftkvs.tla', line$.OnFollowerResponse + 9, 36, 'srvId');
 const $TrackLearner_a97f = site('raftkvs.tla', line$.TrackLearner + 2, 9, 'name # Unknown');
 const $TrackLearner_ee3a = site('raftkvs.tla', line$.TrackLearner + 3, 17, 'DOMAIN learners');
 const $TrackLearner_e806 = site('raftkvs.tla', line$.TrackLearner + 3, 11, 'j \\in DOMAIN learners');
 const $TrackLearner_d72f = site('raftkvs.tla', line$.TrackLearner + 3, 36, 'learners[j]');
 const $TrackLearner_bf79 = site('raftkvs.tla', line$.TrackLearner + 3, 36, 'learners[j].name');
 const $TrackLearner_c7bf = site('raftkvs.tla', line$.TrackLearner + 3, 36, 'learners[j].name # name');
-const $TrackLearner_6867 = site('raftkvs.tla', line$.TrackLearner + 4, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $TrackLearner_4d64 = site('raftkvs.tla', line$.TrackLearner + 4, 27, '(j :> Learner(name, LastIndex(log[srvId]), 0)) @@ learners');
 const $TrackLearner_1480 = site('raftkvs.tla', line$.TrackLearner + 5, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $TrackLearner_ee3a$2 = site('raftkvs.tla', line$.TrackLearner + 7, 22, 'DOMAIN learners');
-const $TrackLearner_e806$2 = site('raftkvs.tla', line$.TrackLearner + 7, 16, 'j \\in DOMAIN learners');
-const $TrackLearner_fc7f = site('raftkvs.tla', line$.TrackLearner + 7, 41, 'm.msuccess');
-const $TrackLearner_7aff = site('raftkvs.tla', line$.TrackLearner + 7, 55, 'm.mmatchIndex');
-const $TrackLearner_d72f$2 = site('raftkvs.tla', line$.TrackLearner + 7, 71, 'learners[j]');
-const $TrackLearner_f1a2 = site('raftkvs.tla', line$.TrackLearner + 7, 71, 'learners[j].since');
-const $TrackLearner_a5b0 = site('raftkvs.tla', line$.TrackLearner + 7, 55, 'm.mmatchIndex > learners[j].since');
-const $TrackLearner_48e5 = site('raftkvs.tla', line$.TrackLearner + 8, 15, 'srvId');
+const $TrackLearner_b603 = site('raftkvs.tla', line$.TrackLearner + 6, 13, 'members[srvId].index');
+const $TrackLearner_70ec = site('raftkvs.tla', line$.TrackLearner + 6, 13, 'members[srvId].index > 0');
+const $TrackLearner_4a0c = site('raftkvs.tla', line$.TrackLearner + 6, 86, 'm.mterm');
+const $TrackLearner_4a0c$2 = site('raftkvs.tla', line$.TrackLearner + 7, 22, 'm.mterm');
+const $TrackLearner_f48d = site('raftkvs.tla', line$.TrackLearner + 7, 22, 'm.mterm + 1');
+const $TrackLearner_ee3a$2 = site('raftkvs.tla', line$.TrackLearner + 10, 22, 'DOMAIN learners');
+const $TrackLearner_e806$2 = site('raftkvs.tla', line$.TrackLearner + 10, 16, 'j \\in DOMAIN learners');
+const $TrackLearner_fc7f = site('raftkvs.tla', line$.TrackLearner + 10, 41, 'm.msuccess');
+const $TrackLearner_7aff = site('raftkvs.tla', line$.TrackLearner + 10, 55, 'm.mmatchIndex');
+const $TrackLearner_d72f$2 = site('raftkvs.tla', line$.TrackLearner + 10, 71, 'learners[j]');
+const $TrackLearner_f1a2 = site('raftkvs.tla', line$.TrackLearner + 10, 71, 'learners[j].since');
+const $TrackLearner_a5b0 = site('raftkvs.tla', line$.TrackLearner + 10, 55, 'm.mmatchIndex > learners[j].since');
 const $OnAppendEntriesResponse_7082 = site('raftkvs.tla', line$.OnAppendEntriesResponse + 1, 13, 'm.msource');
 const $OnAppendEntriesResponse_fc7f = site('raftkvs.tla', line$.OnAppendEntriesResponse + 2, 9, 'm.msuccess');
 const $OnAppendEntriesResponse_da69 = site('raftkvs.tla', line$.OnAppendEntriesResponse + 4, 19, 'DOMAIN active');
@@ -28206,20 +29688,24 @@ const $OnInstallSnapshotResponse_4a0c = site('raftkvs.tla', line$.OnInstallSnaps
 const $OnInstallSnapshotResponse_19e6 = site('raftkvs.tla', line$.OnInstallSnapshotResponse + 7, 45, 'sent.snapshot');
 const $OnInstallSnapshotResponse_2f03 = site('raftkvs.tla', line$.OnInstallSnapshotResponse + 7, 60, 'sent.part');
 const $OnInstallSnapshotResponse_48e5 = site('raftkvs.tla', line$.OnInstallSnapshotResponse + 3, 19, 'srvId');
-const $OnInstallSnapshotResponse_48e5$2 = site('raftkvs.tla', line$.OnInstallSnapshotResponse + 6, 19, 'srvId');
-const $OnLeaderRequest_4a0c = site('raftkvs.tla', line$.OnLeaderRequest + 1, 7, 'm.mterm');
-const $OnLeaderRequest_a06a = site('raftkvs.tla', line$.OnLeaderRequest + 1, 7, 'm.mterm < currentTerm[srvId]');
-const $OnLeaderRequest_7082 = site('raftkvs.tla', line$.OnLeaderRequest + 3, 75, 'm.msource');
-const $OnLeaderRequest_7082$2 = site('raftkvs.tla', line$.OnLeaderRequest + 5, 18, 'm.msource');
-const $OnLeaderRequest_1a9a = site('raftkvs.tla', line$.OnLeaderRequest + 6, 9, 'm.mtype');
-const $OnLeaderRequest_0737 = site('raftkvs.tla', line$.OnLeaderRequest + 6, 9, 'm.mtype = AppendEntriesRequest');
-const $OnLeaderRequest_1a9a$2 = site('raftkvs.tla', line$.OnLeaderRequest + 7, 14, 'm.mtype');
-const $OnLeaderRequest_dc10 = site('raftkvs.tla', line$.OnLeaderRequest + 7, 14, 'm.mtype = ReadIndexRequest');
-const $OnLeaderRequest_4a0c$2 = site('raftkvs.tla', line$.OnLeaderRequest + 7, 70, 'm.mterm');
-const $OnLeaderRequest_b4ea = site('raftkvs.tla', line$.OnLeaderRequest + 7, 79, 'm.mround');
-const $OnLeaderRequest_7082$3 = site('raftkvs.tla', line$.OnLeaderRequest + 7, 96, 'm.msource');
-const $OnLeaderRequest_1a9a$3 = site('raftkvs.tla', line$.OnLeaderRequest + 8, 14, 'm.mtype');
-const $OnLeaderRequest_c4eb = site('raftkvs.tla', line$.OnLeaderRequest + 8, 14, 'm.mtype = TimeoutNowRequest');
+const $OnLeaderRequest_03d1 = site('raftkvs.tla', line$.OnLeaderRequest + 2, 7, 'isLearner[srvId]');
+const $OnLeaderRequest_7082 = site('raftkvs.tla', line$.OnLeaderRequest + 2, 81, 'm.msource');
+const $OnLeaderRequest_4bdc = site('raftkvs.tla', line$.OnLeaderRequest + 2, 63, 'votedFor[srvId] # m.msource');
+const $OnLeaderRequest_4a0c = site('raftkvs.tla', line$.OnLeaderRequest + 2, 105, 'm.mterm');
+const $OnLeaderRequest_f48d = site('raftkvs.tla', line$.OnLeaderRequest + 2, 105, 'm.mterm + 1');
+const $OnLeaderRequest_4a0c$2 = site('raftkvs.tla', line$.OnLeaderRequest + 3, 7, 'm.mterm');
+const $OnLeaderRequest_a06a = site('raftkvs.tla', line$.OnLeaderRequest + 3, 7, 'm.mterm < currentTerm[srvId]');
+const $OnLeaderRequest_7082$2 = site('raftkvs.tla', line$.OnLeaderRequest + 5, 75, 'm.msource');
+const $OnLeaderRequest_7082$3 = site('raftkvs.tla', line$.OnLeaderRequest + 7, 18, 'm.msource');
+const $OnLeaderRequest_1a9a = site('raftkvs.tla', line$.OnLeaderRequest + 8, 9, 'm.mtype');
+const $OnLeaderRequest_0737 = site('raftkvs.tla', line$.OnLeaderRequest + 8, 9, 'm.mtype = AppendEntriesRequest');
+const $OnLeaderRequest_1a9a$2 = site('raftkvs.tla', line$.OnLeaderRequest + 9, 14, 'm.mtype');
+const $OnLeaderRequest_dc10 = site('raftkvs.tla', line$.OnLeaderRequest + 9, 14, 'm.mtype = ReadIndexRequest');
+const $OnLeaderRequest_4a0c$3 = site('raftkvs.tla', line$.OnLeaderRequest + 9, 70, 'm.mterm');
+const $OnLeaderRequest_b4ea = site('raftkvs.tla', line$.OnLeaderRequest + 9, 79, 'm.mround');
+const $OnLeaderRequest_7082$4 = site('raftkvs.tla', line$.OnLeaderRequest + 9, 96, 'm.msource');
+const $OnLeaderRequest_1a9a$3 = site('raftkvs.tla', line$.OnLeaderRequest + 10, 14, 'm.mtype');
+const $OnLeaderRequest_c4eb = site('raftkvs.tla', line$.OnLeaderRequest + 10, 14, 'm.mtype = TimeoutNowRequest');
 const $AcceptLeader_4dec = site('raftkvs.tla', line$.AcceptLeader + 1, 10, 'state[srvId] # Leader');
 const $AcceptLeader_4ff7 = site('raftkvs.tla', line$.AcceptLeader + 2, 7, 'state[srvId] = Candidate');
 const $AcceptLeader_1574 = site('raftkvs.tla', line$.AcceptLeader + 3, 7, 'leader[srvId] # source');
@@ -28309,10 +29795,18 @@ const $OnRequestVoteResponse_4ff7 = site('raftkvs.tla', line$.OnRequestVoteRespo
 const $OnRequestVoteResponse_7082 = site('raftkvs.tla', line$.OnRequestVoteResponse + 2, 58, 'm.msource');
 const $OnRequestVoteResponse_3c4f = site('raftkvs.tla', line$.OnRequestVoteResponse + 2, 30, 'votesResponded[srvId] \\cup {m.msource}');
 const $OnRequestVoteResponse_3492 = site('raftkvs.tla', line$.OnRequestVoteResponse + 3, 9, 'm.mvoteGranted');
-const $OnRequestVoteResponse_7082$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 49, 'm.msource');
-const $OnRequestVoteResponse_5f56 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 23, 'votesGranted[srvId] \\cup {m.msource}');
+const $OnRequestVoteResponse_3340 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 31, '{Unknown, Trusted}');
+const $OnRequestVoteResponse_7e09 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 11, 'LearnerOf(m) \\notin {Unknown, Trusted}');
+const $OnRequestVoteResponse_b603 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 53, 'members[srvId].index');
+const $OnRequestVoteResponse_70ec = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 53, 'members[srvId].index > 0');
+const $OnRequestVoteResponse_7082$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 28, 'm.msource');
+const $OnRequestVoteResponse_4a0c$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 86, 'm.mterm');
+const $OnRequestVoteResponse_9470 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 27, '(m.msource :> Learner(LearnerOf(m), LastIndex(log[srvId]), m.mterm)) ...');
+const $OnRequestVoteResponse_7082$3 = site('raftkvs.tla', line$.OnRequestVoteResponse + 8, 49, 'm.msource');
+const $OnRequestVoteResponse_5f56 = site('raftkvs.tla', line$.OnRequestVoteResponse + 8, 23, 'votesGranted[srvId] \\cup {m.msource}');
 const $OnRequestVoteResponse_48e5 = site('raftkvs.tla', line$.OnRequestVoteResponse + 2, 20, 'srvId');
-const $OnRequestVoteResponse_48e5$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 22, 'srvId');
+const $OnRequestVoteResponse_48e5$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 9, 22, 'srvId');
+const $OnRequestVoteResponse_48e5$3 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 17, 'srvId');
 const $RecordLearnerVote_2250 = site('raftkvs.tla', line$.RecordLearnerVote + 1, 7, 'LearnerOf(m) # Unknown');
 const $RecordLearnerVote_a30e = site('raftkvs.tla', line$.RecordLearnerVote + 2, 57, 'LearnerOf(m) = Trusted');
 const $RecordLearnerVote_7082 = site('raftkvs.tla', line$.RecordLearnerVote + 2, 86, 'm.msource');

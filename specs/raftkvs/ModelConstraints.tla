@@ -5,7 +5,7 @@
 EXTENDS Integers, FiniteSets, Bags
 
 CONSTANTS NumServers, ServerSet, NodeSet, MaxTerm, MaxCommitIndex, MaxNodeFail, BufferSize,
-          Follower, Leader, ClientRequests, JoinRequest, LastIndex(_)
+          Follower, Leader, ClientRequests, JoinRequest, Unknown, Trusted, LastIndex(_), LearnerOf(_)
 
 VARIABLES state, currentTerm, log, commitIndex, appendEntriesCh, heartbeat, preVotes, isHandingOver, network, pc
 
@@ -22,6 +22,8 @@ LimitNodeFailure == Cardinality({i \in ServerSet : ~network[i].enabled}) <= MaxN
 LimitNetwork == \A n \in NodeSet : BagCardinality(network[n].bag) <= BufferSize
 
 UntilElected == \A i \in ServerSet : state[i] # Leader
+
+UntilServing == \A i \in ServerSet : state[i] = Leader => commitIndex[i] < LastIndex(log[i])
 
 (* Pruning. These constraints exclude possible behaviours, so that a search reaches longer ones. *)
 
@@ -47,6 +49,11 @@ FirstLeads ==
 ThirdIsLate ==
   \A i \in ServerSet : \A message \in BagToSet(network[i].bag) :
     message.mtype = JoinRequest => 3 \notin {message.msource, i}
+
+\* Learners send nothing before they act on the operator's trust, and only server 1 times out.
+TrustedAtOnce ==
+  /\ \A i \in ServerSet : \A message \in BagToSet(network[i].bag) : LearnerOf(message) \in {Unknown, Trusted}
+  /\ \A i \in ServerSet \ {1} : preVotes[i] = {} /\ state[i] = Follower
 
 \* Server 1 gets no message from server 2, so it does not hear of its successor. False suspicions drop those messages.
 DeafServer == \A message \in BagToSet(network[1].bag) : message.msource # 2

@@ -51,6 +51,18 @@ NewLevel == KeysLevel
 \* The last time that the servers' clocks reach.
 MaxTime == 0
 
+\* The Unix time in milliseconds at the start.
+InitialTime == 0
+
+\* FALSE: new founders wait for all others, as they do when they know of an earlier directory.
+FoundersMayTimeOut == TRUE
+
+\* The servers that start as leaders.
+InitialLeaders == {}
+
+\* The last revision that the servers gave out before they lost their data.
+LostRevision == 2
+
 InitialTerm == 0
 InitialLogs == PerServer(EmptyLog)
 
@@ -61,6 +73,7 @@ Never        == FALSE
 FirstServer  == {1}
 SecondServer == {2}
 ThirdServer  == {3}
+OtherServers == ServerSet \ {1}
 AllServers   == ServerSet
 OneOperator  == {0}
 TwoKeys      == {"a", "b"}
@@ -68,6 +81,10 @@ OneReceipt   == 1
 
 (* The other initial values. *)
 
+InitialRoles          == [i \in ServerSet |-> IF i \in InitialLeaders THEN Leader ELSE Follower]
+InitialMatchIndex     == [i \in ServerSet |->
+                            [PerServer(0) EXCEPT ![i] = IF i \in InitialLeaders THEN LastIndex(InitialLogs[i]) ELSE 0]]
+InitialSignals        == [i \in ServerSet |-> IF i \in InitialLeaders THEN <<TRUE>> ELSE <<>>]
 InitialPersistentLogs == [i \in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> InitialLogs[i].entries]]
 InitialConfigurations == [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]
 InitialIncarnations   == [i \in ServerSet |-> "directory" \o ToString(i)]
@@ -179,6 +196,17 @@ LogsAfterCopy ==
   [i \in ServerSet |->
      LET copy == AppendToLog(FoundedLogs[i], InternalEntry(1, Command(Revisions)))
      IN IF i = 1 THEN AppendToLog(copy, LogsAfterLoss[1].entries[2]) ELSE copy]
+
+\* Server 1 has a write of term 2 that nobody else got. The others gave its revision to another, and lost their data.
+SurvivingLogs(level) ==
+  LET first   == LevelCommand(level, 1) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]
+      write   == [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "never acknowledged"]
+      entries == <<[term |-> 1, client |-> ClusterClient, cmd |-> first], InternalEntry(1, Command(Revisions)),
+                   [term |-> 2, client |-> 6 * NumServers + 1, cmd |-> write]>>
+  IN [i \in ServerSet |-> IF i = 1 THEN [EmptyLog EXCEPT !.entries = entries] ELSE EmptyLog]
+
+LogsOfSurvivor == SurvivingLogs(RenumberingLevel)
+LogsOfLevel6   == SurvivingLogs(RecoveryLevel)
 
 \* Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
 LogsAfterGrowth ==

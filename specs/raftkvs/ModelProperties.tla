@@ -6,6 +6,7 @@
 EXTENDS Integers, Sequences, FiniteSets, Bags
 
 CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedServers, LogsAfterLoss, Skip,
+          LostRevision, PairAt(_, _),
           Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded, KeyReused, MaxReceipts, IsKeyed(_),
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
@@ -176,6 +177,23 @@ LossIsMarked ==
   \A i \in ServerSet : state[i] = Leader =>
     \E k \in DOMAIN plog[i].entries :
       LET entry == plog[i].entries[k] IN entry = LogsAfterLoss[1].entries[2] \/ entry.cmd.type = Skip
+
+\* The leaders that answer clients: those that have committed an entry of their own term.
+Serving == {i \in ServerSet : state[i] = Leader /\ TermAt(log[i], commitIndex[i]) = currentTerm[i]}
+
+\* After SurvivingLogs, new revisions exceed the lost ones.
+RevisionsAdvance == \A i \in Serving : sm[i].revision > LostRevision
+
+\* After SurvivingLogs, the survivor's write is kept, but neither its pair nor the history has a lost revision.
+OneValuePerRevision ==
+  \A i \in Serving :
+    /\ DOMAIN sm[i].data # {}
+    /\ \A pair \in {PairAt(sm[i], key) : key \in DOMAIN sm[i].data} :
+         pair.created > LostRevision /\ pair.modified > LostRevision
+    /\ \A n \in DOMAIN sm[i].history.changes : sm[i].history.changes[n].revision > LostRevision
+
+\* Revisions have at most 14 digits.
+RevisionsAreShort == \A i \in Serving : sm[i].revision \div 1000000 < 100000000
 
 (* Answers. These properties need the whole log, so they are for models without snapshots. *)
 

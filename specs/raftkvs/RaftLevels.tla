@@ -13,6 +13,8 @@ HandOverLevel  == 4  \* TimeoutNow
 RevisionsLevel == 5  \* revisions, batches, leases and watches
 RecoveryLevel  == 6  \* Skip, and the votes of trusted learners
 
+RenumberingLevel == 7  \* a Skip with the field `sure`, and the short scale of revisions
+
 \* The holder of that session. No process has this id.
 ClusterClient == 2147483647
 

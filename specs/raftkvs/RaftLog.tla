@@ -23,7 +23,7 @@ EndSessions == "end"        \* .unused: the idle clients, each with the idx of i
 Revisions   == "revisions"  \* the store has revisions from here on
 Expire      == "expire"     \* .stamps: those of overdue leases
 Resize      == "resize"     \* .room: that of the history
-Skip        == "skip"       \* .at: the Unix time of a recovery in milliseconds; see RaftRecovery
+Skip        == "skip"       \* .at: the time of a recovery; perhaps .sure: a revision; see RaftSkips
 
 \* A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
 IsKeyed(cmd) == "once" \in DOMAIN cmd

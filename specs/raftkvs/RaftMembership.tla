@@ -54,6 +54,16 @@ InitialLearnerVotes(members, server, isLearner, isTrusted) ==
 MayLackWrites(members, granted, learners) ==
   HasQuorum(members, {j \in members.voters : j \notin granted \/ j \in learners \/ -j \in learners})
 
+\* A leader's `learners` map each one to its incarnation's `name`, the index `since` which the leader knows that, and the
+\* term in which it `voted` for this server, or 0.
+Learner(name, since, voted) == [name |-> name, since |-> since, voted |-> voted]
+
+LearnersThatVoted(learners, term) == [j \in {k \in DOMAIN learners : learners[k].voted = term} |-> learners[j]]
+
+\* A majority has directories that did not elect the leader of this term. With their earlier ones, they may have elected
+\* another leader and committed its entries.
+MayBeDeposed(members, learners, term) == HasQuorum(members, {j \in DOMAIN learners : learners[j].voted # term})
+
 \* Founders with new directories may start a cluster without the silent servers, if they are a majority of all
 \* contacts. A majority of the founders is not enough: it may be a minority of a cluster that has grown.
 MayFound(new) == Cardinality(new \cap Founders) * 2 > Cardinality(Contacts)

@@ -7,7 +7,7 @@
    because a holder may not have heard of the recovery. *)
 EXTENDS RaftRevisions
 
-\* No store writes faster than this on average.
+\* A Skip leads to this multiple of its time. Logs have such entries, so it cannot change. RaftSkips chooses the time.
 RevisionsPerMillisecond == 500
 
 \* The jump of a store that is ahead of the clock, which must have been wrong then or now.

@@ -11,7 +11,8 @@ NewSnapshot(xlog, index, start, members, xsm) ==
 EmptySnapshot ==
   [index |-> 0, term |-> 0, start |-> [index |-> 0, term |-> 0], members |-> InitialMembers, sm |-> EmptyStateMachine]
 
-\* A backup has the fields data, revision, created, updated and leases. The history starts after its revision.
+\* A backup has the fields data, revision, created, updated and leases, and its level in `sessions`. The history starts
+\* after its revision.
 RestoredStateMachine(saved) ==
   LET xsm == WithRevisions([EmptyStateMachine EXCEPT !.data = saved.data])
   IN saved @@ [xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE saved.revision + 1]

@@ -4,7 +4,7 @@
    A session holds its client's last request and result. The cluster opens sessions. Those of a configured client
    count upwards and never expire. Those of guests are negative, and expire when there are too many. A version 1
    client picks its own number. xsmDomain is the set of keys that have a value. *)
-EXTENDS RaftReceipts, RaftBatches
+EXTENDS RaftReceipts, RaftBatches, RaftRenumbering
 
 \* `opened` counts the sessions that the cluster has opened.
 EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>, opened |-> 0]
@@ -86,7 +86,7 @@ AfterEntry(xentry, xsm) ==
      THEN CASE cmd.type = EndSessions -> WithoutSessions(cmd.unused, xsm)
             [] cmd.type = Expire -> Expired(xsm, cmd.stamps)
             [] cmd.type = Resize -> WithRoom(xsm, cmd.room)
-            [] cmd.type = Skip -> WithGap(xsm, cmd.at)
+            [] cmd.type = Skip -> AfterSkip(cmd, xsm)
             [] OTHER -> xsm
      ELSE IF cmd.type = OpenSession THEN WithSession(cmd, xentry.client, xsm)
      ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions) THEN xsm

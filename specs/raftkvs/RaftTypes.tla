@@ -127,6 +127,7 @@ LeaderCommand ==
   \cup [type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, stamps: Seq(Nat)]
   \cup [type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, room: Nat]
   \cup [type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at: Nat]
+  \cup [type: {Skip}, session: Int, idx: Nat, key: STRING, value: STRING, at: Nat, sure: Nat]
   \cup [type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING, members: Configuration]
   \cup [type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: STRING, server: Nat, refusal: STRING,
         members: Configuration]

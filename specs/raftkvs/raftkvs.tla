@@ -38,7 +38,7 @@
    On a first reading, assume that no server is a learner (part 8), and that members[srvId].index > 0. That index is
    0 only until the first leader has logged a configuration. Until then, a peer may still run version 1 (see v1/). *)
 EXTENDS RaftLog, RaftMessages, RaftReplication, RaftMembership, RaftStateMachine, RaftSnapshots, RaftClients,
-        RaftTypes, ModelEnvironment
+        RaftSkips, RaftTypes, ModelEnvironment
 
 (* --mpcal raftkvs {
 
@@ -51,10 +51,10 @@ variables
   log             = InitialLogs;                   \* in memory; RaftLog has its operators
   plog            = InitialPersistentLogs;         \* on disk; only a leader's may lag behind `log`
   \* Figure 2, volatile state.
-  state           = PerServer(Follower);
+  state           = InitialRoles;
   commitIndex     = PerServer(0);                  \* also lastApplied: it advances as entries are applied
   nextIndex       = PerServer(PerServer(1));       \* the entry after the last one sent to each server
-  matchIndex      = PerServer(PerServer(0));       \* the last entry on each server's disk, the leader's included
+  matchIndex      = InitialMatchIndex;             \* the last entry on each server's disk, the leader's included
   knownLeader     = PerServer(Nil);                \* the archetypes call it `leader`
   sm              = PerServer(EmptyStateMachine);  \* the data and the clients' sessions
   smDomain        = PerServer({});                 \* the keys that have a value
@@ -68,7 +68,7 @@ variables
   isHandingOver   = PerServer(FALSE);              \* an operator wants another server to lead
   nomination      = PerServer(0);                  \* the term for which a leader has told this server to stand
   \* Replication and snapshots.
-  appendEntriesCh = PerServer(<<>>);               \* wakes AServerAppendEntries; TRUE asks for a heartbeat
+  appendEntriesCh = InitialSignals;                \* wakes AServerAppendEntries; TRUE asks for a heartbeat
   spare           = PerServer({});                 \* the voters that the last commit did not need
   isAnswering     = PerServer(FALSE);              \* the leader is replying to the clients of its last commit
   snapshot        = PerServer(EmptySnapshot);      \* persistent
@@ -85,11 +85,12 @@ variables
   \* The environment (part 10). The archetypes call `elections` leaderTimeout.
   network = [n \in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]];  fd = [n \in NodeSet |-> FALSE];
   elections = 0;  leaseTimeout = TRUE;  quorumTimeout = TRUE;  bulkTimeout = TRUE;  joinTimeout = TRUE;
-  askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);
+  askTimeout = TRUE;  foundingTimeout = FoundersMayTimeOut;  compaction = PerServer(CompactUpTo);
   isVouchedFor = PerServer(AreTrusted);
   isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;  quota = 3 * MaxHistory;
-  timeOfDay = 0;  hadCluster = PerServer(FALSE);
+  timeOfDay = InitialTime;  hadCluster = PerServer(FALSE);
+  remembered = PerServer([revision |-> 0, isShort |-> FALSE]);
 
 \* ============================================ 2. Messages and terms =============================================
 
@@ -315,6 +316,9 @@ macro OnRequestVoteResponse() {
     votesResponded[srvId] := votesResponded[srvId] \cup {m.msource};
     if (m.mvoteGranted) {
       RecordLearnerVote();
+      if (LearnerOf(m) \notin {Unknown, Trusted} /\ members[srvId].index > 0) {  \* See TrackLearner.
+        joining[srvId] := (m.msource :> Learner(LearnerOf(m), LastIndex(log[srvId]), m.mterm)) @@ joining[srvId];
+      };
       with (granted = votesGranted[srvId] \cup {m.msource}) {
         votesGranted[srvId] := granted;
         if (WinsElection(members[srvId], granted, learnerVotes[srvId])) { becomeLeaderCh[srvId] := TRUE; };
@@ -345,7 +349,10 @@ macro OnPreVoteResponse() {
 macro AppendFirstEntry(config, xlog) {
   if (/\ MayLackWrites(config, votesGranted[srvId], learnerVotes[srvId]) /\ WillHaveRevisions(sm[srvId], xlog)
       /\ CommonLevel(versions, config, RecoveryLevel) >= RecoveryLevel) {
-    with (first = InternalEntry(currentTerm[srvId], Command(Skip) @@ [at |-> timeOfDay])) {
+    with (whole = ApplyLog(xlog, commitIndex[srvId] + 1, LastIndex(xlog), sm[srvId], smDomain[srvId])[1],
+          command = RecoveryCommand(whole, SureRevision(sm[srvId], remembered[srvId]), timeOfDay,
+                                    CommonLevel(versions, config, RenumberingLevel)),
+          first = InternalEntry(currentTerm[srvId], command)) {
       log[srvId] := AppendToLog(xlog, first);
       plog[srvId] := [cmd |-> LogConcat, entries |-> <<first>>];
       matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![srvId] = @ + 1];
@@ -360,7 +367,7 @@ archetype AServerBecomeLeader(
   ref plog[_], ref commitIndex[_], ref nextIndex[_], ref matchIndex[_], ref votedFor[_], ref votesResponded[_],
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref quorumTimeout, ref isLearner[_], ref members[_], ref joining[_], ref heard[_],
-  ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay)
+  ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay, ref remembered[_])
 {
 serverBecomeLeaderLoop:
   while (TRUE) {
@@ -373,7 +380,9 @@ serverBecomeLeaderLoop:
         state[srvId] := Leader;
         leader[srvId] := srvId;
         isLearner[srvId] := FALSE;  \* Winning shows that its log is complete.
-        joining[srvId] := <<>>;  heard[srvId] := {};  reachable[srvId] := config.voters;
+        joining[srvId] := IF MayLackWrites(config, votesGranted[srvId], learnerVotes[srvId])
+                          THEN LearnersThatVoted(joining[srvId], currentTerm[srvId]) ELSE <<>>;
+        heard[srvId] := {};  reachable[srvId] := config.voters;
         quorumTimeout := LeaderTimeoutReset;
         \* Section 8: committing a no-op tells the new leader which entries are committed.
         if (config.index > 0) { AppendFirstEntry(config, xlog); };
@@ -759,7 +768,8 @@ macro OnClientRequest(config) {
   } else with (xlog = log[srvId], committed = commitIndex[srvId], term = currentTerm[srvId], xsm = sm[srvId],
                isFirst = ~HasRevisions(xsm) /\ NeedsRevisions(m.mcmd)) {
     if (m.mcmd.type = Watch /\ ~isFirst) {
-      OnWatch(xsm);
+      \* A watcher must not see the revisions that a recovery is about to replace. It asks again.
+      if (TermAt(xlog, committed) = term \/ ~WillRenumber(xlog, committed)) { OnWatch(xsm); };
     } else if (IsRead(m.mcmd) /\ ~isFirst /\ (m.mcmd.type = Query \/ TermAt(xlog, committed) = term)) {
       \* Thesis 6.4: once the leader has committed an entry of its term, reads bypass the log. See askLoop.
       \* A query may be too long for the log, so it waits for that entry.
@@ -1047,7 +1057,8 @@ macro ReviewLevel(config) {
 archetype AServerReconfigure(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_], ref nextIndex[_],
   ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_], ref heard[_],
-  ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_], ref hadCluster[_], ref timeOfDay)
+  ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_], ref hadCluster[_], ref timeOfDay,
+  ref remembered[_])
 variables reviewed = <<>>;  \* the situation in which this server last compared the levels
 {
 serverReconfigureLoop:
@@ -1066,7 +1077,7 @@ serverReconfigureLoop:
           AppendLevel([config EXCEPT !.cluster = incarnation[srvId]], level);
           \* The founders have lost all their data, but clients may remember its revisions (part 8).
           if (level >= RecoveryLevel /\ LastIndex(log[srvId]) = 1 /\ hadCluster[srvId]) {
-            AppendInternal(Command(Skip) @@ [at |-> timeOfDay]);
+            AppendInternal(SkipCommand(timeOfDay, remembered[srvId].isShort));
           };
         };
       } else either {
@@ -1117,12 +1128,17 @@ serverReconfigureLoop:
 
 \* The leader notes a learner's incarnation, and where its own log ends. An acknowledgement of a later entry cannot
 \* be a delayed one from an earlier incarnation.
+\* A leader that was suspended or cut off may find a majority of new learners. Only they could have told it of a later
+\* leader, and they have forgotten. It steps down, so that an election decides whether writes may be lost.
 macro TrackLearner(j) {
   with (name = LearnerOf(m), learners = joining[srvId]) {
     if (name # Unknown) {
       if (j \in DOMAIN learners => learners[j].name # name) {
-        joining[srvId] := (j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners;
+        joining[srvId] := (j :> Learner(name, LastIndex(log[srvId]), 0)) @@ learners;
         matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![j] = 0];
+        if (members[srvId].index > 0 /\ MayBeDeposed(members[srvId], joining[srvId], m.mterm)) {
+          UpdateTerm(m.mterm + 1);
+        };
       };
     } else if (j \in DOMAIN learners /\ m.msuccess /\ m.mmatchIndex > learners[j].since) {
       joining[srvId] := Without(learners, j);
@@ -1176,7 +1192,7 @@ macro ContinueAlone(config) {
   with (xlog = log[srvId], last = [index |-> LastIndex(xlog), term |-> LastTerm(xlog)],
         applied = ApplyLog(xlog, commitIndex[srvId] + 1, last.index, sm[srvId], smDomain[srvId]),
         alone = [config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !.leaving = {}]) {
-    Restore(last, alone, applied[1]);
+    Restore(last, alone, WithDoubt(applied[1], SureRevision(sm[srvId], remembered[srvId])));
     cluster[srvId] := alone.cluster;
     Trust();
   };
@@ -1195,7 +1211,8 @@ archetype ARestore(name, saved, ref currentTerm, ref plog, ref snapshot, ref clu
 archetype AServerJoin(
   srvId, ref net[_], ref netEnabled[_], ref fd[_], ref leaderTimeout, ref joinTimeout, ref foundingTimeout,
   ref log[_], ref commitIndex[_], ref votedFor[_], ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
-  ref members[_], ref origins[_], ref isVouchedFor[_], ref plog[_], ref snapshot[_], ref sm[_], ref smDomain[_])
+  ref members[_], ref origins[_], ref isVouchedFor[_], ref plog[_], ref snapshot[_], ref sm[_], ref smDomain[_],
+  ref remembered[_])
 variables greeted = {};  \* the servers that were sent a Join since joinTimeout last expired
 {
 serverJoinLoop:
@@ -1247,6 +1264,8 @@ serverJoinLoop:
 \* ============================================= 9. The message loop ==============================================
 
 macro OnLeaderRequest() {
+  \* Only its vote reveals a trusted learner, so it deposes a leader that was elected without it (part 8).
+  if (isLearner[srvId] /\ IsTrusted(srvId, origins[srvId]) /\ votedFor[srvId] # m.msource) { UpdateTerm(m.mterm + 1); };
   if (m.mterm < currentTerm[srvId]) {
     \* Figure 2, AppendEntries RPC, rule 1: reject an earlier term. The reply makes the sender step down.
     reply := <<AppendEntriesReply(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource)>>;
@@ -1264,7 +1283,8 @@ macro OnFollowerResponse() {
   if (m.mterm = currentTerm[srvId] /\ state[srvId] = Leader /\ m.msource \in DOMAIN matchIndex[srvId]) {
     if (m.mtype = AppendEntriesResponse) {
       if (m.mmatchIndex <= LastIndex(log[srvId])) {
-        TrackLearner(m.msource);  OnAppendEntriesResponse();  Nominate(m.msource);
+        TrackLearner(m.msource);
+        if (state[srvId] = Leader) { OnAppendEntriesResponse();  Nominate(m.msource); };
       };
     }
     else if (m.mtype = InstallSnapshotResponse) { OnInstallSnapshotResponse(); }
@@ -1520,7 +1540,7 @@ fair process (serverBecomeLeader \in ServerBecomeLeaderSet) == instance AServerB
   ref currentTerm[_], ref log[_], ref plog[_], ref commitIndex[_], ref nextIndex[_], ref matchIndex[_], ref votedFor[_],
   ref votesResponded[_], ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections,
   ref appendEntriesCh[_], ref becomeLeaderCh[_], ref quorumTimeout, ref isLearner[_], ref members[_], ref joining[_],
-  ref heard[_], ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay)
+  ref heard[_], ref reachable[_], ref learnerVotes[_], ref versions, ref timeOfDay, ref remembered[_])
   mapping @4[_] via NetworkToggle  mapping quorumTimeout via Timer
   mapping plog[_] via PersistentLog  mapping timeOfDay via Stopwatch
   mapping appendEntriesCh[_] via Channel  mapping becomeLeaderCh[_] via Channel;
@@ -1529,7 +1549,7 @@ fair process (serverReconfigure \in ServerReconfigureSet) == instance AServerRec
   -serverReconfigure, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_],
   ref nextIndex[_], ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_],
   ref heard[_], ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_], ref hadCluster[_],
-  ref timeOfDay)
+  ref timeOfDay, ref remembered[_])
   mapping network[_] via NetworkToggle  mapping appendEntriesCh[_] via Channel  mapping changesCh[_] via Channel
   mapping versions via Announcements  mapping timeOfDay via Stopwatch;
 
@@ -1537,7 +1557,7 @@ fair process (serverJoin \in ServerJoinSet) == instance AServerJoin(
   -serverJoin - 2 * NumServers, ref network[_], ref network[_], ref fd[_], ref elections, ref joinTimeout,
   ref foundingTimeout, ref log[_], ref commitIndex[_], ref votedFor[_], ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref origins[_], ref isVouchedFor[_], ref plog[_], ref snapshot[_],
-  ref sm[_], ref smDomain[_])
+  ref sm[_], ref smDomain[_], ref remembered[_])
   mapping @2[_] via ReliableLink  mapping @3[_] via NetworkToggle
   mapping fd[_] via UnreliableFD  mapping plog[_] via PersistentLog
   mapping elections via LeaderTimeout  mapping joinTimeout via Timer  mapping foundingTimeout via Timer;

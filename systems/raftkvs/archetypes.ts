@@ -3,7 +3,7 @@
  * Of the spec's operators, only those that PGo's raftkvs has are public.
  */
 import { interval, makeFunction, makeRecordFromObject, newImmutableResource } from 'mpcal-ts/runtime';
-import type { MPCalArchetype, MPCalContext, MPCalContextConfig, Plain, Value } from 'mpcal-ts/runtime';
+import type { MPCalArchetype, MPCalContext, MPCalContextConfig, Plain, Resource, Value } from 'mpcal-ts/runtime';
 import { newBoundContext } from 'mpcal-ts/runtime/generated';
 import type { MPCalModule } from 'mpcal-ts/runtime/generated';
 import * as spec from '../../generated/raftkvs/raftkvs.ts';
@@ -50,7 +50,6 @@ export type AServerBindings<Data = Value> = Bindings<spec.AServerBindings<Data>>
 export type AServerAdvanceCommitIndexBindings<Data = Value> = Bindings<
   spec.AServerAdvanceCommitIndexBindings<Data>
 >;
-export type AServerJoinBindings<Data = Value> = Bindings<spec.AServerJoinBindings<Data>>;
 export type AServerExpireLeasesBindings<Data = Value> = Bindings<spec.AServerExpireLeasesBindings<Data>>;
 
 export const AServer: MPCalArchetype = { ...spec.AServer, module: mpcalModule };
@@ -58,23 +57,41 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
   ...spec.AServerAdvanceCommitIndex,
   module: mpcalModule,
 };
-export const AServerJoin: MPCalArchetype = { ...spec.AServerJoin, module: mpcalModule };
 export const AServerExpireLeases: MPCalArchetype = { ...spec.AServerExpireLeases, module: mpcalModule };
 
 const serverIds = interval(1, new NodeIds(mostServers).lastServer);
+
+// Released programs do not bind `remembered`. Their servers remember nothing, which matters only from level 7 on.
+
+function nothingRemembered(): Resource {
+  const notes = makeRecordFromObject({ revision: 0, isShort: false });
+  return newImmutableResource(makeFunction(serverIds, () => notes));
+}
+
+type Joining<Data> = Bindings<spec.AServerJoinBindings<Data>>;
+export type AServerJoinBindings<Data = Value> = Omit<Joining<Data>, 'params'> & {
+  readonly params: Omit<Joining<Data>['params'], 'remembered'>;
+};
+
+export const AServerJoin: MPCalArchetype = {
+  ...spec.AServerJoin,
+  module: mpcalModule,
+  requiredRefParams: spec.AServerJoin.requiredRefParams.filter((name) => !name.endsWith('.remembered')),
+  newFrame: () => Object.assign(spec.AServerJoin.newFrame(), { remembered: nothingRemembered() }),
+};
 
 // Released programs do not bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
 
 type Leading<Data> = spec.AServerBecomeLeaderBindings<Data>;
 export type AServerBecomeLeaderBindings<Data = Value> = Pick<Leading<Data>, 'self'> & {
   readonly constants: Omit<Leading<Data>['constants'], 'LogConcat'> & Partial<Constants<Data>>;
-  readonly params: Omit<Leading<Data>['params'], 'versions' | 'timeOfDay'>;
+  readonly params: Omit<Leading<Data>['params'], 'versions' | 'timeOfDay' | 'remembered'>;
 };
 
 export const AServerBecomeLeader: MPCalArchetype = {
   ...spec.AServerBecomeLeader,
   requiredRefParams: spec.AServerBecomeLeader.requiredRefParams.filter(
-    (name) => !/\.(versions|timeOfDay)$/u.test(name),
+    (name) => !/\.(versions|timeOfDay|remembered)$/u.test(name),
   ),
   optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), 'LogConcat'],
   newFrame: () => {
@@ -88,13 +105,13 @@ export const AServerBecomeLeader: MPCalArchetype = {
 
 type Reconfiguring<Data> = spec.AServerReconfigureBindings<Data>;
 export type AServerReconfigureBindings<Data = Value> = Omit<Reconfiguring<Data>, 'params'> & {
-  readonly params: Omit<Reconfiguring<Data>['params'], 'hadCluster' | 'timeOfDay'>;
+  readonly params: Omit<Reconfiguring<Data>['params'], 'hadCluster' | 'timeOfDay' | 'remembered'>;
 };
 
 export const AServerReconfigure: MPCalArchetype = {
   ...spec.AServerReconfigure,
   requiredRefParams: spec.AServerReconfigure.requiredRefParams.filter(
-    (name) => !/\.(hadCluster|timeOfDay)$/u.test(name),
+    (name) => !/\.(hadCluster|timeOfDay|remembered)$/u.test(name),
   ),
   newFrame: () =>
     Object.assign(spec.AServerReconfigure.newFrame(), {

@@ -11,7 +11,7 @@ import { requestLimitBytes } from '../protocol/requests.ts';
  * A backup is a file of JSON lines: a header, one line for each lease, one for each pair, and the SHA-256 of all earlier
  * lines. A pair is `[key, value, created, modified, version]`, followed by its lease if it has one.
  *
- *     {"format":"raftkvs-backup","version":2,"cluster":"9f2c...","index":7,"keys":2,"revision":4,"leases":1}
+ *     {"format":"raftkvs-backup","version":2,"cluster":"9f2c...","index":7,"keys":2,"revision":4,"leases":1,"level":7}
  *     {"lease":"00000000000000ab","ttl":60}
  *     ["colour","blue",2,3,2]
  *     ["lock",{"base64":"/w=="},4,4,1,"00000000000000ab"]
@@ -32,6 +32,7 @@ const revisedHeader = plainHeader.extend({
     .min(1)
     .max(2 ** 51),
   leases: count,
+  level: count.optional(),
 });
 
 /** The name of the cluster, the log index of the state, and the number of its pairs. */
@@ -39,6 +40,8 @@ export type BackupHeader = z.infer<typeof plainHeader> & {
   /** Both are absent if the store has no revisions. */
   readonly revision?: number | undefined;
   readonly leases?: number | undefined;
+  /** The cluster's level of features. Releases up to 0.3.0 leave it out. */
+  readonly level?: number | undefined;
 };
 
 export const leaseSchema = z.object({ lease: z.string(), ttl: z.int() });
@@ -53,10 +56,10 @@ export class BackupEncoder {
   private readonly hash = createHash('sha256');
   private hasRevisions = false;
 
-  header({ cluster, index, keys, revision, leases }: BackupHeader): Buffer {
+  header({ cluster, index, keys, revision, leases, level }: BackupHeader): Buffer {
     this.hasRevisions = revision !== undefined;
     const version = this.hasRevisions ? latestVersion : 1;
-    return this.lines([{ format, version, cluster, index, keys, revision, leases }]);
+    return this.lines([{ format, version, cluster, index, keys, revision, leases, level }]);
   }
 
   rows(rows: readonly BackupRow[]): Buffer {

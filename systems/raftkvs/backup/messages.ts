@@ -31,6 +31,7 @@ export const backupReplySchema = z.discriminatedUnion('kind', [
     cluster: z.string(),
     index: z.int(),
     keys: z.int(),
+    level: z.int().optional(),
     revision: z.int().optional(),
     leases: z.int().optional(),
   }),

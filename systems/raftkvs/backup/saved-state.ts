@@ -11,6 +11,7 @@ import {
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { noLease } from '../protocol/operations.ts';
 import type { StoredPair } from '../protocol/operations.ts';
+import { loggedLevel, sessionsWithLevel } from '../protocol/peer-versions.ts';
 import { leasesOf, revisionOf } from '../protocol/server-variables.ts';
 import type { BackupHeader, BackupRow, SavedLease } from './format.ts';
 
@@ -18,7 +19,7 @@ const updateFields = ['created', 'modified', 'version', 'lease'];
 
 /** The part of a state machine that a backup needs. It does not keep the history alive. */
 export class SavedState {
-  readonly counts: Pick<BackupHeader, 'keys' | 'revision' | 'leases'>;
+  readonly counts: Pick<BackupHeader, 'keys' | 'revision' | 'leases' | 'level'>;
   /** The number of rows. */
   readonly size: number;
   private readonly data: TlaFunctionLike;
@@ -35,7 +36,7 @@ export class SavedState {
       revision === undefined ? undefined : { created: table('created'), updated: table('updated') };
     this.counts = {
       keys: this.data.size,
-      ...(revision === undefined ? {} : { revision, leases: this.leases.size }),
+      ...(revision === undefined ? {} : { revision, leases: this.leases.size, level: loggedLevel(machine) }),
     };
     this.size = this.leases.size + this.data.size;
   }
@@ -89,8 +90,8 @@ export class RestoredState {
     else if (created > 1) this.created.push([key, created]);
   }
 
-  /** Each lease counts as renewed at the Unix time `at`. */
-  finish(revision: number, at: number): Value {
+  /** Each lease counts as renewed at the Unix time `at`. The level decides the scale of the new revisions. */
+  finish(revision: number, at: number, level?: number): Value {
     const all = [...this.leases.values()];
     const granted: Rows = all.map(({ lease, ttl }, position) => [
       lease,
@@ -98,6 +99,7 @@ export class RestoredState {
     ]);
     return makeRecordFromObject({
       revision,
+      sessions: level === undefined ? emptyTuple : sessionsWithLevel(level),
       data: makeFunctionFromEntries(this.data.splice(0)),
       created: makeFunctionFromEntries(this.created.splice(0)),
       updated: makeFunctionFromEntries(this.updated.splice(0)),

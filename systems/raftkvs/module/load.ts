@@ -10,7 +10,7 @@ import { codeOf, messageOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
 import { shippedSpec } from './compiled-spec.ts';
 import type { CompiledSpec, Host } from './compiled-spec.ts';
-import { changedFixedParts, fixedDigestOf, implementedDigest } from './fixed-parts.ts';
+import { changedFixedParts, fixedDigestOf, implementedDigest, releasedDigests } from './fixed-parts.ts';
 import { shippedFolder, shippedSources } from './shipped-sources.ts';
 
 const command = '`mpcal-ts compile raftkvs.tla`';
@@ -80,6 +80,7 @@ function requireSameFixedParts(edited: readonly Source[]): void {
     throw new Error(
       `${folder} was edited in a part that the programs have in TypeScript. Install mpcal-ts again, and edit a copy`,
     );
+  if (releasedDigests.includes(fixedDigestOf(edited))) return;
   const changes = changedFixedParts(shipped, edited);
   if (changes.length === 0) return;
   throw new Error(

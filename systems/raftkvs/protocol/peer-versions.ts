@@ -27,9 +27,18 @@ function levelOf(features: readonly string[]): number {
   return Math.max(1, ...features.map((feature) => Number(/^raftkvs\/(\d{1,6})$/u.exec(feature)?.[1] ?? 1)));
 }
 
+/** The holder of the session that has the cluster's level. */
+const clusterClient = 2_147_483_647;
+
+/** The sessions of a state machine that has only this level. Any entry with another level replaces it. */
+export function sessionsWithLevel(level: number): Value {
+  const session = makeRecordFromObject({ session: 0, idx: level, ok: false, nonce: 0 });
+  return makeFunctionFromEntries([[clusterClient, session]]);
+}
+
 /** `LevelOf` of the specification. */
 export function loggedLevel(stateMachine: Value): number {
-  const [clusterClient, firstLevel] = [2_147_483_647, 2];
+  const firstLevel = 2;
   const session = asFunction(fieldOf(stateMachine, 'sessions')).get(clusterClient);
   return session === undefined ? firstLevel : (fieldOf(session, 'idx') as number);
 }

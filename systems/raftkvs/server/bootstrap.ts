@@ -23,6 +23,7 @@ import { startFailure } from '../start-failure.ts';
 import { checkHistory } from './history-room.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
+import { renumberingFeatures } from './remembered.ts';
 import { Server } from './running-server.ts';
 import type { RunningServer } from './running-server.ts';
 import { ServerSecurity } from './security.ts';
@@ -124,7 +125,7 @@ export async function startServer(
       connectionLimit,
       // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
       backoffMilliseconds: config.appendEntriesSendInterval / 2,
-      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature, recoveryFeature],
+      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature, recoveryFeature, ...renumberingFeatures(spec)],
     },
   };
   const open = (storage: Storage) =>

@@ -135,7 +135,7 @@ export class ServerLog {
   noteFailed(error: unknown): void {
     this.warnOnce(
       'noNote',
-      `cannot note the members beside ${this.storage.directory}: ${messageOf(error)}. Make dataDir writable`,
+      `cannot write a note beside ${this.storage.directory}: ${messageOf(error)}. Make dataDir writable`,
     );
   }
 

@@ -76,6 +76,7 @@ export async function runArchetypes(
       incarnation: newImmutableResource(storage.incarnation),
       isVouchedFor: newImmutableResource(circumstances.isVouchedFor),
       hadCluster: parts.hadCluster,
+      remembered: newImmutableResource(storage.remembered.value),
       isFull: parts.isFull,
       isHandingOver: parts.isHandingOver,
       compaction: parts.compaction,

@@ -6,16 +6,18 @@ import { model } from '../../../generated/raftkvs/raftkvs.ts';
 export const marks = [
   ', with revisions: keep this directory, and start version 0.2.0 or later',
   ', in the format of level 6: keep this directory, and start version 0.3.0 or later',
+  ', in the format of level 7: keep this directory, and start version 0.4.0 or later',
 ] as const;
 
 /** The level of features that each mark stands for, from this one on. */
 const firstMarkedLevel = 5;
+const lastMarkedLevel = 7;
 
-const { NeedsRevisions } = model().operators;
+const { IsRenumbering, NeedsRevisions } = model().operators;
 
 /**
  * A release without revisions would skip the entries that need them, and serve wrong data. So a directory gets another
- * identity before such an entry or snapshot is written to it, and again before it gets anything of level 6.
+ * identity before such an entry or snapshot is written to it, and again before it gets anything of level 6 or 7.
  */
 export class RevisionsMark {
   private readonly disk: Storage & Partial<Pick<LevelStorage, 'identity' | 'setIdentity'>>;
@@ -30,20 +32,20 @@ export class RevisionsMark {
 
   /** Call when a section commits a log. The disk gets its entries only afterwards. */
   observeLog(log: Value, before: Value): void {
-    if (this.level > firstMarkedLevel) return;
+    if (this.level === lastMarkedLevel) return;
     const [entries, earlier] = [asTuple(fieldOf(log, 'entries')), asTuple(fieldOf(before, 'entries'))];
     const shift = (fieldOf(log, 'index') as number) - (fieldOf(before, 'index') as number);
     for (let position = entries.length - 1; position >= 0; position -= 1) {
       const [entry, former] = [entries.valueAt(position), position + shift];
       if (former >= 0 && former < earlier.length && entry === earlier.valueAt(former)) return;
       const command = fieldOf(entry, 'cmd');
-      if (fieldOf(command, 'type') === 'skip') this.set(6);
+      if (fieldOf(command, 'type') === 'skip') this.set(IsRenumbering(command) === true ? 7 : 6);
       else if (this.level < firstMarkedLevel && NeedsRevisions(command) === true) this.set();
     }
   }
 
   /** Never lowers the mark. */
-  set(level: 5 | 6 = firstMarkedLevel): void {
+  set(level: 5 | 6 | 7 = firstMarkedLevel): void {
     if (this.level >= level) return;
     this.level = level;
     // A failure also fails the storage, and with it every later write.

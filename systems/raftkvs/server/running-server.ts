@@ -313,6 +313,7 @@ export class Server implements RunningServer {
           asFunction(fieldOf(sm, 'data')).size,
           asFunction(fieldOf(sm, 'sessions')).size,
         );
+        this.noteScale(sm);
         if (revisionOf(before) !== undefined || revisionOf(sm) === undefined) return;
         // A snapshot may bring them without an entry.
         revisionsMark.set();
@@ -373,6 +374,14 @@ export class Server implements RunningServer {
     }
   }
 
+  private noteScale(stateMachine: Value): void {
+    try {
+      this.parts.storage.remembered.noteScale(stateMachine);
+    } catch (error) {
+      this.log.noteFailed(error);
+    }
+  }
+
   private reportStart(circumstances: Circumstances): void {
     const { config, id, quota } = this;
     const { logger, storage, budget } = this.parts;
@@ -404,6 +413,7 @@ export class Server implements RunningServer {
     const members = this.variables.members.value;
     // A learner that was accepted no longer needs the servers that it only remembered.
     this.learn(members);
+    this.parts.storage.remembered.noteRevision(this.variables.sm.value);
     this.log.standing();
     this.log.followers(this.checkup.followers());
     if (this.security.review()) this.network.describer.announce();
@@ -430,6 +440,7 @@ export class Server implements RunningServer {
     void this.succession.close();
     // Clients turn elsewhere at once, even if this address no longer refuses connections, as when a container ends.
     monitor.markFinished(this.id);
+    storage.remembered.noteRevision(this.variables.sm.value);
     try {
       await node.close();
     } catch (cause) {

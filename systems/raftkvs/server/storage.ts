@@ -32,6 +32,7 @@ import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
+import { Remembered } from './remembered.ts';
 import { marks, RevisionsMark } from './revisions-mark.ts';
 
 /** The durable state from which a server recovers after a crash. */
@@ -56,6 +57,7 @@ export interface ServerStorage {
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
+  readonly remembered: Remembered;
   readonly revisionsMark: RevisionsMark;
   /** The time that it took to open all this. */
   readonly loadingMilliseconds: number;
@@ -96,8 +98,9 @@ export async function openServerNode(
       allowsPages: (value) => allowPages(value, revisionsMark),
     });
     const recovered = await recover(disk, exchanges, store, snapshot);
+    const remembered = await Remembered.read(store, notes, directory);
     const loadingMilliseconds = environment.clock.nowMilliseconds() - begin;
-    return { node, storage: { directory, memberNote, revisionsMark, loadingMilliseconds, ...recovered } };
+    return { node, storage: { directory, memberNote, remembered, revisionsMark, loadingMilliseconds, ...recovered } };
   } catch (error) {
     await node?.close();
     if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
@@ -126,7 +129,7 @@ async function recover(
   exchanges: number | undefined,
   store: DurableStore,
   openingSnapshot: Promise<PersistentStructure>,
-): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'revisionsMark' | 'loadingMilliseconds'>> {
+): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'>> {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;
