@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '61fe5c38',
+  digest: '7cb07e73',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -3579,6 +3579,13 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       ResultsFor: [resultsFor, ['client', 'xsm']],
       KeysAfter: [keysAfter, ['table', 'sure', 'RevisionOf()']],
       RevisionOfReceipt: [revisionOfReceipt, ['receipt']],
+      RevisionsOfResults: [revisionsOfResults, ['results']],
+      RevisionsOfKept: [revisionsOfKept, ['table']],
+      Moved: [moved, ['revision', 'new']],
+      MovedPair: [movedPair, ['pair', 'new']],
+      MovedResults: [movedResults, ['results', 'new']],
+      MovedKept: [movedKept, ['table', 'new']],
+      MovedReceipts: [movedReceipts, ['table', 'keys', 'new']],
       Renumbered: [renumbered, ['xsm', 'time', 'sure']],
       IsRenumbering: [isRenumbering, ['cmd'], schema.boolean],
       AfterSkip: [afterSkip, ['cmd', 'xsm']],
@@ -4222,7 +4229,7 @@ const line$ = {
   LeasesOf: 16, HasLease: 18, AttachedToFirst: 21, KeyCount: 25, LeasedKeys: 28, ByRemainingTime: 33, Stamped: 39, Renewed: 46, Revoked: 49, Expired: 56, WithTakeover: 65, KnownSince: 72, NextTimed: 79, WithDeadlines: 84, OverdueAfter: 95, ExpiryWeight: 103, Bearable: 112, CurrentStamps: 117,
   Succeeded: 25, Failed: 26, Found: 28, FoundPair: 31, FoundLease: 33, FoundHistory: 39, WeightOf: 44, Holds: 55, Decided: 62, CostOf: 70, LacksKey: 80, FaultOf: 85, Performed: 108, PerformedAll: 135, Executed: 141, MayGrow: 155,
   KeptResults: 13, IsPlainPut: 16, EndOfPuts: 21, ExecutedFrom: 25, ExecutedAll: 36, WithResults: 38, ResultsFor: 47,
-  KeysAfter: 10, RevisionOfReceipt: 12, Renumbered: 15, IsRenumbering: 40, AfterSkip: 43,
+  KeysAfter: 10, RevisionOfReceipt: 12, RevisionsOfResults: 15, RevisionsOfKept: 23, Moved: 27, MovedPair: 29, MovedResults: 32, MovedKept: 40, MovedReceipts: 42, Renumbered: 45, IsRenumbering: 71, AfterSkip: 75,
   IsNewRequest: 13, OpenSessionCommand: 20, WithSession: 23, EndSessionsCommand: 32, WithoutSessions: 38, InSession: 43, AfterRequest: 51, AfterBatch: 56, WithValue: 66, WithoutValue: 70, IsAsExpected: 73, NeedsRoom: 76, AfterEntry: 83, WillHaveRevisions: 102, ApplyLogEntry: 106, ApplyLog: 112,
   RestoredStateMachine: 16, RestoredSnapshot: 21, Acknowledged: 32, AfterSending: 37, PartsSoFar: 46, StoreOf: 51, WithRowsOf: 53, WithPart: 61, IsCoherent: 69,
   LevelCommand: 22, LevelOf: 24, HasFoundingLevel: 27, LevelsIn: 30, AnnouncedLevel: 32, CommonLevel: 36,
@@ -9571,9 +9578,152 @@ export function revisionOfReceipt(_iface: ArchetypeInterface, receipt: Value): V
     : 0;
 }
 
+/** RevisionsOfResults, RaftRenumbering.tla */
+export function revisionsOfResults(iface: ArchetypeInterface, results: Value): Value {
+  const Inner = (result: Value): Value => equals(
+    fieldOf(result, 'kind', $RevisionsOfResults_5f51$2),
+    'pairs',
+    $RevisionsOfResults_3644
+  )
+    ? unionOfMap(
+      domain(fieldOf(result, 'pairs', $RevisionsOfResults_2280), $RevisionsOfResults_7183),
+      (n) => makeSet(
+        [
+          fieldOf(
+            applyFunction(fieldOf(result, 'pairs', $RevisionsOfResults_2280$2), n, $RevisionsOfResults_cbbf),
+            'created',
+            $RevisionsOfResults_720c
+          ),
+          fieldOf(
+            applyFunction(fieldOf(result, 'pairs', $RevisionsOfResults_2280$3), n, $RevisionsOfResults_cbbf$2),
+            'modified',
+            $RevisionsOfResults_6d6d
+          )
+        ],
+        $RevisionsOfResults_19b7
+      ),
+      $RevisionsOfResults_82e2,
+      $RevisionsOfResults_f04a
+    )
+    : equals(fieldOf(result, 'kind', $RevisionsOfResults_5f51), 'txn', $RevisionsOfResults_d537)
+      ? revisionsOfResults(iface, fieldOf(result, 'results', $RevisionsOfResults_0c21))
+      : emptySet;
+  return unionOfMap(
+    domain(results, $RevisionsOfResults_ee6c),
+    (n) => union(
+      makeSet(
+        [fieldOf(applyFunction(results, n, $RevisionsOfResults_08c9), 'revision', $RevisionsOfResults_2b26)],
+        $RevisionsOfResults_66d7
+      ),
+      Inner(applyFunction(results, n, $RevisionsOfResults_08c9$2)),
+      $RevisionsOfResults_a06d
+    ),
+    $RevisionsOfResults_21dc,
+    $RevisionsOfResults_2dab
+  );
+}
+
+/** RevisionsOfKept, RaftRenumbering.tla */
+export function revisionsOfKept(iface: ArchetypeInterface, table: Value): Value {
+  return unionOfMap(
+    domain(table, $RevisionsOfKept_e416),
+    (client) => revisionsOfResults(
+      iface,
+      fieldOf(applyFunction(table, client, $RevisionsOfKept_54aa), 'results', $RevisionsOfKept_b97c)
+    ),
+    $RevisionsOfKept_f2c4,
+    $RevisionsOfKept_6651
+  );
+}
+
+/** Moved, RaftRenumbering.tla */
+export function moved(_iface: ArchetypeInterface, revision: Value, new_: Value): Value {
+  return inDomain(revision, new_, $Moved_8c69, $Moved_5a78)
+    ? applyFunction(new_, revision, $Moved_5928)
+    : revision;
+}
+
+/** MovedPair, RaftRenumbering.tla */
+export function movedPair(iface: ArchetypeInterface, pair_2: Value, new_: Value): Value {
+  return except(
+    except(pair_2, 'created', (old) => moved(iface, old, new_), $MovedPair_6f94),
+    'modified',
+    (old) => moved(iface, old, new_),
+    $MovedPair_6f94
+  );
+}
+
+/** MovedResults, RaftRenumbering.tla */
+export function movedResults(iface: ArchetypeInterface, results: Value, new_: Value): Value {
+  const Inner = (result: Value): Value => equals(
+    fieldOf(result, 'kind', $MovedResults_5f51$2),
+    'pairs',
+    $MovedResults_3644
+  )
+    ? except(
+      result,
+      'pairs',
+      () => makeFunction(
+        domain(fieldOf(result, 'pairs', $MovedResults_2280), $MovedResults_7183),
+        (n) => movedPair(
+          iface,
+          applyFunction(fieldOf(result, 'pairs', $MovedResults_2280$2), n, $MovedResults_cbbf),
+          new_
+        ),
+        $MovedResults_5c63
+      ),
+      $MovedResults_a4c4
+    )
+    : equals(fieldOf(result, 'kind', $MovedResults_5f51), 'txn', $MovedResults_d537)
+      ? except(result, 'results', (old) => movedResults(iface, old, new_), $MovedResults_f694)
+      : result;
+  return makeFunction(
+    domain(results, $MovedResults_ee6c),
+    (n) => except(
+      Inner(applyFunction(results, n, $MovedResults_08c9)),
+      'revision',
+      (old) => moved(iface, old, new_),
+      $MovedResults_ddb8
+    ),
+    $MovedResults_2686
+  );
+}
+
+/** MovedKept, RaftRenumbering.tla */
+export function movedKept(iface: ArchetypeInterface, table: Value, new_: Value): Value {
+  return makeFunction(
+    domain(table, $MovedKept_e416),
+    (client) => except(
+      applyFunction(table, client, $MovedKept_54aa),
+      'results',
+      (old) => movedResults(iface, old, new_),
+      $MovedKept_5efa
+    ),
+    $MovedKept_0140
+  );
+}
+
+/** MovedReceipts, RaftRenumbering.tla */
+export function movedReceipts(_iface: ArchetypeInterface, table: Value, keys: Value, new_: Value): Value {
+  return mergeFunctions(
+    makeFunction(
+      keys,
+      (key) => except(
+        applyFunction(table, key, $MovedReceipts_0a49),
+        'revision',
+        (old) => applyFunction(new_, old, $MovedReceipts_e7f2),
+        $MovedReceipts_0a10
+      ),
+      $MovedReceipts_50b5
+    ),
+    table,
+    $MovedReceipts_2b76
+  );
+}
+
 /**
  * Renumbered, RaftRenumbering.tla
- * The history and the kept results have the old numbers, so they go. A client that repeats its batch is in doubt.
+ * A client that repeats a write gets its new revision. The history starts anew, so no watch or read sees the old one.
  */
 export function renumbered(iface: ArchetypeInterface, xsm: Value, time: Value, sure: Value): Value {
   const skipped = withGap(iface, xsm, time);
@@ -9605,163 +9755,176 @@ export function renumbered(iface: ArchetypeInterface, xsm: Value, time: Value, s
       (a) => revisionOfReceipt(iface, a)
     )
   );
-  const doubtful = lazy(
+  const used = lazy(
     () => union(
       union(
         union(
           union(
-            setMap(
-              created(),
-              (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
-              $Renumbered_3b52
-            ),
-            setMap(
-              updated(),
-              (key) => fieldOf(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
-                'modified',
-                $Renumbered_a88d
+            union(
+              union(
+                setMap(
+                  created(),
+                  (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
+                  $Renumbered_3b52
+                ),
+                setMap(
+                  updated(),
+                  (key) => fieldOf(
+                    applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
+                    'created',
+                    $Renumbered_1f0e
+                  ),
+                  $Renumbered_f17a
+                ),
+                $Renumbered_3812
               ),
-              $Renumbered_a9d5
-            ),
-            $Renumbered_566e
-          ),
-          setFilter(
-            setMap(
-              updated(),
-              (key) => fieldOf(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
-                'created',
-                $Renumbered_1f0e
+              setMap(
+                updated(),
+                (key) => fieldOf(
+                  applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
+                  'modified',
+                  $Renumbered_a88d
+                ),
+                $Renumbered_a9d5
               ),
-              $Renumbered_f17a
+              $Renumbered_3812$2
             ),
-            (revision) => greaterThan(revision, sure, $Renumbered_f2e5$2),
-            $Renumbered_28e6
+            setMap(
+              recent_2(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
+                'revision',
+                $Renumbered_1f33
+              ),
+              $Renumbered_6e66
+            ),
+            $Renumbered_3812$3
           ),
-          $Renumbered_566e$2
-        ),
-        setMap(
-          recent_2(),
-          (key) => fieldOf(
-            applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
-            'revision',
-            $Renumbered_1f33
+          setMap(
+            earlier(),
+            (key) => fieldOf(
+              applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
+              'revision',
+              $Renumbered_004a
+            ),
+            $Renumbered_e1e2
           ),
-          $Renumbered_6e66
+          $Renumbered_3812$4
         ),
-        $Renumbered_566e$3
+        revisionsOfKept(iface, fieldOf(fieldOf(xsm, 'results', $Renumbered_5522), 'recent', $Renumbered_41de)),
+        $Renumbered_3812$5
       ),
-      setMap(
-        earlier(),
-        (key) => fieldOf(
-          applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
-          'revision',
-          $Renumbered_004a
-        ),
-        $Renumbered_e1e2
+      revisionsOfKept(
+        iface,
+        fieldOf(fieldOf(xsm, 'results', $Renumbered_5522$2), 'earlier', $Renumbered_5e52)
       ),
-      $Renumbered_566e$4
+      $Renumbered_3812$6
+    )
+  );
+  const doubtful = lazy(
+    () => setFilter(used(), (revision) => greaterThan(revision, sure, $Renumbered_f2e5), $Renumbered_e160)
+  );
+  const new_ = lazy(
+    () => makeFunction(
+      doubtful(),
+      (revision) => add(
+        fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+        rank(iface, doubtful(), revision),
+        $Renumbered_3f57
+      ),
+      $Renumbered_1ae8,
+      true
     )
   );
   const last = lazy(
     () => add(
-      fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+      fieldOf(skipped, 'revision', $Renumbered_fa9a),
       cardinality(doubtful(), $Renumbered_04df),
       $Renumbered_fded
     )
-  );
-  const New = (revision: Value): Value => greaterThan(revision, sure, $Renumbered_f2e5)
-    ? add(fieldOf(skipped, 'revision', $Renumbered_fa9a), rank(iface, doubtful(), revision), $Renumbered_3f57)
-    : revision;
-  const NewReceipts = (table: Value, keys: Value): Value => mergeFunctions(
-    makeFunction(
-      keys,
-      (key) => except(
-        applyFunction(table, key, $Renumbered_0a49),
-        'revision',
-        (old) => New(old),
-        $Renumbered_ff79
-      ),
-      $Renumbered_b705
-    ),
-    table,
-    $Renumbered_0549
   );
   const after = except(
     except(
       except(
         except(
-          except(skipped, 'revision', () => last(), $Renumbered_7598),
+          except(skipped, 'revision', () => last(), $Renumbered_f5c4),
           'created',
           (old) => mergeFunctions(
             makeFunction(
               created(),
-              (key) => New(applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed)),
-              $Renumbered_f479
+              (key) => applyFunction(
+                new_(),
+                applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed),
+                $Renumbered_d0b2
+              ),
+              $Renumbered_8cbd
             ),
             old,
-            $Renumbered_f6d0
+            $Renumbered_43b1
           ),
-          $Renumbered_7598
+          $Renumbered_f5c4
         ),
         'updated',
         (old) => mergeFunctions(
           makeFunction(
             updated(),
-            (key) => except(
-              except(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
-                'created',
-                (old_2) => New(old_2),
-                $Renumbered_6737
-              ),
-              'modified',
-              (old_2) => New(old_2),
-              $Renumbered_6737
+            (key) => movedPair$lazy(
+              iface,
+              applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
+              new_
             ),
-            $Renumbered_c368
+            $Renumbered_2654
           ),
           old,
-          $Renumbered_c368$2
+          $Renumbered_dd24
         ),
-        $Renumbered_7598
+        $Renumbered_f5c4
       ),
-      'history',
-      (old) => exceptPath(
-        exceptPath(
+      'results',
+      (old) => except(
+        except(old, 'recent', (old_2) => movedKept$lazy(iface, old_2, new_), $Renumbered_2c88),
+        'earlier',
+        (old_2) => movedKept$lazy(iface, old_2, new_),
+        $Renumbered_2c88
+      ),
+      $Renumbered_f5c4
+    ),
+    'history',
+    (old) => exceptPath(
+      exceptPath(
+        except(
           except(
-            except(
-              except(old, 'changes', emptyTuple, $Renumbered_ec3a),
-              'first',
-              () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
-              $Renumbered_ec3a
-            ),
-            'oldest',
-            () => last(),
+            except(old, 'changes', emptyTuple, $Renumbered_ec3a),
+            'first',
+            () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
             $Renumbered_ec3a
           ),
-          ['gap', 'from'],
-          (old_2) => lesser(iface, old_2, sure),
+          'oldest',
+          () => last(),
           $Renumbered_ec3a
         ),
-        ['gap', 'to'],
-        () => last(),
+        ['gap', 'from'],
+        (old_2) => lesser(iface, old_2, sure),
         $Renumbered_ec3a
       ),
-      $Renumbered_7598
+      ['gap', 'to'],
+      () => last(),
+      $Renumbered_ec3a
     ),
-    'results',
-    literal$fa97,
-    $Renumbered_7598
+    $Renumbered_f5c4
   );
   return !hasReceipts(iface, xsm)
     ? after
     : exceptPath(
-      exceptPath(after, ['receipts', 'recent'], (old) => NewReceipts(old, recent_2()), $Renumbered_0eee),
+      exceptPath(
+        after,
+        ['receipts', 'recent'],
+        (old) => movedReceipts$lazy(iface, old, recent_2(), new_),
+        $Renumbered_6e99
+      ),
       ['receipts', 'earlier'],
-      (old) => NewReceipts(old, earlier()),
-      $Renumbered_0eee
+      (old) => movedReceipts$lazy(iface, old, earlier(), new_),
+      $Renumbered_6e99
     );
 }
 
@@ -9774,6 +9937,7 @@ export function isRenumbering(iface: ArchetypeInterface, cmd: Value): boolean {
 /**
  * AfterSkip, RaftRenumbering.tla
  * A server that continues alone applies its whole log at once. Its state machine has the field `sure` until the Skip.
+ * A snapshot that it sends leaves that field out, because the entry has it too.
  */
 export function afterSkip(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
   const settled = inDomain('sure', xsm, $AfterSkip_9a9f, $AfterSkip_9193) ? without(iface, xsm, 'sure') : xsm;
@@ -15351,6 +15515,48 @@ function executedFrom$lazy(
   }
 }
 
+/** MovedReceipts, with arguments that are evaluated only when needed. */
+function movedReceipts$lazy(_iface: ArchetypeInterface, table: Value, keys: Value, new_: () => Value): Value {
+  return mergeFunctions(
+    makeFunction(
+      keys,
+      (key) => except(
+        applyFunction(table, key, $MovedReceipts_0a49),
+        'revision',
+        (old) => applyFunction(new_(), old, $MovedReceipts_e7f2),
+        $MovedReceipts_0a10
+      ),
+      $MovedReceipts_50b5
+    ),
+    table,
+    $MovedReceipts_2b76
+  );
+}
+
+/** MovedPair, with arguments that are evaluated only when needed. */
+function movedPair$lazy(iface: ArchetypeInterface, pair_2: Value, new_: () => Value): Value {
+  return except(
+    except(pair_2, 'created', (old) => moved(iface, old, new_()), $MovedPair_6f94),
+    'modified',
+    (old) => moved(iface, old, new_()),
+    $MovedPair_6f94
+  );
+}
+
+/** MovedKept, with arguments that are evaluated only when needed. */
+function movedKept$lazy(iface: ArchetypeInterface, table: Value, new_: () => Value): Value {
+  return makeFunction(
+    domain(table, $MovedKept_e416),
+    (client) => except(
+      applyFunction(table, client, $MovedKept_54aa),
+      'results',
+      (old) => movedResults$lazy(iface, old, new_),
+      $MovedKept_5efa
+    ),
+    $MovedKept_0140
+  );
+}
+
 /** Renumbered, with arguments that are evaluated only when needed. */
 function renumbered$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Value, sure: () => Value): Value {
   const skipped = withGap$lazy(iface, xsm, time);
@@ -15382,163 +15588,176 @@ function renumbered$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Valu
       (a) => revisionOfReceipt(iface, a)
     )
   );
-  const doubtful = lazy(
+  const used = lazy(
     () => union(
       union(
         union(
           union(
-            setMap(
-              created(),
-              (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
-              $Renumbered_3b52
-            ),
-            setMap(
-              updated(),
-              (key) => fieldOf(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
-                'modified',
-                $Renumbered_a88d
+            union(
+              union(
+                setMap(
+                  created(),
+                  (key) => applyFunction(fieldOf(xsm, 'created', $Renumbered_854a$2), key, $Renumbered_c4ed$2),
+                  $Renumbered_3b52
+                ),
+                setMap(
+                  updated(),
+                  (key) => fieldOf(
+                    applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$2), key, $Renumbered_2c64$2),
+                    'created',
+                    $Renumbered_1f0e
+                  ),
+                  $Renumbered_f17a
+                ),
+                $Renumbered_3812
               ),
-              $Renumbered_a9d5
-            ),
-            $Renumbered_566e
-          ),
-          setFilter(
-            setMap(
-              updated(),
-              (key) => fieldOf(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
-                'created',
-                $Renumbered_1f0e
+              setMap(
+                updated(),
+                (key) => fieldOf(
+                  applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c$3), key, $Renumbered_2c64$3),
+                  'modified',
+                  $Renumbered_a88d
+                ),
+                $Renumbered_a9d5
               ),
-              $Renumbered_f17a
+              $Renumbered_3812$2
             ),
-            (revision) => greaterThan(revision, sure(), $Renumbered_f2e5$2),
-            $Renumbered_28e6
+            setMap(
+              recent_2(),
+              (key) => fieldOf(
+                applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
+                'revision',
+                $Renumbered_1f33
+              ),
+              $Renumbered_6e66
+            ),
+            $Renumbered_3812$3
           ),
-          $Renumbered_566e$2
-        ),
-        setMap(
-          recent_2(),
-          (key) => fieldOf(
-            applyFunction(fieldOf(receipts(), 'recent', $Renumbered_a5f9), key, $Renumbered_06e4),
-            'revision',
-            $Renumbered_1f33
+          setMap(
+            earlier(),
+            (key) => fieldOf(
+              applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
+              'revision',
+              $Renumbered_004a
+            ),
+            $Renumbered_e1e2
           ),
-          $Renumbered_6e66
+          $Renumbered_3812$4
         ),
-        $Renumbered_566e$3
+        revisionsOfKept(iface, fieldOf(fieldOf(xsm, 'results', $Renumbered_5522), 'recent', $Renumbered_41de)),
+        $Renumbered_3812$5
       ),
-      setMap(
-        earlier(),
-        (key) => fieldOf(
-          applyFunction(fieldOf(receipts(), 'earlier', $Renumbered_8d2c), key, $Renumbered_45e6),
-          'revision',
-          $Renumbered_004a
-        ),
-        $Renumbered_e1e2
+      revisionsOfKept(
+        iface,
+        fieldOf(fieldOf(xsm, 'results', $Renumbered_5522$2), 'earlier', $Renumbered_5e52)
       ),
-      $Renumbered_566e$4
+      $Renumbered_3812$6
+    )
+  );
+  const doubtful = lazy(
+    () => setFilter(used(), (revision) => greaterThan(revision, sure(), $Renumbered_f2e5), $Renumbered_e160)
+  );
+  const new_ = lazy(
+    () => makeFunction(
+      doubtful(),
+      (revision) => add(
+        fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+        rank(iface, doubtful(), revision),
+        $Renumbered_3f57
+      ),
+      $Renumbered_1ae8,
+      true
     )
   );
   const last = lazy(
     () => add(
-      fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+      fieldOf(skipped, 'revision', $Renumbered_fa9a),
       cardinality(doubtful(), $Renumbered_04df),
       $Renumbered_fded
     )
-  );
-  const New = (revision: Value): Value => greaterThan(revision, sure(), $Renumbered_f2e5)
-    ? add(fieldOf(skipped, 'revision', $Renumbered_fa9a), rank(iface, doubtful(), revision), $Renumbered_3f57)
-    : revision;
-  const NewReceipts = (table: Value, keys: Value): Value => mergeFunctions(
-    makeFunction(
-      keys,
-      (key) => except(
-        applyFunction(table, key, $Renumbered_0a49),
-        'revision',
-        (old) => New(old),
-        $Renumbered_ff79
-      ),
-      $Renumbered_b705
-    ),
-    table,
-    $Renumbered_0549
   );
   const after = except(
     except(
       except(
         except(
-          except(skipped, 'revision', () => last(), $Renumbered_7598),
+          except(skipped, 'revision', () => last(), $Renumbered_f5c4),
           'created',
           (old) => mergeFunctions(
             makeFunction(
               created(),
-              (key) => New(applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed)),
-              $Renumbered_f479
+              (key) => applyFunction(
+                new_(),
+                applyFunction(fieldOf(xsm, 'created', $Renumbered_854a), key, $Renumbered_c4ed),
+                $Renumbered_d0b2
+              ),
+              $Renumbered_8cbd
             ),
             old,
-            $Renumbered_f6d0
+            $Renumbered_43b1
           ),
-          $Renumbered_7598
+          $Renumbered_f5c4
         ),
         'updated',
         (old) => mergeFunctions(
           makeFunction(
             updated(),
-            (key) => except(
-              except(
-                applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
-                'created',
-                (old_2) => New(old_2),
-                $Renumbered_6737
-              ),
-              'modified',
-              (old_2) => New(old_2),
-              $Renumbered_6737
+            (key) => movedPair$lazy(
+              iface,
+              applyFunction(fieldOf(xsm, 'updated', $Renumbered_b50c), key, $Renumbered_2c64),
+              new_
             ),
-            $Renumbered_c368
+            $Renumbered_2654
           ),
           old,
-          $Renumbered_c368$2
+          $Renumbered_dd24
         ),
-        $Renumbered_7598
+        $Renumbered_f5c4
       ),
-      'history',
-      (old) => exceptPath(
-        exceptPath(
+      'results',
+      (old) => except(
+        except(old, 'recent', (old_2) => movedKept$lazy(iface, old_2, new_), $Renumbered_2c88),
+        'earlier',
+        (old_2) => movedKept$lazy(iface, old_2, new_),
+        $Renumbered_2c88
+      ),
+      $Renumbered_f5c4
+    ),
+    'history',
+    (old) => exceptPath(
+      exceptPath(
+        except(
           except(
-            except(
-              except(old, 'changes', emptyTuple, $Renumbered_ec3a),
-              'first',
-              () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
-              $Renumbered_ec3a
-            ),
-            'oldest',
-            () => last(),
+            except(old, 'changes', emptyTuple, $Renumbered_ec3a),
+            'first',
+            () => fieldOf(fieldOf(xsm, 'history', $Renumbered_4b9e), 'next', $Renumbered_826b),
             $Renumbered_ec3a
           ),
-          ['gap', 'from'],
-          (old_2) => lesser(iface, old_2, sure()),
+          'oldest',
+          () => last(),
           $Renumbered_ec3a
         ),
-        ['gap', 'to'],
-        () => last(),
+        ['gap', 'from'],
+        (old_2) => lesser(iface, old_2, sure()),
         $Renumbered_ec3a
       ),
-      $Renumbered_7598
+      ['gap', 'to'],
+      () => last(),
+      $Renumbered_ec3a
     ),
-    'results',
-    literal$fa97,
-    $Renumbered_7598
+    $Renumbered_f5c4
   );
   return !hasReceipts(iface, xsm)
     ? after
     : exceptPath(
-      exceptPath(after, ['receipts', 'recent'], (old) => NewReceipts(old, recent_2()), $Renumbered_0eee),
+      exceptPath(
+        after,
+        ['receipts', 'recent'],
+        (old) => movedReceipts$lazy(iface, old, recent_2(), new_),
+        $Renumbered_6e99
+      ),
       ['receipts', 'earlier'],
-      (old) => NewReceipts(old, earlier()),
-      $Renumbered_0eee
+      (old) => movedReceipts$lazy(iface, old, earlier(), new_),
+      $Renumbered_6e99
     );
 }
 
@@ -16835,6 +17054,42 @@ function isSkipped$lazy(iface: ArchetypeInterface, xsm: Value, revision: () => V
   return inDomain('gap', fieldOf(xsm, 'history', $IsSkipped_4b9e), $IsSkipped_ca70, $IsSkipped_7cbd) &&
     lessThan(fieldOf(gapOf(iface, xsm), 'from', $IsSkipped_9a95), revision(), $IsSkipped_e6c2) &&
     lessThan(revision(), fieldOf(gapOf(iface, xsm), 'to', $IsSkipped_ac07), $IsSkipped_3757);
+}
+
+/** MovedResults, with arguments that are evaluated only when needed. */
+function movedResults$lazy(iface: ArchetypeInterface, results: Value, new_: () => Value): Value {
+  const Inner = (result: Value): Value => equals(
+    fieldOf(result, 'kind', $MovedResults_5f51$2),
+    'pairs',
+    $MovedResults_3644
+  )
+    ? except(
+      result,
+      'pairs',
+      () => makeFunction(
+        domain(fieldOf(result, 'pairs', $MovedResults_2280), $MovedResults_7183),
+        (n) => movedPair$lazy(
+          iface,
+          applyFunction(fieldOf(result, 'pairs', $MovedResults_2280$2), n, $MovedResults_cbbf),
+          new_
+        ),
+        $MovedResults_5c63
+      ),
+      $MovedResults_a4c4
+    )
+    : equals(fieldOf(result, 'kind', $MovedResults_5f51), 'txn', $MovedResults_d537)
+      ? except(result, 'results', (old) => movedResults$lazy(iface, old, new_), $MovedResults_f694)
+      : result;
+  return makeFunction(
+    domain(results, $MovedResults_ee6c),
+    (n) => except(
+      Inner(applyFunction(results, n, $MovedResults_08c9)),
+      'revision',
+      (old) => moved(iface, old, new_()),
+      $MovedResults_ddb8
+    ),
+    $MovedResults_2686
+  );
 }
 
 /** KeysAfter, with arguments that are evaluated only when needed. */
@@ -27444,55 +27699,115 @@ const $KeysAfter_fadc = site('RaftRenumbering.tla', line$.KeysAfter, 42, '{key \
 const $RevisionOfReceipt_1511 = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 49, 'DOMAIN receipt');
 const $RevisionOfReceipt_3afa = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 34, '"revision" \\in DOMAIN receipt');
 const $RevisionOfReceipt_9473 = site('RaftRenumbering.tla', line$.RevisionOfReceipt, 69, 'receipt.revision');
-const $Renumbered_0eee = site('RaftRenumbering.tla', line$.Renumbered + 23, 11, '[after EXCEPT !.receipts.recent = NewReceipts(@, recent), !.receipts....');
-const $Renumbered_7598 = site('RaftRenumbering.tla', line$.Renumbered + 14, 16, '[skipped EXCEPT !.revision = last, !.created = [key \\in created |-> N...');
-const $Renumbered_854a = site('RaftRenumbering.tla', line$.Renumbered + 16, 57, 'xsm.created');
-const $Renumbered_c4ed = site('RaftRenumbering.tla', line$.Renumbered + 16, 57, 'xsm.created[key]');
-const $Renumbered_f479 = site('RaftRenumbering.tla', line$.Renumbered + 16, 32, '[key \\in created |-> New(xsm.created[key])]');
-const $Renumbered_f6d0 = site('RaftRenumbering.tla', line$.Renumbered + 16, 32, '[key \\in created |-> New(xsm.created[key])] @@ @');
-const $Renumbered_b50c = site('RaftRenumbering.tla', line$.Renumbered + 17, 54, 'xsm.updated');
-const $Renumbered_2c64 = site('RaftRenumbering.tla', line$.Renumbered + 17, 54, 'xsm.updated[key]');
-const $Renumbered_6737 = site('RaftRenumbering.tla', line$.Renumbered + 17, 53, '[xsm.updated[key] EXCEPT !.created = New(@), !.modified = New(@)]');
-const $Renumbered_c368 = site('RaftRenumbering.tla', line$.Renumbered + 17, 32, '[key \\in updated |-> [xsm.updated[key] EXCEPT !.created = New(@), !.m...');
-const $Renumbered_c368$2 = site('RaftRenumbering.tla', line$.Renumbered + 17, 32, '[key \\in updated |-> [xsm.updated[key] EXCEPT !.created = New(@), !.m...');
-const $Renumbered_ec3a = site('RaftRenumbering.tla', line$.Renumbered + 19, 32, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = la...');
-const $Renumbered_4b9e = site('RaftRenumbering.tla', line$.Renumbered + 19, 70, 'xsm.history');
-const $Renumbered_826b = site('RaftRenumbering.tla', line$.Renumbered + 19, 70, 'xsm.history.next');
-const $Renumbered_0a49 = site('RaftRenumbering.tla', line$.Renumbered + 13, 54, 'table[key]');
-const $Renumbered_ff79 = site('RaftRenumbering.tla', line$.Renumbered + 13, 53, '[table[key] EXCEPT !.revision = New(@)]');
-const $Renumbered_b705 = site('RaftRenumbering.tla', line$.Renumbered + 13, 35, '[key \\in keys |-> [table[key] EXCEPT !.revision = New(@)]]');
-const $Renumbered_0549 = site('RaftRenumbering.tla', line$.Renumbered + 13, 35, '[key \\in keys |-> [table[key] EXCEPT !.revision = New(@)]] @@ table');
-const $Renumbered_f2e5 = site('RaftRenumbering.tla', line$.Renumbered + 12, 27, 'revision > sure');
-const $Renumbered_fa9a = site('RaftRenumbering.tla', line$.Renumbered + 12, 48, 'skipped.revision');
-const $Renumbered_3f57 = site('RaftRenumbering.tla', line$.Renumbered + 12, 48, 'skipped.revision + Rank(doubtful, revision)');
-const $Renumbered_fa9a$2 = site('RaftRenumbering.tla', line$.Renumbered + 11, 19, 'skipped.revision');
-const $Renumbered_04df = site('RaftRenumbering.tla', line$.Renumbered + 11, 38, 'Cardinality(doubtful)');
-const $Renumbered_fded = site('RaftRenumbering.tla', line$.Renumbered + 11, 19, 'skipped.revision + Cardinality(doubtful)');
+const $RevisionsOfResults_ee6c = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 66, 'DOMAIN results');
+const $RevisionsOfResults_08c9 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 14, 'results[n]');
+const $RevisionsOfResults_2b26 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 14, 'results[n].revision');
+const $RevisionsOfResults_66d7 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 13, '{results[n].revision}');
+const $RevisionsOfResults_08c9$2 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 46, 'results[n]');
+const $RevisionsOfResults_a06d = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 13, '{results[n].revision} \\cup Inner(results[n])');
+const $RevisionsOfResults_21dc = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 12, '{{results[n].revision} \\cup Inner(results[n]) : n \\in DOMAIN results}');
+const $RevisionsOfResults_2dab = site('RaftRenumbering.tla', line$.RevisionsOfResults + 6, 6, 'UNION {{results[n].revision} \\cup Inner(results[n]) : n \\in DOMAIN re...');
+const $RevisionsOfResults_5f51 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 4, 14, 'result.kind');
+const $RevisionsOfResults_d537 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 4, 14, 'result.kind = "txn"');
+const $RevisionsOfResults_0c21 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 4, 58, 'result.results');
+const $RevisionsOfResults_5f51$2 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 2, 14, 'result.kind');
+const $RevisionsOfResults_3644 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 2, 14, 'result.kind = "pairs"');
+const $RevisionsOfResults_2280 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 90, 'result.pairs');
+const $RevisionsOfResults_7183 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 83, 'DOMAIN result.pairs');
+const $RevisionsOfResults_2280$2 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 24, 'result.pairs');
+const $RevisionsOfResults_cbbf = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 24, 'result.pairs[n]');
+const $RevisionsOfResults_720c = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 24, 'result.pairs[n].created');
+const $RevisionsOfResults_2280$3 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 49, 'result.pairs');
+const $RevisionsOfResults_cbbf$2 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 49, 'result.pairs[n]');
+const $RevisionsOfResults_6d6d = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 49, 'result.pairs[n].modified');
+const $RevisionsOfResults_19b7 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 23, '{result.pairs[n].created, result.pairs[n].modified}');
+const $RevisionsOfResults_82e2 = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 22, '{{result.pairs[n].created, result.pairs[n].modified} : n \\in DOMAIN r...');
+const $RevisionsOfResults_f04a = site('RaftRenumbering.tla', line$.RevisionsOfResults + 3, 16, 'UNION {{result.pairs[n].created, result.pairs[n].modified} : n \\in DO...');
+const $RevisionsOfKept_e416 = site('RaftRenumbering.tla', line$.RevisionsOfKept, 89, 'DOMAIN table');
+const $RevisionsOfKept_54aa = site('RaftRenumbering.tla', line$.RevisionsOfKept, 53, 'table[client]');
+const $RevisionsOfKept_b97c = site('RaftRenumbering.tla', line$.RevisionsOfKept, 53, 'table[client].results');
+const $RevisionsOfKept_f2c4 = site('RaftRenumbering.tla', line$.RevisionsOfKept, 33, '{RevisionsOfResults(table[client].results) : client \\in DOMAIN table}');
+const $RevisionsOfKept_6651 = site('RaftRenumbering.tla', line$.RevisionsOfKept, 27, 'UNION {RevisionsOfResults(table[client].results) : client \\in DOMAIN ...');
+const $Moved_8c69 = site('RaftRenumbering.tla', line$.Moved, 41, 'DOMAIN new');
+const $Moved_5a78 = site('RaftRenumbering.tla', line$.Moved, 28, 'revision \\in DOMAIN new');
+const $Moved_5928 = site('RaftRenumbering.tla', line$.Moved, 57, 'new[revision]');
+const $MovedPair_6f94 = site('RaftRenumbering.tla', line$.MovedPair, 25, '[pair EXCEPT !.created = Moved(@, new), !.modified = Moved(@, new)]');
+const $MovedResults_ee6c = site('RaftRenumbering.tla', line$.MovedResults + 6, 13, 'DOMAIN results');
+const $MovedResults_08c9 = site('RaftRenumbering.tla', line$.MovedResults + 6, 39, 'results[n]');
+const $MovedResults_ddb8 = site('RaftRenumbering.tla', line$.MovedResults + 6, 32, '[Inner(results[n]) EXCEPT !.revision = Moved(@, new)]');
+const $MovedResults_2686 = site('RaftRenumbering.tla', line$.MovedResults + 6, 6, '[n \\in DOMAIN results |-> [Inner(results[n]) EXCEPT !.revision = Move...');
+const $MovedResults_5f51 = site('RaftRenumbering.tla', line$.MovedResults + 4, 14, 'result.kind');
+const $MovedResults_d537 = site('RaftRenumbering.tla', line$.MovedResults + 4, 14, 'result.kind = "txn"');
+const $MovedResults_f694 = site('RaftRenumbering.tla', line$.MovedResults + 4, 39, '[result EXCEPT !.results = MovedResults(@, new)]');
+const $MovedResults_5f51$2 = site('RaftRenumbering.tla', line$.MovedResults + 2, 14, 'result.kind');
+const $MovedResults_3644 = site('RaftRenumbering.tla', line$.MovedResults + 2, 14, 'result.kind = "pairs"');
+const $MovedResults_2280 = site('RaftRenumbering.tla', line$.MovedResults + 3, 55, 'result.pairs');
+const $MovedResults_7183 = site('RaftRenumbering.tla', line$.MovedResults + 3, 48, 'DOMAIN result.pairs');
+const $MovedResults_2280$2 = site('RaftRenumbering.tla', line$.MovedResults + 3, 82, 'result.pairs');
+const $MovedResults_cbbf = site('RaftRenumbering.tla', line$.MovedResults + 3, 82, 'result.pairs[n]');
+const $MovedResults_5c63 = site('RaftRenumbering.tla', line$.MovedResults + 3, 41, '[n \\in DOMAIN result.pairs |-> MovedPair(result.pairs[n], new)]');
+const $MovedResults_a4c4 = site('RaftRenumbering.tla', line$.MovedResults + 3, 16, '[result EXCEPT !.pairs = [n \\in DOMAIN result.pairs |-> MovedPair(res...');
+const $MovedKept_e416 = site('RaftRenumbering.tla', line$.MovedKept, 38, 'DOMAIN table');
+const $MovedKept_54aa = site('RaftRenumbering.tla', line$.MovedKept, 56, 'table[client]');
+const $MovedKept_5efa = site('RaftRenumbering.tla', line$.MovedKept, 55, '[table[client] EXCEPT !.results = MovedResults(@, new)]');
+const $MovedKept_0140 = site('RaftRenumbering.tla', line$.MovedKept, 26, '[client \\in DOMAIN table |-> [table[client] EXCEPT !.results = MovedR...');
+const $MovedReceipts_0a49 = site('RaftRenumbering.tla', line$.MovedReceipts, 55, 'table[key]');
+const $MovedReceipts_e7f2 = site('RaftRenumbering.tla', line$.MovedReceipts, 86, 'new[@]');
+const $MovedReceipts_0a10 = site('RaftRenumbering.tla', line$.MovedReceipts, 54, '[table[key] EXCEPT !.revision = new[@]]');
+const $MovedReceipts_50b5 = site('RaftRenumbering.tla', line$.MovedReceipts, 36, '[key \\in keys |-> [table[key] EXCEPT !.revision = new[@]]]');
+const $MovedReceipts_2b76 = site('RaftRenumbering.tla', line$.MovedReceipts, 36, '[key \\in keys |-> [table[key] EXCEPT !.revision = new[@]]] @@ table');
+const $Renumbered_6e99 = site('RaftRenumbering.tla', line$.Renumbered + 23, 11, '[after EXCEPT !.receipts.recent = MovedReceipts(@, recent, new), !.re...');
+const $Renumbered_f5c4 = site('RaftRenumbering.tla', line$.Renumbered + 15, 19, '[skipped EXCEPT !.revision = last, !.created = [key \\in created |-> n...');
+const $Renumbered_854a = site('RaftRenumbering.tla', line$.Renumbered + 17, 60, 'xsm.created');
+const $Renumbered_c4ed = site('RaftRenumbering.tla', line$.Renumbered + 17, 60, 'xsm.created[key]');
+const $Renumbered_d0b2 = site('RaftRenumbering.tla', line$.Renumbered + 17, 56, 'new[xsm.created[key]]');
+const $Renumbered_8cbd = site('RaftRenumbering.tla', line$.Renumbered + 17, 35, '[key \\in created |-> new[xsm.created[key]]]');
+const $Renumbered_43b1 = site('RaftRenumbering.tla', line$.Renumbered + 17, 35, '[key \\in created |-> new[xsm.created[key]]] @@ @');
+const $Renumbered_b50c = site('RaftRenumbering.tla', line$.Renumbered + 18, 66, 'xsm.updated');
+const $Renumbered_2c64 = site('RaftRenumbering.tla', line$.Renumbered + 18, 66, 'xsm.updated[key]');
+const $Renumbered_2654 = site('RaftRenumbering.tla', line$.Renumbered + 18, 35, '[key \\in updated |-> MovedPair(xsm.updated[key], new)]');
+const $Renumbered_dd24 = site('RaftRenumbering.tla', line$.Renumbered + 18, 35, '[key \\in updated |-> MovedPair(xsm.updated[key], new)] @@ @');
+const $Renumbered_2c88 = site('RaftRenumbering.tla', line$.Renumbered + 19, 35, '[@ EXCEPT !.recent = MovedKept(@, new), !.earlier = MovedKept(@, new)]');
+const $Renumbered_ec3a = site('RaftRenumbering.tla', line$.Renumbered + 20, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = la...');
+const $Renumbered_4b9e = site('RaftRenumbering.tla', line$.Renumbered + 20, 73, 'xsm.history');
+const $Renumbered_826b = site('RaftRenumbering.tla', line$.Renumbered + 20, 73, 'xsm.history.next');
+const $Renumbered_fa9a = site('RaftRenumbering.tla', line$.Renumbered + 14, 19, 'skipped.revision');
+const $Renumbered_04df = site('RaftRenumbering.tla', line$.Renumbered + 14, 38, 'Cardinality(doubtful)');
+const $Renumbered_fded = site('RaftRenumbering.tla', line$.Renumbered + 14, 19, 'skipped.revision + Cardinality(doubtful)');
+const $Renumbered_fa9a$2 = site('RaftRenumbering.tla', line$.Renumbered + 13, 46, 'skipped.revision');
+const $Renumbered_3f57 = site('RaftRenumbering.tla', line$.Renumbered + 13, 46, 'skipped.revision + Rank(doubtful, revision)');
+const $Renumbered_1ae8 = site('RaftRenumbering.tla', line$.Renumbered + 13, 19, '[revision \\in doubtful |-> skipped.revision + Rank(doubtful, revision)]');
+const $Renumbered_f2e5 = site('RaftRenumbering.tla', line$.Renumbered + 12, 40, 'revision > sure');
+const $Renumbered_e160 = site('RaftRenumbering.tla', line$.Renumbered + 12, 19, '{revision \\in used : revision > sure}');
 const $Renumbered_854a$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 20, 'xsm.created');
 const $Renumbered_c4ed$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 20, 'xsm.created[key]');
 const $Renumbered_3b52 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created}');
-const $Renumbered_b50c$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated');
-const $Renumbered_2c64$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated[key]');
-const $Renumbered_a88d = site('RaftRenumbering.tla', line$.Renumbered + 7, 62, 'xsm.updated[key].modified');
-const $Renumbered_a9d5 = site('RaftRenumbering.tla', line$.Renumbered + 7, 61, '{xsm.updated[key].modified : key \\in updated}');
-const $Renumbered_566e = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
-const $Renumbered_b50c$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated');
-const $Renumbered_2c64$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated[key]');
-const $Renumbered_1f0e = site('RaftRenumbering.tla', line$.Renumbered + 8, 39, 'xsm.updated[key].created');
-const $Renumbered_f17a = site('RaftRenumbering.tla', line$.Renumbered + 8, 38, '{xsm.updated[key].created : key \\in updated}');
-const $Renumbered_f2e5$2 = site('RaftRenumbering.tla', line$.Renumbered + 8, 85, 'revision > sure');
-const $Renumbered_28e6 = site('RaftRenumbering.tla', line$.Renumbered + 8, 24, '{revision \\in {xsm.updated[key].created : key \\in updated} : revision...');
-const $Renumbered_566e$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_b50c$2 = site('RaftRenumbering.tla', line$.Renumbered + 8, 25, 'xsm.updated');
+const $Renumbered_2c64$2 = site('RaftRenumbering.tla', line$.Renumbered + 8, 25, 'xsm.updated[key]');
+const $Renumbered_1f0e = site('RaftRenumbering.tla', line$.Renumbered + 8, 25, 'xsm.updated[key].created');
+const $Renumbered_f17a = site('RaftRenumbering.tla', line$.Renumbered + 8, 24, '{xsm.updated[key].created : key \\in updated}');
+const $Renumbered_3812 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
+const $Renumbered_b50c$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 75, 'xsm.updated');
+const $Renumbered_2c64$3 = site('RaftRenumbering.tla', line$.Renumbered + 8, 75, 'xsm.updated[key]');
+const $Renumbered_a88d = site('RaftRenumbering.tla', line$.Renumbered + 8, 75, 'xsm.updated[key].modified');
+const $Renumbered_a9d5 = site('RaftRenumbering.tla', line$.Renumbered + 8, 74, '{xsm.updated[key].modified : key \\in updated}');
+const $Renumbered_3812$2 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
 const $Renumbered_a5f9 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent');
 const $Renumbered_06e4 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent[key]');
 const $Renumbered_1f33 = site('RaftRenumbering.tla', line$.Renumbered + 9, 25, 'receipts.recent[key].revision');
 const $Renumbered_6e66 = site('RaftRenumbering.tla', line$.Renumbered + 9, 24, '{receipts.recent[key].revision : key \\in recent}');
-const $Renumbered_566e$3 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_3812$3 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
 const $Renumbered_8d2c = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier');
 const $Renumbered_45e6 = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier[key]');
 const $Renumbered_004a = site('RaftRenumbering.tla', line$.Renumbered + 10, 25, 'receipts.earlier[key].revision');
 const $Renumbered_e1e2 = site('RaftRenumbering.tla', line$.Renumbered + 10, 24, '{receipts.earlier[key].revision : key \\in earlier}');
-const $Renumbered_566e$4 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].modified ...');
+const $Renumbered_3812$4 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
+const $Renumbered_5522 = site('RaftRenumbering.tla', line$.Renumbered + 11, 40, 'xsm.results');
+const $Renumbered_41de = site('RaftRenumbering.tla', line$.Renumbered + 11, 40, 'xsm.results.recent');
+const $Renumbered_3812$5 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
+const $Renumbered_5522$2 = site('RaftRenumbering.tla', line$.Renumbered + 11, 81, 'xsm.results');
+const $Renumbered_5e52 = site('RaftRenumbering.tla', line$.Renumbered + 11, 81, 'xsm.results.earlier');
+const $Renumbered_3812$6 = site('RaftRenumbering.tla', line$.Renumbered + 7, 19, '{xsm.created[key] : key \\in created} \\cup {xsm.updated[key].created :...');
 const $Renumbered_8d2c$2 = site('RaftRenumbering.tla', line$.Renumbered + 6, 29, 'receipts.earlier');
 const $Renumbered_a5f9$2 = site('RaftRenumbering.tla', line$.Renumbered + 5, 29, 'receipts.recent');
 const $Renumbered_b50c$4 = site('RaftRenumbering.tla', line$.Renumbered + 4, 29, 'xsm.updated');

@@ -3,7 +3,14 @@
  * Of the spec's operators, only those that PGo's raftkvs has are public.
  */
 import { interval, makeFunction, makeRecordFromObject, newImmutableResource } from 'mpcal-ts/runtime';
-import type { MPCalArchetype, MPCalContext, MPCalContextConfig, Plain, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  MPCalArchetype,
+  MPCalContext,
+  MPCalContextConfig,
+  Plain,
+  Resource,
+  Value,
+} from 'mpcal-ts/runtime';
 import { newBoundContext } from 'mpcal-ts/runtime/generated';
 import type { MPCalModule } from 'mpcal-ts/runtime/generated';
 import * as spec from '../../generated/raftkvs/raftkvs.ts';

@@ -136,7 +136,7 @@ export function snapshotPart(stateMachine: Value, after: Value): Value {
     part = withValueAt(part, path, makeFunctionFromEntries(taken));
     if (from + taken.length < whole.size) isLast = false;
   }
-  const fields = entriesOf(part).filter(([name]) => name !== 'opened');
+  const fields = entriesOf(part).filter(([name]) => name !== 'opened' && name !== 'sure');
   const store = fields.filter(([name]) => !topFields.includes(name));
   return makeFunctionFromEntries([
     ...fields.filter(([name]) => topFields.includes(name)),

@@ -125,7 +125,14 @@ export async function startServer(
       connectionLimit,
       // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
       backoffMilliseconds: config.appendEntriesSendInterval / 2,
-      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature, recoveryFeature, ...renumberingFeatures(spec)],
+      features: [
+        versionFeature,
+        descriptionFeature,
+        currentFeature,
+        revisionsFeature,
+        recoveryFeature,
+        ...renumberingFeatures(spec),
+      ],
     },
   };
   const open = (storage: Storage) =>

@@ -31,7 +31,12 @@ export class Remembered {
   private revision: number;
   private scale: string | undefined;
 
-  private constructor(store: DurableStore, files: NoteFiles, directory: string | undefined, revision: number) {
+  private constructor(
+    store: DurableStore,
+    files: NoteFiles,
+    directory: string | undefined,
+    revision: number,
+  ) {
     this.store = store;
     this.files = files;
     this.scalePath = directory === undefined ? undefined : notePath(directory, 'scale');
@@ -40,7 +45,11 @@ export class Remembered {
     this.value = makeRecordFromObject({ revision, isShort: this.scale === shortScale });
   }
 
-  static async read(store: DurableStore, files: NoteFiles, directory: string | undefined): Promise<Remembered> {
+  static async read(
+    store: DurableStore,
+    files: NoteFiles,
+    directory: string | undefined,
+  ): Promise<Remembered> {
     const [entry] = await store.storage.entries(revisionKey);
     const revision = entry === undefined ? 0 : Number(Buffer.from(entry[1]).toString());
     return new Remembered(store, files, directory, revision);

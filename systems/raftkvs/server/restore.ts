@@ -89,7 +89,11 @@ async function read(
   let bytes = 0;
   try {
     const chunks = createReadStream(path, { highWaterMark: 1024 * 1024 });
-    const { keys, revision = 1, level } = await decodeBackup(chunks, (item) => {
+    const {
+      keys,
+      revision = 1,
+      level,
+    } = await decodeBackup(chunks, (item) => {
       if ('ttl' in item) bytes += bytesOfLeases(1, 0);
       else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
       if (bytes <= limitBytes) state.add(item);

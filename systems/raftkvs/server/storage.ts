@@ -100,7 +100,10 @@ export async function openServerNode(
     const recovered = await recover(disk, exchanges, store, snapshot);
     const remembered = await Remembered.read(store, notes, directory);
     const loadingMilliseconds = environment.clock.nowMilliseconds() - begin;
-    return { node, storage: { directory, memberNote, remembered, revisionsMark, loadingMilliseconds, ...recovered } };
+    return {
+      node,
+      storage: { directory, memberNote, remembered, revisionsMark, loadingMilliseconds, ...recovered },
+    };
   } catch (error) {
     await node?.close();
     if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
@@ -129,7 +132,9 @@ async function recover(
   exchanges: number | undefined,
   store: DurableStore,
   openingSnapshot: Promise<PersistentStructure>,
-): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'>> {
+): Promise<
+  Omit<ServerStorage, 'directory' | 'memberNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'>
+> {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { expect, it } from 'vitest';
@@ -12,6 +12,7 @@ import {
   repeatedDefinitions,
 } from '../../../systems/raftkvs/module/fixed-parts.ts';
 import { shippedSources } from '../../../systems/raftkvs/module/shipped-sources.ts';
+import { unpack } from '../../archive.ts';
 import { itInBulk } from '../../bulk.ts';
 import { folderWith } from '../../cli/check-spec.ts';
 import { runIn } from '../../cli/harness.ts';
@@ -59,7 +60,7 @@ it('names the edits that hand-written code would not follow, and no others', () 
     ['== "leader"', '== "boss"'],
     ['ModelFitting(entries) == Len(entries)', 'ModelFitting(entries) == 1'],
     ['DOMAIN f \\ {key}', 'DOMAIN f'],
-    ['PerServer(Follower)', 'PerServer(Candidate)'],
+    ['PerServer(InitialTerm)', 'PerServer(1)'],
     ['or { yield TRUE; }', 'or { yield FALSE; }'],
     ['process (guest ', 'process (visitor '],
     ['archetype ARestore(name', 'archetype ARestore(title'],
@@ -78,7 +79,7 @@ it('names the edits that hand-written code would not follow, and no others', () 
     'RaftBase.tla:N: Leader has changed',
     'RaftBase.tla:N: Without, which ModelWithoutKey uses, has changed',
     'raftkvs.tla: the process guest is missing',
-    'raftkvs.tla:N: the initial value of state has changed',
+    'raftkvs.tla:N: the initial value of currentTerm has changed',
     'raftkvs.tla:N: the mapping macro CustomInChan has changed',
     'raftkvs.tla:N: the parameter list of ARestore has changed',
     'raftkvs.tla:N: the process visitor is new',
@@ -128,4 +129,22 @@ itInBulk('refuses a fixed part, a new constant and a broken ASSUME', async () =>
     ['NumServers > 0', 'NumServers > 2', 'it is false with NumServers = 1'],
   ] as const)
     await expectRefusal({ module: await compiled([before, after]) }, text);
+});
+
+itInBulk('runs an edited copy of the spec of 0.3.0, at the level of that release', async () => {
+  const folder = folderWith({});
+  unpack(join(root, 'test/systems/raftkvs/spec-0.3.0.tar.gz'), folder);
+  const path = join(folder, 'RaftClients.tla');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('IF found THEN xsm.data[cmd.key]', '$& \\o "!"'));
+  expect(await runIn(folder, 'compile', 'raftkvs.tla')).toMatchObject({ code: 0 });
+  const module = join(folder, 'raftkvs.ts');
+  const config = await newConfig();
+  const store = await connect(config, { module });
+  const server = await startServer(config, 1, { logger, module });
+  try {
+    await store.put('a', '1');
+    expect([await store.get('a'), server.status().featureLevel]).toEqual(['1!', 6]);
+  } finally {
+    await Promise.all([store.close(), server.stop()]);
+  }
 });

@@ -9,11 +9,13 @@ import type { RaftkvsStore } from '../../../systems/raftkvs/index.ts';
 import { itInBulk, sized } from '../../bulk.ts';
 import { campaign } from '../../simulation/hosts.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { TestCluster, until, watchedLogger } from './cluster.ts';
+import { silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
+import { loadFifthVersion } from './second-version.ts';
 
 useVirtualTime();
 
 const [long, compacted] = [{ ttlSeconds: 600 }, { code: 'RAFTKVS_COMPACTED' }];
+const fifteenDigits = 1e14;
 const beside = (cluster: TestCluster, name: string | number): string =>
   join(dirname(cluster.config.dataDir), `${name}`);
 const write = async (store: RaftkvsStore, value: string): Promise<number> =>
@@ -82,6 +84,7 @@ it.for(Object.entries(remedies).slice(0, sized(2, Infinity)))(
     expect(pairs).toMatchObject([{ value: 'saved', modified: 3 }]);
     const next = await store.lock('lost', long);
     expect(next.revision).toBeGreaterThan(lost.revision);
+    expect(next.revision).toBeLessThan(fifteenDigits);
     await write(store, 'new');
     expect(await running).toMatchObject({ code: expect.stringMatching(/COMPACTED|WRONG_CLUSTER/u) });
     await until('the loss of the locks', () => kept.signal.aborted && lost.signal.aborted);
@@ -115,6 +118,7 @@ it('a backup that is restored twice repeats no revision, and the server says why
     expect(await warning('recovery')).toContain('Revisions jump ahead');
     const revision = await write((await cluster.open()).store, value);
     expect(revision).toBeGreaterThan(last + 1);
+    expect(revision).toBeLessThan(fifteenDigits);
     last = revision;
   }
 });
@@ -165,6 +169,143 @@ it('running clients notice a recovery that leaves one server of three', async (c
 
 it('a cluster that has lost all directories repeats no revision, if one note is left', async (context) => {
   await expectNoticed(await TestCluster.during(context), loseAll);
+});
+
+it('a cluster whose directories are all emptied keeps its revisions short', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  const lost = await write((await cluster.open()).store, 'lost');
+  await cluster.stopServers();
+  await start(cluster, 'empty', 1);
+  const revision = await write((await cluster.open()).store, 'new');
+  expect(revision).toBeGreaterThan(lost + 1);
+  expect(revision).toBeLessThan(fifteenDigits);
+});
+
+it('a leader that outlives the directories of a majority skips revisions, also for a pending write', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const { store } = await cluster.open();
+  const before = await write(store, 'before');
+  const { id: leader } = await cluster.leader();
+  const others = [1, 2, 3].filter((id) => id !== leader);
+  await Promise.all(others.map((id) => cluster.stopServer(id)));
+  const pending = write(store, 'pending');
+  await Promise.all(others.map((id) => start(cluster, 'empty', id)));
+  const revision = await pending;
+  expect(revision).toBeGreaterThan(before + 1);
+  expect((await store.read('key')).pairs).toMatchObject([{ modified: revision, version: 2 }]);
+});
+
+/** Leaves the leader with a write that nobody else got, while the others give its revision to another. */
+async function diverge(cluster: TestCluster): Promise<{ survivor: number; others: number[]; given: number }> {
+  const { store } = await cluster.open();
+  await store.put('kept', 'acknowledged');
+  await write(store, 'first');
+  await cluster.settled();
+  const leader = await cluster.leader();
+  const { logLength } = leader.status();
+  const others = [1, 2, 3].filter((id) => id !== leader.id);
+  await Promise.all(others.map((id) => cluster.stopServer(id)));
+  store.transaction(doubtful, { idempotencyKey: 'once' }).catch(() => undefined);
+  await until('the entry', () => leader.status().logLength > logLength);
+  await store.close();
+  await cluster.stopServer(leader.id);
+  await start(cluster, 'own', ...others);
+  const { store: second } = await cluster.open();
+  const given = await write(second, 'acknowledged');
+  await second.close();
+  await cluster.stopServers();
+  return { survivor: leader.id, others, given };
+}
+
+const doubtful = {
+  then: [
+    { put: 'key', value: 'in doubt' },
+    { put: 'new', value: 'in doubt' },
+  ],
+};
+
+async function expectRenumbered(context: TestContext, isAlone: boolean): Promise<void> {
+  const cluster = await TestCluster.during(context);
+  const { survivor, others, given } = await diverge(cluster);
+  if (isAlone) {
+    rmSync(join(cluster.directoryOf(survivor), 'ANCHOR'));
+    await cluster.startServer(survivor);
+    const { incarnation } = cluster.statusOf(survivor);
+    await cluster.stopServer(survivor);
+    await cluster.startServer(survivor, { trustData: incarnation });
+    await until('a leader', () => cluster.statusOf(survivor).leader === survivor);
+  } else await start(cluster, 'own', survivor);
+  await start(cluster, 'empty', ...others);
+
+  const { store } = await cluster.open();
+  const { pairs } = await store.read({ prefix: '' });
+  const modified = pairs[1]?.modified ?? 0;
+  expect(modified).toBeGreaterThan(given);
+  expect(pairs).toMatchObject([
+    { key: 'kept', created: 2, modified: 2 },
+    { key: 'key', value: 'in doubt', created: 3, version: 2 },
+    { key: 'new', created: modified, modified },
+  ]);
+  expect(await store.transaction(doubtful, { idempotencyKey: 'once' })).toMatchObject({ revision: modified });
+  await expect(store.read('key', { revision: given })).rejects.toMatchObject(compacted);
+  const resumed = store.watch('key', { start: given }).then((watch) => watch.next());
+  await expect(resumed).rejects.toMatchObject(compacted);
+  const last = await write(store, 'last');
+  await cluster.settled();
+  for (const server of cluster.servers.values()) expect(server.status().revision).toBe(last);
+  await cluster.stopServer(survivor);
+  const rolledBack = loadFifthVersion().startServer(cluster.config, survivor, { logger: silentLogger() });
+  await expect(rolledBack).rejects.toThrow('start version 0.4.0 or later');
+}
+
+it('a write that was never committed gets a new revision in a recovery, and no other does', (context) =>
+  expectRenumbered(context, false));
+itInBulk('it does so too on a server that continues alone', (context) => expectRenumbered(context, true));
+
+itInBulk('backups from before and after a jump of 0.3.0 never lead to a lower revision', async (context) => {
+  const released = loadFifthVersion();
+  const cluster = await TestCluster.during(context, { servers: 1, running: [] });
+  const startReleased = async (): Promise<RaftkvsStore> => {
+    cluster.servers.set(1, await released.startServer(cluster.config, 1, { logger: silentLogger() }));
+    return (await cluster.open()).store;
+  };
+  const first = await startReleased();
+  await write(first, 'first');
+  await first.backup(beside(cluster, 'before'));
+  await cluster.stopServers();
+  rmSync(cluster.config.dataDir, { recursive: true });
+  await released.restoreBackup(cluster.config, 1, beside(cluster, 'before'));
+  let last = await write(await startReleased(), 'second');
+  expect(last).toBeGreaterThan(fifteenDigits);
+  await cluster.stopServers();
+  await start(cluster, 'own', 1);
+  await until('level 7', () => cluster.statusOf(1).featureLevel === 7);
+  await (await cluster.open()).store.backup(beside(cluster, 'after'));
+  for (const name of ['before', 'after', 'after']) {
+    await cluster.stopServers();
+    rmSync(cluster.config.dataDir, { recursive: true });
+    await restoreBackup(cluster.config, 1, beside(cluster, name));
+    const { logger, warning } = watchedLogger();
+    await cluster.startServer(1, { logger });
+    expect(await warning('recovery')).toContain('15 digits');
+    const revision = await write((await cluster.open()).store, name);
+    expect(revision).toBeGreaterThan(last + 1);
+    last = revision;
+  }
+});
+
+itInBulk('a member of 0.3.0 follows a jump to a short revision', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  await (await cluster.open()).store.backup(beside(cluster, 'backup'));
+  await cluster.stopServers();
+  rmSync(cluster.config.dataDir, { recursive: true });
+  await restoreBackup(cluster.config, 1, beside(cluster, 'backup'));
+  await start(cluster, 'own', 1);
+  cluster.servers.set(2, await loadFifthVersion().startServer(cluster.config, 2, { logger: silentLogger() }));
+  const revision = await write((await cluster.open()).store, 'new');
+  expect(revision).toBeLessThan(fifteenDigits);
+  await cluster.settled();
+  expect(cluster.statusOf(2).revision).toBe(revision);
 });
 
 // SEED and COUNT choose other series.

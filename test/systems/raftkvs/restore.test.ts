@@ -57,7 +57,7 @@ describe('a restore', () => {
     expect(await store.list()).toEqual(pairs);
     expect(cluster.statusOf(2).revision).toBeGreaterThan(1e14);
     await cluster.settled();
-    await until('the level', () => [1, 3].every((id) => cluster.statusOf(id).featureLevel === 6));
+    await until('the level', () => [1, 3].every((id) => cluster.statusOf(id).featureLevel === 7));
     await cluster.stopServer(2);
     expect(await store.compareAndSet('', 'empty key', 'new', { idempotencyKey: 'first' })).toBe(true);
     const { cluster: name } = await store.backup(join(folder, 'second'));

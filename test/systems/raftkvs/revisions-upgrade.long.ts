@@ -44,7 +44,7 @@ describe.concurrent('a cluster of the last release without revisions', () => {
       'a transaction is refused, because server 3 runs a version without revisions: upgrade all members',
     );
     await upgrade(cluster, 3);
-    await until('level 6', () => [1, 2, 3].every((id) => cluster.statusOf(id).featureLevel === 6));
+    await until('level 7', () => [1, 2, 3].every((id) => cluster.statusOf(id).featureLevel === 7));
     await store.put('a', '2');
     expect([1, 2, 3].map((id) => cluster.statusOf(id).revision)).toEqual([undefined, undefined, undefined]);
     expect(await operations.execute(plainPut('b', '1'))).toEqual({ kind: 'done', revision: 2 });
@@ -84,7 +84,7 @@ describe.concurrent('a store with revisions', () => {
   it('is refused by earlier releases, even if its first entry is not committed', async (context) => {
     const cluster = await oldCluster(context);
     for (const id of [1, 2, 3]) await upgrade(cluster, id);
-    await until('level 6', () => [1, 2, 3].every((id) => cluster.statusOf(id).featureLevel === 6));
+    await until('level 7', () => [1, 2, 3].every((id) => cluster.statusOf(id).featureLevel === 7));
     const { store, operations } = await cluster.open();
     await store.put('a', '1', { idempotencyKey: 'k' });
     await cluster.settled();

@@ -39,7 +39,7 @@ async function withStoredData(context: TestContext, format = 1): Promise<TestClu
 /** Starts the revisions. All pairs get the first one, and the next write gets the second on every server. */
 async function expectRevisions(cluster: TestCluster, config = cluster.config): Promise<void> {
   const servers = [...cluster.servers.values()];
-  await until('level 6', () => servers.every((server) => server.status().featureLevel === 6));
+  await until('level 7', () => servers.every((server) => server.status().featureLevel === 7));
   const { store, operations } = await openConnection(config, { clientIds: [] });
   try {
     const pairs = (await store.list()).map(([key, value]) => ({
