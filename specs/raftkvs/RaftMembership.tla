@@ -54,8 +54,8 @@ InitialLearnerVotes(members, server, isLearner, isTrusted) ==
 MayLackWrites(members, granted, learners) ==
   HasQuorum(members, {j \in members.voters : j \notin granted \/ j \in learners \/ -j \in learners})
 
-\* A leader's `learners` map each one to its incarnation's `name`, the index `since` which the leader knows that, and the
-\* term in which it `voted` for this server, or 0.
+\* A leader's `learners` map each one to its incarnation's `name`, the index `since` which the leader knows that, and
+\* the term in which it `voted` for this server, or 0.
 Learner(name, since, voted) == [name |-> name, since |-> since, voted |-> voted]
 
 LearnersThatVoted(learners, term) == [j \in {k \in DOMAIN learners : learners[k].voted = term} |-> learners[j]]

@@ -29,7 +29,8 @@ SkipCommand(time, isShort) == Command(Skip) @@ [at |-> IF isShort THEN ShortTime
 
 \* The last revision that a server knows to be committed. A restart loses commitIndex, but not `remembered`.
 SureRevision(xsm, remembered) ==
-  IF "sure" \in DOMAIN xsm THEN xsm.sure ELSE Greater(remembered.revision, IF HasRevisions(xsm) THEN xsm.revision ELSE 1)
+  IF "sure" \in DOMAIN xsm THEN xsm.sure
+  ELSE Greater(remembered.revision, IF HasRevisions(xsm) THEN xsm.revision ELSE 1)
 
 \* `whole` is the state machine after the whole log. Servers of level 6 remember no revision, so all would be in doubt.
 HasDoubt(whole, sure) == LevelOf(whole) >= RenumberingLevel /\ HasRevisions(whole) /\ whole.revision > sure

@@ -66,6 +66,18 @@ export const raftkvsClientMutants: readonly CodeMutant[] = [
     caughtBy: [['systems/raftkvs/leases.test.ts', 'a change of the time of day ends no lease']],
   },
   {
+    name: 'sure-revision-forgotten',
+    promise: 'A recovery gives new revisions only to the writes that may be uncommitted.',
+    file: 'systems/raftkvs/server/remembered.ts',
+    edit: ['if (revision <= this.revision) return;', 'return;'],
+    caughtBy: [
+      [
+        'systems/raftkvs/recovery.test.ts',
+        'a write that was never committed gets a new revision in a recovery, and no other does',
+      ],
+    ],
+  },
+  {
     name: 'restore-repeats-jump',
     promise: 'A backup that is restored twice repeats no revision.',
     file: 'systems/raftkvs/server/parameters.ts',
