@@ -35,10 +35,15 @@ export class LocalMailbox extends Resource implements Inbox {
   private readonly hub: Hub;
   private queue = new Deque<Received>();
   private queueBytes = 0;
+  /** The part of the queue without an `origin`. A connected sender has room of its own, so its messages block no local one. */
+  private localMessages = 0;
+  private localBytes = 0;
   private readonly registration: Registration;
   /** The number of messages the current section has taken from the queue, and then from its own writes. */
   private taken = 0;
   private takenOwn = 0;
+  /** The number of `localMessages` among those taken from the queue. */
+  private takenLocal = 0;
   private written: Received[] = [];
   /** Local writes that are committed but not yet released. */
   private unreleased = 0;
@@ -100,7 +105,10 @@ export class LocalMailbox extends Resource implements Inbox {
       const message = this.queue.shift();
       if (message === undefined) break;
       this.queueBytes -= message.bytes;
-      message.origin?.consumed(message.bytes);
+      if (message.origin === undefined) {
+        this.localMessages -= 1;
+        this.localBytes -= message.bytes;
+      } else message.origin.consumed(message.bytes);
     }
     if (written.length > takenOwn) this.sendOwn(written.slice(takenOwn), scope);
     // There is room again for writers, and the length has changed.
@@ -126,6 +134,7 @@ export class LocalMailbox extends Resource implements Inbox {
     const message = this.queue.at(this.taken);
     if (message !== undefined) {
       this.taken += 1;
+      if (message.origin === undefined) this.takenLocal += 1;
       attempt.learn?.(message.clock);
       return message.value;
     }
@@ -138,8 +147,8 @@ export class LocalMailbox extends Resource implements Inbox {
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
   protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
-    const waiting = this.queue.length + this.unreleased - this.taken;
-    const waitingBytes = this.queueBytes + this.unreleasedBytes;
+    const waiting = this.localMessages + this.unreleased - this.takenLocal;
+    const waitingBytes = this.localBytes + this.unreleasedBytes;
     const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
     if (!this.dropsOverflow && this.written.length === 0 && isFull) return false;
     this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
@@ -153,6 +162,9 @@ export class LocalMailbox extends Resource implements Inbox {
   private push(message: Received): void {
     this.queue.push(message);
     this.queueBytes += message.bytes;
+    if (message.origin !== undefined) return;
+    this.localMessages += 1;
+    this.localBytes += message.bytes;
   }
 
   private sendOwn(own: readonly Received[], scope: CommitScope & Witness): void {
@@ -186,6 +198,8 @@ export class LocalMailbox extends Resource implements Inbox {
     const all = this.queue;
     this.queue = new Deque();
     this.queueBytes = 0;
+    this.localMessages = 0;
+    this.localBytes = 0;
     while (this.queue.length < this.taken) this.push(all.shift() as Received);
     const unread: Letter[] = [];
     for (let message = all.shift(); message !== undefined; message = all.shift()) {
@@ -201,6 +215,7 @@ export class LocalMailbox extends Resource implements Inbox {
   private forget(): void {
     this.taken = 0;
     this.takenOwn = 0;
+    this.takenLocal = 0;
     if (this.written.length > 0) this.written = [];
   }
 }

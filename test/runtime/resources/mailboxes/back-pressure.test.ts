@@ -78,6 +78,23 @@ describe('back-pressure of TCP mailboxes', () => {
     send(world, world.near, 1, 3);
   });
 
+  it('gives local writers their own room beside the messages of a connected sender', async () => {
+    const world = await pair(newTcpMailboxes, { receiveChanSize: 2 });
+    send(world, world.near, 2, 'a', 'b');
+    await until(() => lengthOf(world.far, 2, world.harness.attempt()) === 2);
+    const write = (): boolean => {
+      const attempt = world.harness.attempt();
+      const isTaken = world.far.writeAt(attempt, 2, 'own');
+      attempt[isTaken ? 'commitNow' : 'abort']();
+      return isTaken;
+    };
+    expect([write(), write(), write()]).toEqual([true, true, false]);
+    for (const expected of ['a', 'b']) expect(await receive(world, world.far, 2)).toBe(expected);
+    expect(write()).toBe(false);
+    expect(await receive(world, world.far, 2)).toBe('own');
+    expect(write()).toBe(true);
+  });
+
   it('lets a section that reads from a full local mailbox write to it', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
     send(world, world.near, 1, 1);
