@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '7cb07e73',
+  digest: '52023ff3',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -23421,19 +23421,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   ))
                     return BLOCKED;
                 }
-                // if (LearnerOf(m) \notin {Unknown, Trusted} /\ members[srvId].index > ...  (macro OnRequestVoteResponse)
-                const members_2 = iface.readAt(frame.members, srvId);
-                if (members_2 === undefined) return BLOCKED;
+                // if (LearnerOf(m) \notin {Unknown, Trusted}) { \* See TrackLearner.  (macro OnRequestVoteResponse)
                 if (notMemberOf(
                   learnerOf(iface, m),
                   makeSet([unknown_(iface), trusted(iface)], $OnRequestVoteResponse_3340),
                   $OnRequestVoteResponse_7e09
-                ) &&
-                  greaterThan(
-                    fieldOf(members_2, 'index', $OnRequestVoteResponse_b603),
-                    0,
-                    $OnRequestVoteResponse_70ec
-                  )) {
+                )) {
                   // joining[srvId] := (m.msource :> Learner(LearnerOf(m), LastIndex(log[s...
                   const log = iface.readAt(frame.log, srvId);
                   if (log === undefined) return BLOCKED;
@@ -23467,11 +23460,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // votesGranted[srvId] := granted
                 if (!iface.writeAt(frame.votesGranted, srvId, granted_2)) return BLOCKED;
                 // if (WinsElection(members[srvId], granted, learnerVotes[srvId])) { bec...
-                const members_3 = iface.readAt(frame.members, srvId);
-                if (members_3 === undefined) return BLOCKED;
+                const members_2 = iface.readAt(frame.members, srvId);
+                if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
-                if (winsElection(iface, members_3, granted_2, learnerVotes)) {
+                if (winsElection(iface, members_2, granted_2, learnerVotes)) {
                   // becomeLeaderCh[srvId] := TRUE
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
@@ -30112,8 +30105,6 @@ const $OnRequestVoteResponse_3c4f = site('raftkvs.tla', line$.OnRequestVoteRespo
 const $OnRequestVoteResponse_3492 = site('raftkvs.tla', line$.OnRequestVoteResponse + 3, 9, 'm.mvoteGranted');
 const $OnRequestVoteResponse_3340 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 31, '{Unknown, Trusted}');
 const $OnRequestVoteResponse_7e09 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 11, 'LearnerOf(m) \\notin {Unknown, Trusted}');
-const $OnRequestVoteResponse_b603 = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 53, 'members[srvId].index');
-const $OnRequestVoteResponse_70ec = site('raftkvs.tla', line$.OnRequestVoteResponse + 5, 53, 'members[srvId].index > 0');
 const $OnRequestVoteResponse_7082$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 28, 'm.msource');
 const $OnRequestVoteResponse_4a0c$2 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 86, 'm.mterm');
 const $OnRequestVoteResponse_9470 = site('raftkvs.tla', line$.OnRequestVoteResponse + 6, 27, '(m.msource :> Learner(LearnerOf(m), LastIndex(log[srvId]), m.mterm)) ...');

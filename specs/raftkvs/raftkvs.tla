@@ -316,7 +316,7 @@ macro OnRequestVoteResponse() {
     votesResponded[srvId] := votesResponded[srvId] \cup {m.msource};
     if (m.mvoteGranted) {
       RecordLearnerVote();
-      if (LearnerOf(m) \notin {Unknown, Trusted} /\ members[srvId].index > 0) {  \* See TrackLearner.
+      if (LearnerOf(m) \notin {Unknown, Trusted}) {  \* See TrackLearner.
         joining[srvId] := (m.msource :> Learner(LearnerOf(m), LastIndex(log[srvId]), m.mterm)) @@ joining[srvId];
       };
       with (granted = votesGranted[srvId] \cup {m.msource}) {

@@ -89,9 +89,12 @@ export const AServerJoin: MPCalArchetype = {
 
 // Released programs do not bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
 
+const recoveryConstants = ['LogConcat', 'WithoutKey', 'Rank', 'KeyAt'] as const;
+
 type Leading<Data> = spec.AServerBecomeLeaderBindings<Data>;
 export type AServerBecomeLeaderBindings<Data = Value> = Pick<Leading<Data>, 'self'> & {
-  readonly constants: Omit<Leading<Data>['constants'], 'LogConcat'> & Partial<Constants<Data>>;
+  readonly constants: Omit<Leading<Data>['constants'], (typeof recoveryConstants)[number]> &
+    Partial<Constants<Data>>;
   readonly params: Omit<Leading<Data>['params'], 'versions' | 'timeOfDay' | 'remembered'>;
 };
 
@@ -100,7 +103,7 @@ export const AServerBecomeLeader: MPCalArchetype = {
   requiredRefParams: spec.AServerBecomeLeader.requiredRefParams.filter(
     (name) => !/\.(versions|timeOfDay|remembered)$/u.test(name),
   ),
-  optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), 'LogConcat'],
+  optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), ...recoveryConstants],
   newFrame: () => {
     const levels = makeFunction(serverIds, () => 5);
     const versions = newImmutableResource(makeRecordFromObject({ levels }));

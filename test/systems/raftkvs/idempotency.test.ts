@@ -109,14 +109,14 @@ describe('the level of features in the log', () => {
     await cluster.settled();
     await cluster.stopServer(3);
     await cluster.startServer(3);
-    await levelIs(cluster, 6);
+    await levelIs(cluster, 7);
     await cluster.stopServer(3);
     await startOld(cluster, 3);
     await levelIs(cluster, 2);
     await restartMajority(cluster);
     await expect(keyedPut(cluster)).rejects.toMatchObject({ code: 'RAFTKVS_NOT_UPGRADED' });
     await cluster.startServer(3);
-    await levelIs(cluster, 6);
+    await levelIs(cluster, 7);
     await restartMajority(cluster);
     await expect(keyedPut(cluster)).resolves.toBeUndefined();
   });
