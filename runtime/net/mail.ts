@@ -95,11 +95,13 @@ export interface Inbox {
    * which is then skipped, counted and reported.
    *
    * `peer` is the authenticated sender. It is undefined on plain TCP, and for a message from this process.
+   * `features` are those that the sender announced on the relaxed connection that carried the message.
    */
   accept(
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
+    features?: readonly string[],
   ): 'taken' | 'full' | 'invalid';
 }
 

@@ -17,6 +17,7 @@ export interface Deliverer {
 /** The connection on which a message arrived. A peer that does not listen has only a host. */
 interface Sender {
   readonly address?: string | undefined;
+  readonly features?: readonly string[] | undefined;
   readonly wire: { readonly remoteHost?: string | undefined; readonly peer: PeerIdentity | undefined };
 }
 
@@ -153,7 +154,7 @@ export class MailboxSlot {
     let answer: 'taken' | 'full' | 'invalid';
     let cause: unknown;
     try {
-      answer = inbox.accept(payload, origin, sender?.wire.peer);
+      answer = inbox.accept(payload, origin, sender?.wire.peer, sender?.features);
     } catch (error) {
       answer = 'invalid';
       cause = error;

@@ -25,6 +25,8 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
   -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
   --module FILE        runs this output of mpcal-ts compile raftkvs.tla
+  --replace-rules NAME confirms that this server is meant to apply the log by
+                       other rules than NAME, which its refusal gives
   --listen HOST:PORT   listens here instead of at its mailboxAddr, which the
                        others still dial; for containers, proxies and NAT
   --listen-monitor HOST:PORT
@@ -56,6 +58,7 @@ const flags: readonly Flag[] = [
   { name: 'srv-id', aliases: ['srvId'], kind: 'text' },
   { name: 'config', aliases: ['c'], kind: 'text' },
   { name: 'module', aliases: [], kind: 'text' },
+  { name: 'replace-rules', aliases: [], kind: 'text' },
   { name: 'listen', aliases: [], kind: 'text' },
   { name: 'listen-monitor', aliases: [], kind: 'text' },
   { name: 'http', aliases: [], kind: 'text' },
@@ -100,6 +103,7 @@ async function main(values: FlagValues): Promise<number> {
       mailboxAddr: addressFlag(values, 'listen'),
       monitorAddr: addressFlag(values, 'listen-monitor'),
     },
+    replaceRules: values.text('replace-rules'),
     trustData: values.text('trust-data'),
   });
   garbageLimit.loaded();

@@ -1,4 +1,16 @@
 /** The systems' door to the compiler, for those that run a user's spec. It is large, so import its users on demand. */
 // eslint-disable-next-line import-x/no-restricted-paths
-export { commonJsOf, parseModuleOnce, Source, spanText, type Span } from '../../compiler/internals.ts';
+export {
+  commonJsOf,
+  innerStatements,
+  nodesIn,
+  parseModuleOnce,
+  Source,
+  spanText,
+  type Algorithm,
+  type Expression,
+  type Span,
+  type Statement,
+  type Unit,
+} from '../../compiler/internals.ts';
 export { judgeAssumption } from '../../runtime/kernel/assumptions/findings.ts';

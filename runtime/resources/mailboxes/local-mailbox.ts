@@ -22,7 +22,11 @@ export interface MailboxCapacity {
 }
 
 /** Decides on a message from outside the set. A consumed one is valid, but stays out of the mailbox. */
-export type Reception = (message: Value, peer: PeerIdentity | undefined) => 'kept' | 'consumed' | 'invalid';
+export type Reception = (
+  message: Value,
+  peer: PeerIdentity | undefined,
+  features: readonly string[] | undefined,
+) => 'kept' | 'consumed' | 'invalid';
 
 /** A mailbox in this process. Its archetype reads it, and both the network and local sections write to it. */
 export class LocalMailbox extends Resource implements Inbox {
@@ -70,11 +74,12 @@ export class LocalMailbox extends Resource implements Inbox {
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
+    features?: readonly string[],
   ): 'taken' | 'full' | 'invalid' {
     if (origin === undefined && this.isFull) return 'full';
     const { payload: message, clock } = unsealed(payload);
     const value = decodeValue(message);
-    const outcome = this.receive(value, peer);
+    const outcome = this.receive(value, peer, features);
     if (outcome === 'invalid') return outcome;
     if (outcome === 'consumed') origin?.consumed(payload.length);
     else {

@@ -105,9 +105,14 @@ export interface MailboxesOptions<T = Plain> {
   /**
    * Validates incoming messages, after `senderOf`. If it returns false or throws, the message is skipped, counted in
    * `messagesRefused` and reported as a warning. A connection that delivers only invalid messages is dropped. `peer` is
-   * the authenticated sender; it is undefined without TLS and within one process. Default: accept all.
+   * the authenticated sender; it is undefined without TLS and within one process. In relaxed mailboxes, `features`
+   * are those that the sender announced on the message's connection, if any. Default: accept all.
    */
-  readonly isAcceptable?: (message: Value, peer: PeerIdentity | undefined) => boolean;
+  readonly isAcceptable?: (
+    message: Value,
+    peer: PeerIdentity | undefined,
+    features?: readonly string[],
+  ) => boolean;
   /**
    * Sees each incoming message that has passed all tests, before any section can read it. If it throws, the message is
    * refused.
@@ -214,11 +219,11 @@ export class Mailboxes<T = Plain> extends Resource {
   /** Node only: adds a mailbox of this process. `rules` replace the set's options on incoming messages. */
   openLocal(id: Value, rules: Partial<MailboxesOptions<unknown>> = this.options): void {
     if (this.closed) throw closedError('mailbox set');
-    const receive: Reception = (message, peer) => {
+    const receive: Reception = (message, peer, features) => {
       const problem = rules.schema?.problemWith(message, 'the message');
       if (problem !== undefined) throw problem;
       if (peer !== undefined && rules.senderOf !== undefined) requireSender(peer, rules.senderOf(message));
-      if (rules.isAcceptable !== undefined && !rules.isAcceptable(message, peer)) return 'invalid';
+      if (rules.isAcceptable !== undefined && !rules.isAcceptable(message, peer, features)) return 'invalid';
       rules.onReceived?.(message, peer);
       return rules.keepsReceived === false ? 'consumed' : 'kept';
     };

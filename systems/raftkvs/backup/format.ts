@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { compare } from 'mpcal-ts/runtime';
 import { z } from 'zod';
+import { isRulesName } from '../module/compiled-spec.ts';
 import { byteLengthOf, bytesOf, isStoredForm, storedForm } from '../protocol/bytes.ts';
 import { faultOf } from '../protocol/operation-checks.ts';
 import { noLease } from '../protocol/operations.ts';
@@ -24,7 +25,12 @@ const format = 'raftkvs-backup';
 export const latestVersion = 2;
 
 const count = z.int().nonnegative();
-const plainHeader = z.object({ cluster: z.string(), index: z.int(), keys: count });
+const plainHeader = z.object({
+  cluster: z.string(),
+  index: z.int(),
+  keys: count,
+  rules: z.string().refine(isRulesName).optional(),
+});
 /** The restored cluster must be able to count on. */
 const revisedHeader = plainHeader.extend({
   revision: z
@@ -34,7 +40,7 @@ const revisedHeader = plainHeader.extend({
   leases: count,
 });
 
-/** The name of the cluster, the log index of the state, and the number of its pairs. */
+/** The name of the cluster, the log index of the state, the number of its pairs, and its rules if they are edited. */
 export type BackupHeader = z.infer<typeof plainHeader> & {
   /** Both are absent if the store has no revisions. */
   readonly revision?: number | undefined;
@@ -53,10 +59,10 @@ export class BackupEncoder {
   private readonly hash = createHash('sha256');
   private hasRevisions = false;
 
-  header({ cluster, index, keys, revision, leases }: BackupHeader): Buffer {
+  header({ cluster, index, keys, revision, leases, rules }: BackupHeader): Buffer {
     this.hasRevisions = revision !== undefined;
     const version = this.hasRevisions ? latestVersion : 1;
-    return this.lines([{ format, version, cluster, index, keys, revision, leases }]);
+    return this.lines([{ format, version, cluster, index, keys, revision, leases, rules }]);
   }
 
   rows(rows: readonly BackupRow[]): Buffer {

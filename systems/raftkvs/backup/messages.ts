@@ -33,6 +33,7 @@ export const backupReplySchema = z.discriminatedUnion('kind', [
     keys: z.int(),
     revision: z.int().optional(),
     leases: z.int().optional(),
+    rules: z.string().optional(),
   }),
   z.object({
     kind: z.literal('pairs'),

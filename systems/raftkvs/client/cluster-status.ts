@@ -9,6 +9,9 @@ export interface MemberStatus extends ServerAddresses {
   readonly role: 'leader' | 'follower' | 'candidate' | 'unreachable' | 'unknown';
   /** Null if the member is unreachable, or older than 0.2.0. */
   readonly version: string | null;
+  /** The digests of its module and of the rules in it, or `shipped`. Absent if it is unreachable, or 0.3.0 or older. */
+  readonly module?: string | undefined;
+  readonly rules?: string | undefined;
   readonly isLearner: boolean | null;
   readonly term: number | null;
   readonly commitIndex: number | null;
@@ -54,6 +57,8 @@ export function clusterStatus(contacts: readonly Contact[], answering: readonly 
       monitorAddr,
       role: progress?.role ?? (isSilent ? 'unreachable' : 'unknown'),
       version: progress?.version ?? null,
+      module: progress?.module,
+      rules: progress?.rules,
       isLearner: progress?.isLearner ?? null,
       term: progress?.term ?? null,
       commitIndex: progress?.commitIndex ?? null,

@@ -1,12 +1,15 @@
 import type { ClusterStatus, MemberStatus } from '../client/cluster-status.ts';
+import { shippedName } from '../module/compiled-spec.ts';
 
 const columns = 80;
 const gap = '  ';
-const headings = ['ID', 'ROLE', 'TERM', 'COMMIT', 'LAG', 'KEYS', 'VERSION'];
+const usualHeadings = ['ID', 'ROLE', 'TERM', 'COMMIT', 'LAG', 'KEYS', 'VERSION'];
 
 /** Formats the status of a cluster for 80 columns. An address that does not fit gets a line of its own. */
 export function statusTable({ cluster, leader, members }: ClusterStatus): string {
-  const rows = [headings, ...members.map(cellsOf)];
+  const showsModules = members.some(({ module = shippedName }) => module !== shippedName);
+  const headings = showsModules ? [...usualHeadings, 'MODULE', 'RULES'] : usualHeadings;
+  const rows = [headings, ...members.map((member) => cellsOf(member).slice(0, headings.length))];
   const addresses = ['ADDRESS', ...members.map(({ mailboxAddr }) => mailboxAddr)];
   const widths = headings.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const lines = rows.map((row, position) => {
@@ -34,7 +37,11 @@ function cellsOf({
   lagEntries,
   keys,
   version,
+  module,
+  rules,
 }: MemberStatus): readonly string[] {
-  const figures = [term, commitIndex, lagEntries, keys, version].map((figure) => String(figure ?? '-'));
+  const figures = [term, commitIndex, lagEntries, keys, version, module, rules].map((figure) =>
+    String(figure ?? '-'),
+  );
   return [String(id), isLearner === true ? 'learner' : role, ...figures];
 }

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { parseModuleOnce, spanText } from '../../shared/spec-tools.ts';
 import type { Source, Span } from '../../shared/spec-tools.ts';
+import { tokensOf } from './tokens.ts';
 
 /** The definitions that have a counterpart in TypeScript. Add one here when you write another. */
 export const repeatedDefinitions: readonly string[] = [
@@ -60,8 +61,7 @@ export function changedFixedParts(shipped: readonly Source[], edited: readonly S
 function partsOf(sources: readonly Source[]): ReadonlyMap<string, Part> {
   const parts = new Map<string, Part>();
   const add = (name: string, span: Span, isFixed = true, text = spanText(span)): void => {
-    const found = text.matchAll(/\\\*.*|\(\*[^]*?\*\)|("(?:[^"\\]|\\.)*"|\w+|\S)/gu);
-    parts.set(name, { span, isFixed, tokens: [...found].flatMap(([, token]) => token ?? []) });
+    parts.set(name, { span, isFixed, tokens: tokensOf(text) });
   };
   for (const unit of sources.flatMap((source) => parseModuleOnce(source).value.units)) {
     if (unit.kind === 'operatorDefinition' && !freeDefinitions.includes(unit.name.text))

@@ -11,6 +11,7 @@ import { RaftkvsError } from '../errors.ts';
 import { shippedSpec } from './compiled-spec.ts';
 import type { CompiledSpec, Host } from './compiled-spec.ts';
 import { changedFixedParts, fixedDigestOf, implementedDigest } from './fixed-parts.ts';
+import { rulesDigestOf, shippedRulesDigests } from './rules-digest.ts';
 import { shippedFolder, shippedSources } from './shipped-sources.ts';
 
 const command = '`mpcal-ts compile raftkvs.tla`';
@@ -31,11 +32,13 @@ export function loadSpec(given: unknown, host: Host): CompiledSpec {
       throw new Error(`it is not the compiler's output. Name the .ts file that ${command} writes`);
     if (!text.includes('export function newAServerRequestVote('))
       throw new Error(`${origin} lacks the archetypes of raftkvs. Start from a copy of ${shippedFolder()}`);
-    requireSameFixedParts(sourcesOf(path));
+    const sources = sourcesOf(path);
+    requireSameFixedParts(sources);
     const spec = evaluated(path, text);
     requireBindings(spec, host);
     requireAssumptions(spec, host);
-    return spec;
+    const digest = rulesDigestOf(sources);
+    return shippedRulesDigests.includes(digest) ? spec : { ...spec, editedRules: digest };
   } catch (cause) {
     throw new RaftkvsError('RAFTKVS_CANNOT_START', `cannot run ${String(given)}: ${messageOf(cause)}`, {
       cause,

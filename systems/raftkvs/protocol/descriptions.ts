@@ -23,6 +23,8 @@ export type Inquiry = z.infer<typeof inquirySchema>;
 /** The part of a server's status that a client can ask for. */
 const progressSchema = z.object({
   version: z.string().max(100).optional(),
+  module: z.string().max(100).optional(),
+  rules: z.string().max(100).optional(),
   role: z.enum(['follower', 'candidate', 'leader']),
   isLearner: z.boolean(),
   term: z.int(),

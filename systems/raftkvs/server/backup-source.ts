@@ -10,10 +10,12 @@ import {
 } from '../backup/messages.ts';
 import type { BackupReply, BackupRequest } from '../backup/messages.ts';
 import { SavedState } from '../backup/saved-state.ts';
+import { shippedName } from '../module/compiled-spec.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
 import { countLeasedKeys, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { inWords } from './access.ts';
+import type { Rules } from './rules-guard.ts';
 import type { ServerSecurity } from './security.ts';
 import type { ServerStorage } from './storage.ts';
 
@@ -33,6 +35,7 @@ interface Held {
 }
 
 export interface BackupSourceParts {
+  readonly rules: Rules;
   readonly hub: Hub;
   readonly link: ChannelOptions;
   readonly security: ServerSecurity;
@@ -87,7 +90,7 @@ export class BackupSource {
 
   private begin(node: number, version: number, peer: PeerName | undefined): BackupReply {
     const { server } = this;
-    const { variables, storage, logger } = this.parts;
+    const { rules, variables, storage, logger } = this.parts;
     const cluster = storage.cluster.value as string;
     let held = this.held.get(node);
     if (held === undefined) {
@@ -116,7 +119,8 @@ export class BackupSource {
         );
     }
     this.renew(node, held);
-    return { kind: 'begun', server, cluster, index: held.index, ...held.state.counts };
+    const editedRules = rules.name === shippedName ? undefined : rules.name;
+    return { kind: 'begun', server, cluster, index: held.index, rules: editedRules, ...held.state.counts };
   }
 
   private read(node: number, from: number): BackupReply {

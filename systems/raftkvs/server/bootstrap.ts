@@ -23,6 +23,7 @@ import { startFailure } from '../start-failure.ts';
 import { checkHistory } from './history-room.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
+import { requireStoredRules, rulesFeatures, serverRules } from './rules-guard.ts';
 import { Server } from './running-server.ts';
 import type { RunningServer } from './running-server.ts';
 import { ServerSecurity } from './security.ts';
@@ -47,6 +48,11 @@ export interface ServerOptions extends ModuleOption {
    * answers, it continues alone. May lose acknowledged writes.
    */
   readonly trustData?: string | undefined;
+  /**
+   * The name of the rules that this server's module is meant to replace, as in `status().rules`. Without it, a server
+   * refuses a directory or a leader that applies log entries by other rules than its own.
+   */
+  readonly replaceRules?: string | undefined;
 }
 
 /** Every client process holds a connection. */
@@ -54,7 +60,7 @@ const connectionLimit = 65_536;
 
 /**
  * Starts a server of a cluster in this process and recovers what it had on disk. Rejects with RAFTKVS_CANNOT_START when an address is in
- * use, or the data directory cannot be used, belongs to another server or holds damaged data.
+ * use, or the data directory cannot be used, belongs to another server, holds damaged data or was written by other rules.
  */
 export async function startServer(
   config: RaftkvsConfig,
@@ -75,6 +81,7 @@ export async function startServer(
     noteFiles: true,
     module: true,
     trustData: rule.vital,
+    replaceRules: true,
     listen: { fields: { mailboxAddr: true, monitorAddr: true } },
     logger: rule.required('a logger of pino'),
   });
@@ -88,11 +95,16 @@ export async function startServer(
   const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
   const constants = constantsOf(config, [...config.servers.keys()]);
   const spec = await specOf(options, { role: 'server', constants });
+  const rules = serverRules(spec, options.replaceRules);
   const budget = memoryBudget();
   checkHistory(config, spec, budget.quotaBytes);
   if (options.module !== undefined) {
-    const [module, { digest }] = [String(options.module), spec.mpcalModule];
-    logger.info({ event: 'module', module, digest }, `running ${module}, with the digest ${digest}`);
+    const module = String(options.module);
+    const { digest } = spec.mpcalModule;
+    logger.info(
+      { event: 'module', module, digest, rules: rules.name },
+      `running ${module}, with the digest ${digest} and the rules ${rules.name}`,
+    );
   }
   let opened: SystemNode<number> | undefined = undefined;
   const security = new ServerSecurity(config, id, {
@@ -124,7 +136,14 @@ export async function startServer(
       connectionLimit,
       // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
       backoffMilliseconds: config.appendEntriesSendInterval / 2,
-      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature, recoveryFeature],
+      features: [
+        versionFeature,
+        descriptionFeature,
+        currentFeature,
+        revisionsFeature,
+        recoveryFeature,
+        ...rulesFeatures(rules),
+      ],
     },
   };
   const open = (storage: Storage) =>
@@ -132,6 +151,7 @@ export async function startServer(
   const { node, storage } = await openServerNode(config, id, environment, open, options.noteFiles);
   opened = node;
   try {
+    requireStoredRules(rules, storage);
     const isVouchedFor = trustData !== undefined;
     if (isVouchedFor && trustData !== storage.incarnation) {
       const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: omit the flag, or correct it if you mean to trust this directory`;
@@ -142,6 +162,7 @@ export async function startServer(
     );
     return new Server(config, {
       spec,
+      rules,
       node,
       interpose,
       logger,

@@ -23,6 +23,8 @@ interface NetworkParts {
   readonly budget: MemoryBudget;
   /** Sees each valid message before the archetypes do. */
   readonly onMessage: (message: TlaFunctionLike) => void;
+  /** Throws for a message that the sender's features rule out. */
+  readonly checkSender: (message: TlaFunctionLike, features: readonly string[] | undefined) => void;
   readonly onSent: (message: Value) => void;
   readonly describe: () => Description;
 }
@@ -37,7 +39,7 @@ export class ServerNetwork {
 
   constructor(
     config: RaftkvsConfig,
-    { spec, node, security, storage, budget, onMessage, onSent, describe }: NetworkParts,
+    { spec, node, security, storage, budget, onMessage, checkSender, onSent, describe }: NetworkParts,
   ) {
     const { self: id, hub, environment } = node;
     const cluster = (): string => storage.cluster.value as string;
@@ -59,11 +61,12 @@ export class ServerNetwork {
       receiveChanBytes: budget.mailboxBytes,
       addressOf,
       senderOf,
-      isAcceptable: (message, peer) => {
+      isAcceptable: (message, peer, features) => {
         if (!suitsServer(id, message)) return false;
         const command = peer && asFunction(message).get('mcmd');
         const denial = command && security.denial(peer, fieldOf(command, 'type') as string);
         if (denial) throw denial;
+        checkSender(asFunction(message), features);
         return true;
       },
       onReceived: (message) => onMessage(asFunction(message)),

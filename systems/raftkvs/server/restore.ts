@@ -11,6 +11,7 @@ import { syncFolder } from '../backup/new-file.ts';
 import { RestoredState } from '../backup/saved-state.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import { rulesOf } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { specOf } from '../module/option.ts';
 import type { ModuleOption } from '../module/option.ts';
@@ -44,12 +45,14 @@ export async function restoreBackup(
   const directory = dataDirectory(config, id);
   try {
     requireNewCluster(config, id, directory);
-    const { saved, keys } = await read(config, path);
+    const { saved, keys, rules: savedRules } = await read(config, path);
+    // A backup has no entries to apply, so a module that the operator names may have any rules.
+    const rules = options.module === undefined ? savedRules : rulesOf(spec);
     const cluster = randomBytes(8).toString('hex');
     await mkdir(config.dataDir, { recursive: true });
     const draft = { ...config, dataDir: await mkdtemp(join(config.dataDir, '.restoring-')) };
     try {
-      await write(spec, draft, id, cluster, saved);
+      await write(spec, draft, id, cluster, saved, rules);
       await rename(dataDirectory(draft, id), directory);
       await syncFolder(config.dataDir);
     } finally {
@@ -82,19 +85,23 @@ function requireNewCluster(config: RaftkvsConfig, id: number, directory: string)
 async function read(
   config: RaftkvsConfig,
   path: string,
-): Promise<{ readonly saved: Value; readonly keys: number }> {
+): Promise<{ readonly saved: Value; readonly keys: number; readonly rules: string | undefined }> {
   // The data may exceed the quota, but the server must be able to hold them twice.
   const limitBytes = 2 * Math.max(memoryBudget().quotaBytes, config.quota ?? 0);
   const state = new RestoredState();
   let bytes = 0;
   try {
     const chunks = createReadStream(path, { highWaterMark: 1024 * 1024 });
-    const { keys, revision = 1 } = await decodeBackup(chunks, (item) => {
+    const {
+      keys,
+      revision = 1,
+      rules,
+    } = await decodeBackup(chunks, (item) => {
       if ('ttl' in item) bytes += bytesOfLeases(1, 0);
       else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
       if (bytes <= limitBytes) state.add(item);
     });
-    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now()), keys };
+    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now()), keys, rules };
   } catch (error) {
     if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);
     const cause = codeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read: ${messageOf(error)}`;
@@ -112,11 +119,13 @@ async function write(
   id: number,
   name: string,
   saved: Value,
+  rules: string | undefined,
 ): Promise<void> {
   const { node, storage } = await openServerNode(config, id, nodeEnvironment(), (disk) =>
     openNode({ self: id, storage: disk, strict: true }),
   );
   storage.revisionsMark.set();
+  if (rules !== undefined) storage.rules.set(rules);
   const { currentTerm, log: plog, snapshot, cluster } = storage;
   const params = { name, saved, currentTerm, plog, snapshot, cluster };
   await node.run(newARestore, { constants: constantsOf(config, []), params }).finally(() => node.close());

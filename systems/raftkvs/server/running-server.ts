@@ -6,6 +6,7 @@ import { packageVersion } from '../../shared/version.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
+import { shippedName, shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
@@ -41,6 +42,8 @@ import { runArchetypes } from './parameters.ts';
 import { Quota } from './quota.ts';
 import { reportRecovery } from './recovery-report.ts';
 import { RequestTimes } from './request-times.ts';
+import { RulesGuard } from './rules-guard.ts';
+import type { Rules } from './rules-guard.ts';
 import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
@@ -52,7 +55,10 @@ export interface RunningServer extends Observable {
   /** For the HTTP API, like the next. They may change in any release. */
   readonly spec?: CompiledSpec;
   readonly security: ServerSecurity;
-  /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
+  /**
+   * Rejects with RAFTKVS_FAILED on a fatal error, or with RAFTKVS_CANNOT_START if the cluster applies the log by other
+   * rules than this server's module. The caller must then still call `stop`. Never resolves.
+   */
   readonly failed: Promise<never>;
   /** For the HTTP API. The server is not ready while `condition` returns a cause. It may change in any release. */
   requireForReadiness(condition: () => string | undefined): void;
@@ -85,6 +91,7 @@ const usageReportInterval = 30_000;
 
 interface ServerParts {
   readonly spec: CompiledSpec;
+  readonly rules: Rules;
   readonly node: SystemNode<number>;
   readonly interpose: Interpose | undefined;
   readonly logger: Logger;
@@ -114,6 +121,8 @@ export class Server implements RunningServer {
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
+  private readonly rulesGuard: RulesGuard;
+  private rejectFailed: (error: RaftkvsError) => void = () => undefined;
   private etcdUrl: string | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
 
@@ -132,8 +141,14 @@ export class Server implements RunningServer {
     this.contacts = new Contacts(config, storage);
     const circumstances = { ...this.contacts.circumstances, isVouchedFor };
     const hadCluster = new FormerCluster(circumstances);
+    this.rulesGuard = new RulesGuard({
+      ...parts,
+      hasEntries: () => lastIndexOf(this.variables.log.value) > 0,
+      refuse: (message) => this.refuseRules(message),
+    });
     this.network = new ServerNetwork(config, {
       ...parts,
+      checkSender: (message, features) => this.rulesGuard.check(message, features),
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
@@ -181,7 +196,8 @@ export class Server implements RunningServer {
       isHandingOver: this.succession,
       ...{ storage, bulkTimeout, compaction, circumstances, hadCluster, interpose },
     });
-    this.failed = new Promise((_resolve, reject) => void running.catch((cause) => reject(this.fail(cause))));
+    this.failed = new Promise((_resolve, reject) => (this.rejectFailed = reject));
+    running.catch((cause) => this.rejectFailed(this.fail(cause)));
     // Callers need not await `failed`.
     this.failed.catch(() => undefined);
     const reports = [
@@ -277,6 +293,15 @@ export class Server implements RunningServer {
     return new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} ${message}`, { cause });
   }
 
+  /** The server stops by itself, because a program need not await `failed`. */
+  private refuseRules(message: string): void {
+    if (this.stopping !== undefined) return;
+    this.parts.logger.fatal({ event: 'otherRules' }, message);
+    this.rejectFailed(new RaftkvsError('RAFTKVS_CANNOT_START', message));
+    // The caller's own `stop` reports a failure.
+    this.stop().catch(() => undefined);
+  }
+
   private newVariables(compaction: CompactionPolicy, bulkTimer: BulkTimer): ServerVariables {
     const { recovered, snapshot, revisionsMark } = this.parts.storage;
     compaction.observeLog(recovered);
@@ -289,13 +314,15 @@ export class Server implements RunningServer {
         if (state === 'leader') queueMicrotask(() => reportRecovery(this.variables, this.parts.logger));
         if (state === 'leader') this.serverMetrics.leadershipWon();
       },
-      leader: (leader) =>
+      leader: (leader) => {
+        if (leader !== nil) this.rulesGuard.settle();
         queueMicrotask(() => {
           this.log.leader(leader, this.id);
           this.network.trust(leader as number);
           this.succession.leaderChanged();
           this.network.describer.announce();
-        }),
+        });
+      },
       members: (members) => {
         this.learn(members);
         this.log.members(members, this.id);
@@ -347,6 +374,8 @@ export class Server implements RunningServer {
     const revision = revisionOf(sm.value);
     return {
       version: packageVersion,
+      module: this.spec === shippedSpec ? shippedName : this.spec.mpcalModule.digest,
+      rules: this.parts.rules.name,
       role: state.value as ServerStatus['role'],
       isLearner: this.checkup.isLearner,
       term: Number(this.parts.storage.currentTerm.value),

@@ -8,6 +8,10 @@ export interface ServerStatus {
   readonly id: number;
   /** The version of the package. Servers before 0.2.0 do not report it. */
   readonly version?: string | undefined;
+  /** The digest of the server's `module`, or `shipped` without one. */
+  readonly module?: string | undefined;
+  /** The digest of the part of that module that applies log entries, or `shipped` if that part is not edited. */
+  readonly rules?: string | undefined;
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly term: number;
   /** The presumed leader, or null if none is known. */

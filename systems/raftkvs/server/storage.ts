@@ -33,6 +33,7 @@ import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
 import { marks, RevisionsMark } from './revisions-mark.ts';
+import { StoredRules } from './stored-rules.ts';
 
 /** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
@@ -57,6 +58,7 @@ export interface ServerStorage {
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
   readonly revisionsMark: RevisionsMark;
+  readonly rules: StoredRules;
   /** The time that it took to open all this. */
   readonly loadingMilliseconds: number;
 }
@@ -130,7 +132,7 @@ async function recover(
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;
-  const [currentTerm, votedFor, log, snapshot, cluster, isLearner] = await Promise.all([
+  const [currentTerm, votedFor, log, snapshot, cluster, isLearner, rules] = await Promise.all([
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
     newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
@@ -138,6 +140,7 @@ async function recover(
     newPersistentValue('cluster', store, ''),
     // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
     newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),
+    StoredRules.read(store),
   ]);
   const start = fieldOf(snapshot.value, 'start');
   const recovered = makeRecordFromObject({
@@ -154,6 +157,7 @@ async function recover(
     snapshot,
     cluster,
     isLearner,
+    rules,
     incarnation,
     exchanges,
     interrupted,

@@ -14,6 +14,37 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'stored-rules-unchecked',
+    promise: 'A server refuses a directory that other rules have written.',
+    file: 'systems/raftkvs/server/bootstrap.ts',
+    edit: ['requireStoredRules(rules, storage);', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/other-rules.test.ts',
+        'a directory refuses a forgotten module and another one, until the operator names its rules',
+      ],
+    ],
+  },
+  {
+    name: 'rules-of-leader-unchecked',
+    promise: 'A server stops before it takes entries from a leader with other rules.',
+    file: 'systems/raftkvs/server/network.ts',
+    edit: ['checkSender(asFunction(message), features);', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/other-rules.test.ts',
+        'an emptied server that lacks the module stops by itself, and then joins with it',
+      ],
+    ],
+  },
+  {
+    name: 'backup-without-rules',
+    promise: 'A restored cluster needs the module of its backup.',
+    file: 'systems/raftkvs/server/restore.ts',
+    edit: ['storage.rules.set(rules);', ';'],
+    caughtBy: [['systems/raftkvs/other-rules.test.ts', 'a restored cluster needs the module of its backup']],
+  },
+  {
     name: 'moved-back-directory-votes',
     promise: 'An outdated data directory does not vote until the cluster accepts it.',
     file: 'systems/raftkvs/server/storage.ts',

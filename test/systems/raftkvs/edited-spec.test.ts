@@ -11,6 +11,7 @@ import {
   implementedDigest,
   repeatedDefinitions,
 } from '../../../systems/raftkvs/module/fixed-parts.ts';
+import { rulesDigestOf, shippedRulesDigests } from '../../../systems/raftkvs/module/rules-digest.ts';
 import { shippedSources } from '../../../systems/raftkvs/module/shipped-sources.ts';
 import { itInBulk } from '../../bulk.ts';
 import { folderWith } from '../../cli/check-spec.ts';
@@ -85,6 +86,50 @@ it('names the edits that hand-written code would not follow, and no others', () 
   ]);
 });
 
+it('lists the digest of the shipped rules', () => {
+  expect(shippedRulesDigests).toContain(rulesDigestOf(shipped));
+});
+
+const smallSpec = `---- MODULE small ----
+a ++ b == a + b
+Limit == 3
+Fits(n) == /\\ n > 0 \\* a comment
+           /\\ n < Limit
+              \\/ n = 9
+Applied(old, n) == IF Fits(n) THEN old ++ n ELSE old
+Size[n \\in Nat] == n
+Reply(n) == <<n, "ok">>
+(* --mpcal small {
+macro Set(target, value) { target := value; }
+archetype AServer(ref sm, ref net) {
+  serve: with (n = Size[net], new = Applied(sm, n), reply = Reply(n)) { Set(sm, new); net := reply; };
+}
+} *)
+====`;
+
+function smallDigest(before = '', after = ''): string {
+  expect(smallSpec).toContain(before);
+  return rulesDigestOf([new Source('small.tla', smallSpec.replace(before, after))]);
+}
+
+it('computes the digest that directories have stored', () => {
+  expect(smallDigest()).toBe('PINNED');
+});
+
+it.each([
+  ['Limit == 3', 'Limit == 4', true],
+  ['a + b', 'a - b', true],
+  ['Nat] == n', 'Nat] == 1', true],
+  ['Set(sm, new)', 'Set(sm, n)', true],
+  ['target := value', 'target := 0', true],
+  ['              \\/ n = 9', '  \\/ n = 9', true],
+  ['"ok"', '"fine"', false],
+  ['a comment', 'another comment', false],
+  ['THEN old', '\n    THEN (* grows *) old', false],
+])('an edit from %j to %j changes the rules: %s', (before, after, isChanged) => {
+  expect(smallDigest(before, after) !== smallDigest()).toBe(isChanged);
+});
+
 it.each([
   [{ module: 'absent.ts' }, 'absent.ts does not exist'],
   [{ module: join(root, 'specs/raftkvs/raftkvs.tla') }, 'Name the .ts file'],
@@ -104,6 +149,10 @@ itInBulk('runs the edits in the server and the client, also for concurrent calls
   try {
     await store.transaction({ then: [{ put: 'a', value: '1' }] });
     await store.status();
+    expect(server.status()).toMatchObject({
+      module: expect.stringMatching(/^[0-9a-f]{8}$/u),
+      rules: 'shipped',
+    });
     expect(await Promise.all([store.get('a'), store.get('a')])).toEqual([
       '1 server client',
       '1 server client',
@@ -119,6 +168,22 @@ itInBulk('runs the edits in the server and the client, also for concurrent calls
   await expectRefusal({ module }, 'is damaged');
   rmSync(`${module}.map`);
   await expectRefusal({ module }, 'raftkvs.ts.map does not exist');
+});
+
+itInBulk('refuses to run without the module whose rules have written the data', async () => {
+  const module = await compiled(['WithoutValue(xsm, key) ==\n  IF ', '$&key = "kept" THEN xsm ELSE IF ']);
+  const config = await newConfig();
+  const server = await startServer(config, 1, { logger, module });
+  const store = await connect(config);
+  try {
+    await store.put('kept', 'precious');
+  } finally {
+    await store.close();
+    await server.stop();
+  }
+  await expect(startServer(config, 1, { logger })).rejects.toThrow(
+    `--replace-rules ${server.status().rules}`,
+  );
 });
 
 itInBulk('refuses a fixed part, a new constant and a broken ASSUME', async () => {
