@@ -113,7 +113,7 @@ function smallDigest(before = '', after = ''): string {
 }
 
 it('computes the digest that directories have stored', () => {
-  expect(smallDigest()).toBe('PINNED');
+  expect(smallDigest()).toBe('56ee1079320a');
 });
 
 it.each([
