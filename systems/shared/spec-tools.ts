@@ -1,5 +1,4 @@
 /** The systems' door to the compiler, for those that run a user's spec. It is large, so import its users on demand. */
-// eslint-disable-next-line import-x/no-restricted-paths
 export {
   commonJsOf,
   innerStatements,
@@ -12,5 +11,6 @@ export {
   type Span,
   type Statement,
   type Unit,
+  // eslint-disable-next-line import-x/no-restricted-paths
 } from '../../compiler/internals.ts';
 export { judgeAssumption } from '../../runtime/kernel/assumptions/findings.ts';

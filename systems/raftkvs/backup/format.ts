@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { compare } from 'mpcal-ts/runtime';
 import { z } from 'zod';
-import { isRulesName } from '../module/compiled-spec.ts';
 import { byteLengthOf, bytesOf, isStoredForm, storedForm } from '../protocol/bytes.ts';
 import { faultOf } from '../protocol/operation-checks.ts';
 import { noLease } from '../protocol/operations.ts';
 import type { StoredPair } from '../protocol/operations.ts';
 import { requestLimitBytes } from '../protocol/requests.ts';
+import { isRulesName } from '../protocol/rules-names.ts';
 
 /**
  * A backup is a file of JSON lines: a header, one line for each lease, one for each pair, and the SHA-256 of all earlier

@@ -1,5 +1,5 @@
 import type { ClusterStatus, MemberStatus } from '../client/cluster-status.ts';
-import { shippedName } from '../module/compiled-spec.ts';
+import { shippedName } from '../protocol/rules-names.ts';
 
 const columns = 80;
 const gap = '  ';

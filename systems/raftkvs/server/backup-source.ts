@@ -10,8 +10,8 @@ import {
 } from '../backup/messages.ts';
 import type { BackupReply, BackupRequest } from '../backup/messages.ts';
 import { SavedState } from '../backup/saved-state.ts';
-import { shippedName } from '../module/compiled-spec.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
+import { shippedName } from '../protocol/rules-names.ts';
 import { countLeasedKeys, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { inWords } from './access.ts';

@@ -7,8 +7,8 @@ import { NetworkError } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { RaftkvsError } from '../errors.ts';
-import { isRulesName, rulesOf, shippedName } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
+import { isRulesName, rulesOf, shippedName } from '../protocol/rules-names.ts';
 import type { ServerStorage } from './storage.ts';
 
 /** The rules of a server. */

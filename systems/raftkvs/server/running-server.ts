@@ -6,7 +6,7 @@ import { packageVersion } from '../../shared/version.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
-import { shippedName, shippedSpec } from '../module/compiled-spec.ts';
+import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
@@ -14,6 +14,7 @@ import type { Interpose } from '../protocol/interpose.ts';
 import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
+import { shippedName } from '../protocol/rules-names.ts';
 import {
   historyExtentOf,
   lastIndexOf,
