@@ -18,6 +18,7 @@ describe('a server that is asked for a backup', () => {
     new BackupSource(1, {
       hub: network.hub,
       logger: silentLogger(),
+      rules: { name: 'shipped' },
       security: { denial: (peer?: PeerName) => (peer?.name === 'server-9' ? new Error('no') : undefined) },
       storage: { store, cluster: { value: 'ours' } },
       variables: { sm: { value: machine }, commitIndex: { value: 5 } },
