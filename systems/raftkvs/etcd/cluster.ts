@@ -1,7 +1,5 @@
-import type { Route } from './dialect.ts';
-import { alarmActions, alarmTypes, Empty } from './messages.ts';
+import { alarmActions, alarmTypes } from './messages.ts';
 import type { ResponseHeader } from './messages.ts';
-import { message, text } from './protobuf.ts';
 import type { Backend, Service } from './service.ts';
 import { etcdError, ownError } from './statuses.ts';
 
@@ -9,38 +7,17 @@ import { etcdError, ownError } from './statuses.ts';
  * Clients choose features by this. Kubernetes serves lists from its cache from 3.5.13 on, because progress then follows
  * all earlier events. kubeadm refuses an etcd before 3.5.24.
  */
-const versions = { etcdserver: '3.5.24', etcdcluster: '3.5.0' };
-
-/** The pages that etcd serves beside its gateway, each at `/NAME`. */
-export function pagesOf({ server }: Backend): readonly Route[] {
-  const health = (): Promise<object> =>
-    server.health().isReady
-      ? Promise.resolve({ health: 'true' })
-      : Promise.reject(
-          ownError('UNAVAILABLE', 'this server is not ready; /ready on its status port has the cause'),
-        );
-  return [
-    {
-      name: 'version',
-      request: Empty,
-      response: message({ etcdserver: [1, text], etcdcluster: [2, text] }),
-      handler: { role: 'read', unary: () => Promise.resolve(versions) },
-    },
-    {
-      name: 'health',
-      request: Empty,
-      response: message({ health: [1, text] }),
-      handler: { role: 'read', unary: health },
-    },
-  ] as Route[];
-}
+export const versions = { etcdserver: '3.5.24', etcdcluster: '3.5.0' };
 
 /** A server answers these from its own knowledge, also without a leader. */
 export function clusterService(backend: Backend): Service {
   const { server, gateway } = backend;
   /** A member that is down keeps the URL that it had. */
   const urls = new Map<string, string | undefined>();
-  const headerAt = (revision = 1): ResponseHeader => backend.header(Math.max(revision, backend.revision));
+  const headerAt = (revision = 1): ResponseHeader => {
+    const former = server.localReads().formerStatus()?.revision ?? 1;
+    return backend.header(Math.max(revision, former, backend.revision));
+  };
   return {
     // Clients with a password go on after this error. Their certificate or token decides.
     Authenticate: { role: 'read', unary: () => Promise.reject(etcdError('authNotEnabled')) },
@@ -69,13 +46,17 @@ export function clusterService(backend: Backend): Service {
       role: 'read',
       unary: () => {
         const { leader, term, commitIndex, usedBytes, quotaBytes, isLearner, revision } = server.status();
+        const former = server.localReads().formerStatus();
         // From 3.6 on, etcdctl divides by the size.
-        const size = Math.max(1, usedBytes);
+        const size = Math.max(1, former?.usedBytes ?? usedBytes);
         return Promise.resolve({
           header: headerAt(revision),
           version: versions.etcdserver,
-          ...{ dbSize: size, dbSizeInUse: size },
-          ...{ raftIndex: commitIndex, raftAppliedIndex: commitIndex, raftTerm: term },
+          dbSize: size,
+          dbSizeInUse: size,
+          raftIndex: former?.index ?? commitIndex,
+          raftAppliedIndex: former?.index ?? commitIndex,
+          raftTerm: term,
           leader: leader ?? 0,
           errors: [
             ...(leader === null ? [etcdError('noLeader').message] : []),

@@ -21,6 +21,8 @@ export interface Dialect {
   metadata(name: string): string | undefined;
   /** Returns the messages that a chunk completes. They may be parts of it. */
   read(chunk: Buffer): readonly Buffer[];
+  /** More data have followed the message of a unary call. */
+  readExcess?(): void;
   /** The request has ended. Returns the message that an empty body stands for, if any. */
   readEnd(): Buffer | undefined;
   decode(message: Buffer): unknown;

@@ -4,13 +4,14 @@ import type { ApiOptions } from '../gateway/front.ts';
 import { Admission } from './admission.ts';
 import { smallBytes } from './call.ts';
 import type { CallHost, ServerCall } from './call.ts';
-import { pagesOf } from './cluster.ts';
-import type { Route } from './dialect.ts';
+import type { Dialect, Route } from './dialect.ts';
 import type { Connection, Exchange, Receiver } from './exchange.ts';
 import { GrpcDialect, isGrpc } from './grpc.ts';
 import { JsonDialect } from './json/gateway.ts';
 import { methods, pathOf } from './messages.ts';
 import type { MethodName } from './messages.ts';
+import { isPage, PageDialect } from './pages.ts';
+import { pagesOf } from './probes.ts';
 import type { Backend, Service } from './service.ts';
 import { etcdError } from './statuses.ts';
 import type { Status } from './statuses.ts';
@@ -68,7 +69,7 @@ export class Dispatcher implements CallHost {
   }
 
   accept(exchange: Exchange): Receiver {
-    const dialect = isGrpc(exchange) ? new GrpcDialect(exchange) : new JsonDialect(exchange);
+    const dialect = dialectOf(exchange, this.routes);
     let call: ServerCall | undefined;
     try {
       const route = dialect.route(this.routes);
@@ -166,6 +167,11 @@ export class Dispatcher implements CallHost {
     this.dismissed.add(connection);
     setTimeout(() => connection.close(), dismissalMilliseconds).unref();
   }
+}
+
+function dialectOf(exchange: Exchange, routes: ReadonlyMap<string, Route>): Dialect {
+  if (isGrpc(exchange)) return new GrpcDialect(exchange);
+  return isPage(exchange, routes) ? new PageDialect(exchange) : new JsonDialect(exchange);
 }
 
 function requiresLeader({ dialect }: ServerCall): boolean {

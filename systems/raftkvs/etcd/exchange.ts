@@ -10,6 +10,9 @@ export type Fields = Readonly<Record<string, string>>;
 /** A client may send this much of a body before `allow`. */
 export const firstWindowBytes = 65_535;
 
+/** A request with larger headers is refused. Its exchange may lack some of them. */
+export const headerLimitBytes = 64 * 1024;
+
 export interface Connection {
   readonly socket: Socket;
   /** While this is on, the client is asked to send no more bodies. */
@@ -27,6 +30,8 @@ export interface Exchange {
   readonly isClosed: boolean;
   /** Lets the client send at least this much more of the body. */
   allow(bytes: number): void;
+  /** The response is a stream without a natural end, so the exchange must notice when the client leaves. */
+  beginStream?(): void;
   respond(headers: Fields): void;
   /** `onSent` follows once the parts have left or were discarded. */
   write(parts: readonly Buffer[], onSent?: () => void): void;

@@ -1,12 +1,13 @@
 /** A call in gRPC's protocol. */
 import { messageOf } from '../../shared/text.ts';
 import type { Dialect, Route } from './dialect.ts';
+import { headerLimitBytes } from './exchange.ts';
 import type { Exchange, Fields } from './exchange.ts';
 import { FrameReader, framesOf, lengthOf, messageLimitBytes, prefixBytes } from './frames.ts';
 import { OverBudget } from './protobuf.ts';
 import type { Message } from './protobuf.ts';
 import type { Reply } from './service.ts';
-import { codes, etcdError, ownError, Status } from './statuses.ts';
+import { codes, etcdError, headersTooLarge, ownError, Status } from './statuses.ts';
 
 /** No valid transaction comes near these. They bound the stack and the memory of decoding. */
 export const [mostDepth, mostItems] = [32, 32_768];
@@ -48,6 +49,7 @@ export class GrpcDialect implements Dialect {
   }
 
   route(routes: ReadonlyMap<string, Route>): Route {
+    if (this.exchange.headerBytes > headerLimitBytes) throw headersTooLarge();
     const path = this.metadata(':path') ?? '';
     const encoding = this.metadata('grpc-encoding') ?? 'identity';
     this.found = routes.get(path);
@@ -64,7 +66,15 @@ export class GrpcDialect implements Dialect {
   }
 
   read(chunk: Buffer): readonly Buffer[] {
-    return this.frames.read(chunk);
+    const messages = this.frames.read(chunk);
+    const isUnary = !this.hasBegun;
+    if (isUnary && messages.length > 0 && (messages.length > 1 || this.frames.pendingBytes > 0))
+      this.readExcess();
+    return messages;
+  }
+
+  readExcess(): void {
+    throw new Status('INTERNAL', 'grpc: a unary call has more than one message');
   }
 
   readEnd(): undefined {

@@ -13,6 +13,10 @@ export class Http1Connection implements Connection {
   constructor(socket: Socket, accept: Accept) {
     this.socket = socket;
     this.accept = accept;
+    socket.allowHalfOpen = true;
+    socket.once('end', () => {
+      if ([...this.receivers.keys()].some((exchange) => !exchange.outlastsInput)) socket.end();
+    });
     // A response that waits behind another gets no event when its connection ends.
     socket.once('close', () => this.receivers.forEach((_, exchange) => this.remove(exchange)));
   }
@@ -50,6 +54,11 @@ class Http1Exchange implements Exchange {
   readonly headers = new Map<string, string>();
   readonly headerBytes: number = 0;
   readonly unsent = new Set<() => void>();
+  /**
+   * A client that has closed its sending half looks like one that has gone. Scripts do the first when they ask for a page,
+   * or speak HTTP/1.0. Any other call is cancelled then, as in etcd.
+   */
+  outlastsInput: boolean;
   private readonly request: IncomingMessage;
   private readonly response: ServerResponse;
   private allowedBytes = firstWindowBytes;
@@ -59,10 +68,11 @@ class Http1Exchange implements Exchange {
     this.connection = connection;
     this.request = request;
     this.response = response;
+    this.outlastsInput = request.method !== 'POST' || request.httpVersion === '1.0';
     for (const [name, value] of Object.entries({
       ...request.headers,
       ':method': request.method,
-      ':path': request.url,
+      ':path': pathOf(request.url ?? ''),
     })) {
       this.headers.set(name, String(value));
       this.headerBytes += name.length + String(value).length + 32;
@@ -80,6 +90,10 @@ class Http1Exchange implements Exchange {
   allow(bytes: number): void {
     this.allowedBytes = Math.max(this.allowedBytes, bytes);
     this.request.resume();
+  }
+
+  beginStream(): void {
+    this.outlastsInput = false;
   }
 
   respond({ ':status': status, ...headers }: Fields): void {
@@ -111,4 +125,9 @@ class Http1Exchange implements Exchange {
   reset(): void {
     this.connection.socket.destroy();
   }
+}
+
+/** A client that expects a proxy sends a whole URL, such as `http://host/health`. */
+function pathOf(target: string): string {
+  return target.replace(/^https?:\/\/[^/?]*\/?/iu, '/');
 }

@@ -26,6 +26,7 @@ import { readRange } from './paging.ts';
 import { withPastReadFirst } from './past-reads.ts';
 import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
+import { isSerializable, SerializableBackend } from './serializable.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
 import type { Backend, Call, Service } from './service.ts';
 import { checked, etcdError } from './statuses.ts';
@@ -36,8 +37,11 @@ export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
   const write = (operation: Operation, call: Call): Promise<Result> =>
     pacer.run(call.exchange.connection, () => backend.execute(operation, call));
+  let compacted = -1;
+  const reader = (serializable: boolean): Backend =>
+    serializable ? new SerializableBackend(backend, compacted) : backend;
   return {
-    Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
+    Range: { role: 'read', unary: (request, call) => readRange(reader(request.serializable), request, call) },
     Put: {
       role: 'write',
       unary: async (request, call) => {
@@ -61,7 +65,7 @@ export function kvService(backend: Backend): Service {
         const operation = checked(transaction);
         const result = await (isWrite
           ? withPastReadFirst(backend, operation, call, (rest) => write(rest, call))
-          : backend.execute(operation, call));
+          : reader(isSerializable(request)).execute(operation, call));
         return txnResponse(request, result, backend.header(result.revision));
       },
     },
@@ -69,6 +73,7 @@ export function kvService(backend: Backend): Service {
       role: 'write',
       unary: async ({ revision }, call) => {
         const result = accepted<'done'>(await backend.execute({ op: 'compact', revision }, call));
+        compacted = Math.max(compacted, revision);
         return { header: backend.header(result.revision) };
       },
     },

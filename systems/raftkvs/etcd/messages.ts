@@ -237,7 +237,11 @@ export const methods = {
   Status: method('Maintenance', Empty, StatusResponse),
   Alarm: method(
     'Maintenance',
-    message({ action: [1, enumeration('GET', 'ACTIVATE', 'DEACTIVATE')] }),
+    message({
+      action: [1, enumeration('GET', 'ACTIVATE', 'DEACTIVATE')],
+      memberId: [2, unsignedHexId, 'memberID'],
+      alarm: [3, enumeration('NONE', 'NOSPACE', 'CORRUPT')],
+    }),
     message({
       header,
       alarms: [

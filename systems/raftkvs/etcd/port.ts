@@ -4,6 +4,7 @@ import type { Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { mostConnections } from '../gateway/front.ts';
 import type { ServerSecurity, Socket } from '../server/security.ts';
+import { headerLimitBytes } from './exchange.ts';
 import type { Accept, Connection } from './exchange.ts';
 import { Http1Connection } from './http1.ts';
 import { Http2Connection } from './http2/connection.ts';
@@ -18,6 +19,9 @@ const tcpKeepAliveMilliseconds = 60_000;
 /** The requests of a stream have no end, so each call keeps its own time. */
 const limits = {
   maxConnections: mostConnections,
+  maxHeaderSize: headerLimitBytes,
+  // Http1Connection decides what the end of a client's input means.
+  httpAllowHalfOpen: true,
   headersTimeout: greetingMilliseconds,
   requestTimeout: 0,
   keepAliveTimeout: 65_000,

@@ -41,6 +41,12 @@ export async function serveEtcd(
   options: EtcdOptions,
 ): Promise<Api> {
   const { logger, timeoutMilliseconds } = options;
+  const missing = server.localReads().missingOperators.join(', ');
+  if (missing !== '')
+    logger.warn(
+      { event: 'etcd-serializable' },
+      `serializable reads need a majority, because the module has removed these operators or changed their parameters: ${missing}`,
+    );
   const gateway = openGateway(config, server, options);
   const backend = backendOf(server, gateway);
   const dispatcher = new Dispatcher(servicesOf(backend, options), backend, capacityOf(server), options);

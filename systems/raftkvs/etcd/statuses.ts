@@ -2,6 +2,7 @@ import { problemOf } from '../gateway/problems.ts';
 import { faultOf } from '../protocol/operation-checks.ts';
 import type { OperationFault } from '../protocol/operation-checks.ts';
 import type { Operation } from '../protocol/operations.ts';
+import { headerLimitBytes } from './exchange.ts';
 
 /** gRPC's status codes. */
 export const codes = {
@@ -67,6 +68,13 @@ export function etcdError(name: EtcdErrorName): Status {
 /** An error that etcd does not have. */
 export function ownError(code: Code, text: string, options?: ErrorOptions): Status {
   return new Status(code, `raftkvs: ${text}`, options);
+}
+
+export function headersTooLarge(): Status {
+  return ownError(
+    'RESOURCE_EXHAUSTED',
+    `the headers and metadata of a request may have ${headerLimitBytes} bytes`,
+  );
 }
 
 /** Throws etcd's error for an operation that the store would refuse. */

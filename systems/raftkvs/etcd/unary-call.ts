@@ -32,8 +32,9 @@ export class UnaryCall extends ServerCall implements Applicant {
   }
 
   onData(chunk: Buffer): void {
-    if (this.isOver || this.hasRequest) return;
+    if (this.isOver) return;
     try {
+      if (this.hasRequest) return this.dialect.readExcess?.();
       this.reserve(chunk.length);
       const message = this.dialect.read(chunk)[0];
       if (message !== undefined) this.receive(message);

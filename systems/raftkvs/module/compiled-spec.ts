@@ -4,8 +4,14 @@ import {
   newAServer, newAServerAdvanceCommitIndex, newAServerAppendEntries, newAServerBecomeLeader, newAServerExpireLeases,
   newAServerJoin, newAServerReconfigure, newAServerRequestVote, newAServerTakeSnapshot, newAClient, newARestore,
   model, mpcalModule,
+  affordable, applyLog, executedAll, indexed, noPast, termAt, unindexed, withPast, withRevisions,
 } from '../../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
+
+/** A server reads its own state with these. */
+export const readingOperators = {
+  affordable, applyLog, executedAll, indexed, noPast, termAt, unindexed, withPast, withRevisions,
+}; // prettier-ignore
 
 /** What the server and the client use of a compiled raftkvs.tla. */
 export const shippedSpec = {
@@ -13,7 +19,7 @@ export const shippedSpec = {
   AServerReconfigure, AServerRequestVote, AServerTakeSnapshot, AClient, ARestore,
   newAServer, newAServerAdvanceCommitIndex, newAServerAppendEntries, newAServerBecomeLeader, newAServerExpireLeases,
   newAServerJoin, newAServerReconfigure, newAServerRequestVote, newAServerTakeSnapshot, newAClient, newARestore,
-  model, mpcalModule,
+  model, mpcalModule, ...readingOperators,
 }; // prettier-ignore
 
 export type CompiledSpec = Readonly<typeof shippedSpec>;

@@ -33,7 +33,7 @@ export const maxAppendEntries = 1024;
 const firstMaxAppendEntries = 128;
 
 /** The maximum number of entries applied in one step. The server handles messages between steps. */
-const maxApply = 256;
+export const maxApply = 256;
 
 /** The number of client sessions kept in a snapshot. Sessions used since the previous snapshot are always kept. */
 export const maxSessions = 10_000;

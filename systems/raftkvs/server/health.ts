@@ -10,6 +10,9 @@ import type { ServerStorage } from './storage.ts';
 /** A server stops its pulses when its disk hangs for this long, so that another can lead. */
 export const hungDiskMilliseconds = 5_000;
 
+const leaving = 'the server is handing over or stopping';
+const learning = 'the server is a learner, and does not vote yet';
+
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
   private readonly id: number;
@@ -40,9 +43,14 @@ export class Health {
 
   check(isLeaving: boolean): ServerHealth {
     const illness = this.illness();
-    const cause =
-      illness ?? (isLeaving ? 'the server is handing over or stopping' : (this.delay() ?? this.obstacle()));
+    const cause = illness ?? (isLeaving ? leaving : (this.delay() ?? this.failedCondition()));
     return { isHealthy: illness === undefined, isReady: cause === undefined, cause: cause ?? null };
+  }
+
+  /** Says why the server should get no requests. Unlike `check`, it accepts a learner, which passes them on. */
+  obstacle(isLeaving: boolean): string | undefined {
+    const { cause } = this.check(isLeaving);
+    return cause === learning ? this.failedCondition() : (cause ?? undefined);
   }
 
   /** Empty unless the server leads. */
@@ -68,13 +76,13 @@ export class Health {
     return leader.value === nil ? 'the server knows no leader: a majority may be down' : undefined;
   }
 
-  private obstacle(): string | undefined {
+  private failedCondition(): string | undefined {
     return this.conditions.map((condition) => condition()).find((cause) => cause !== undefined);
   }
 
   private delay(): string | undefined {
     const { state, log } = this.variables;
-    if (this.isLearner) return 'the server is a learner, and does not vote yet';
+    if (this.isLearner) return learning;
     const isBehind =
       state.value !== 'leader' && this.leaderCommitIndex - lastIndexOf(log.value) > maxAppendEntries;
     return isBehind ? 'the server is catching up with its leader' : undefined;

@@ -131,6 +131,16 @@ export class Quota extends Gauge {
     return this.measuredBytes + bytesOfLeases(leasesOf(machine).size, countLeasedKeys(machine));
   }
 
+  /** The size of the data once the log is applied up to an index. It may be too high. */
+  forecast(last: number): number {
+    const { log, commitIndex } = this.variables;
+    const applied = this.measure();
+    const forecast = new Forecast(this.measured);
+    for (let index = (commitIndex.value as number) + 1; index <= last; index += 1)
+      forecast.addCommand(commandAt(log.value, index));
+    return applied + forecast.bytes;
+  }
+
   /** True if the last write found the store full. */
   get wasFull(): boolean {
     return this.boundIndex >= 0 && this.boundBytes >= this.limitBytes;
@@ -195,11 +205,9 @@ export class Quota extends Gauge {
 
   /** Treats a repeated request like a new one. The next measurement corrects that. */
   private isExactlyFull(log: Value, committed: number): boolean {
-    const [applied, forecast] = [this.measure(), new Forecast(this.measured)];
-    [this.boundIndex, this.exactAt] = [lastIndexOf(log), committed];
-    for (let index = committed + 1; index <= this.boundIndex; index += 1)
-      forecast.addCommand(commandAt(log, index));
-    this.boundBytes = applied + forecast.bytes;
+    this.boundIndex = lastIndexOf(log);
+    this.exactAt = committed;
+    this.boundBytes = this.forecast(this.boundIndex);
     return this.boundBytes >= this.limitBytes;
   }
 }

@@ -32,6 +32,7 @@ import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
 import { quotaParameter } from './history-room.ts';
+import { LocalReads } from './local-reads.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
 import { newServerMetrics } from './metrics.ts';
@@ -58,7 +59,7 @@ export interface RunningServer extends Observable {
   requireForReadiness(condition: () => string | undefined): void;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
-  /** For the etcd API, like the next four. They may change in any release. */
+  /** For the etcd API, like the next six. They may change in any release. */
   recordEtcdCall(method: string, code: string, seconds: number): void;
   /** Tells the other servers where this one serves the etcd API. */
   advertiseEtcd(url: string): void;
@@ -66,6 +67,10 @@ export interface RunningServer extends Observable {
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
   historyExtent(): HistoryExtent | undefined;
   description(): Description;
+  /** The cause for which the server is not ready, unless it is only that the server is a learner. */
+  obstacle(): string | undefined;
+  /** From the first call on, the server notes on its disk how far it has applied the log. */
+  localReads(): LocalReads;
   /**
    * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
    * to false if the server does not lead, or if none has taken over within the election timeout; it then serves again.
@@ -115,6 +120,7 @@ export class Server implements RunningServer {
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
   private etcdUrl: string | undefined = undefined;
+  private reads: LocalReads | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, parts: ServerParts) {
@@ -221,7 +227,23 @@ export class Server implements RunningServer {
   }
 
   health(): ServerHealth {
-    return this.checkup.check(this.succession.isRunning || this.stopping !== undefined);
+    return this.checkup.check(this.isLeaving);
+  }
+
+  obstacle(): string | undefined {
+    return this.checkup.obstacle(this.isLeaving);
+  }
+
+  localReads(): LocalReads {
+    this.reads ??= new LocalReads({
+      spec: this.spec,
+      constants: constantsOf(this.config, this.contacts.ids),
+      variables: this.variables,
+      quota: this.quota,
+      directory: this.parts.storage.directory,
+      logger: this.parts.logger,
+    });
+    return this.reads;
   }
 
   requireForReadiness(condition: () => string | undefined): void {
@@ -268,6 +290,10 @@ export class Server implements RunningServer {
     return this.stopping;
   }
 
+  private get isLeaving(): boolean {
+    return this.succession.isRunning || this.stopping !== undefined;
+  }
+
   private fail(cause: unknown): RaftkvsError {
     const message = `cannot continue: ${messageOf(cause)}`;
     this.parts.monitor.markFailed(this.id);
@@ -294,6 +320,7 @@ export class Server implements RunningServer {
           this.log.leader(leader, this.id);
           this.network.trust(leader as number);
           this.succession.leaderChanged();
+          this.reads?.onChange();
           this.network.describer.announce();
         }),
       members: (members) => {
@@ -321,6 +348,7 @@ export class Server implements RunningServer {
           this.network.describer.announce();
         });
       },
+      commitIndex: () => this.reads?.onChange(),
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
       spare: (spare) => bulkTimer.observeCommit(spare, this.variables.matchIndex.value),
@@ -431,7 +459,7 @@ export class Server implements RunningServer {
     // Clients turn elsewhere at once, even if this address no longer refuses connections, as when a container ends.
     monitor.markFinished(this.id);
     try {
-      await node.close();
+      await Promise.all([this.reads?.close(), node.close()]);
     } catch (cause) {
       // The node's own message advises an option that a server lacks.
       const isHung = codeOf(cause) === 'CLOSE_TIMED_OUT';

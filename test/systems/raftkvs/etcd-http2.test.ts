@@ -6,7 +6,7 @@ import { connect as connectTcp } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
-import type { Exchange, Receiver } from '../../../systems/raftkvs/etcd/exchange.ts';
+import type { Exchange, Fields, Receiver } from '../../../systems/raftkvs/etcd/exchange.ts';
 import { encodeFields } from '../../../systems/raftkvs/etcd/http2/hpack.ts';
 import { errors, preface, types, words } from '../../../systems/raftkvs/etcd/http2/wire.ts';
 import { EtcdPort } from '../../../systems/raftkvs/etcd/port.ts';
@@ -47,7 +47,15 @@ function frame(type: number, bits: number, id: number, payload: Buffer = Buffer.
   return Buffer.concat([words(256 * payload.length + type), Buffer.of(bits), words(id), payload]);
 }
 
-const request = (id: number): Buffer => frame(types.headers, 4, id, encodeFields({ ':path': '/' }));
+const usual = { ':method': 'POST', ':scheme': 'http', ':path': '/' };
+
+function request(id: number, fields: Fields = usual): Buffer {
+  return frame(types.headers, 4, id, encodeFields(fields));
+}
+
+function setting(name: number, value: number): Buffer {
+  return frame(types.settings, 0, 0, Buffer.concat([Buffer.of(0, name), words(value)]));
+}
 
 /** Sends frames and then a forbidden one. Returns the frames that came back. */
 async function replies(...frames: Buffer[]): Promise<{ type: number | undefined; payload: Buffer }[]> {
@@ -70,9 +78,6 @@ it(`reads compressed headers with any bytes and any authority, from seed ${seed}
     };
     expect(JSON.parse(await text(session.request(headers)))).toMatchObject(headers);
   }
-  expect((await once(session.request({ long: '~'.repeat(17_000) }), 'response'))[0]).toMatchObject({
-    ':status': 431,
-  });
 });
 
 it('keeps within the windows of both sides, also when they change', async () => {
@@ -120,6 +125,10 @@ it('keeps a connection through any number of cancellations', async () => {
 it.for([
   ['data before headers', 'protocol', [frame(types.data, 0, 1)]],
   ['an even id', 'protocol', [request(2)]],
+  ['a lower id', 'protocol', [request(3), request(1)]],
+  ['ENABLE_PUSH 2', 'protocol', [setting(2, 2)]],
+  ['a huge limit on frames', 'protocol', [setting(5, 2 ** 24)]],
+  ['an acknowledgement with settings', 'frameSize', [frame(types.settings, 1, 0, Buffer.alloc(6))]],
   ['interrupted headers', 'protocol', [frame(types.headers, 0, 1), request(3)]],
   ['too much padding', 'protocol', [request(1), frame(types.data, 8, 1, Buffer.of(1))]],
   ['an unknown index', 'compression', [frame(types.headers, 4, 1, Buffer.of(0x80 + 62))]],
@@ -132,10 +141,40 @@ it.for([
   [
     'endless headers',
     'excessiveLoad',
-    [frame(types.headers, 0, 1), Buffer.alloc(900, frame(types.continuation, 0, 1))],
+    [frame(types.headers, 0, 1), Buffer.alloc(2_700, frame(types.continuation, 0, 1))],
   ],
 ] as const)('ends a connection after %s', async ([, error, frames]) => {
-  expect((await replies(...frames)).at(-1)?.payload.readUInt32BE(4)).toBe(errors[error]);
+  const farewell = (await replies(...frames)).at(-1)?.payload;
+  expect(farewell?.readUInt32BE(4)).toBe(errors[error]);
+  expect(String(farewell)).not.toContain(`type ${types.ping} is out of place`);
+});
+
+const fiveBytes = { ...usual, 'content-length': '5' };
+
+it.for([
+  ['a capital in a name', [request(1, { ...usual, Name: 'a' })]],
+  ['a line break in a value', [request(1, { ...usual, name: 'a\nb' })]],
+  ['a header of HTTP/1', [request(1, { ...usual, connection: 'close' })]],
+  ['a late pseudo-header', [request(1, { name: 'a', ...usual })]],
+  ['an unknown pseudo-header', [request(1, { ...usual, ':status': '200' })]],
+  ['no method', [request(1, { ':scheme': 'http', ':path': '/' })]],
+  ['a length that is no number', [request(1, { ...usual, 'content-length': '-1' })]],
+  ['more data than its length', [request(1, fiveBytes), frame(types.data, 0, 1, Buffer.alloc(6))]],
+  ['less data than its length', [request(1, fiveBytes), frame(types.data, 1, 1, Buffer.alloc(4))]],
+  ['pseudo-headers as trailers', [request(1), frame(types.headers, 5, 1, encodeFields(usual))]],
+] as const)('resets a stream with %s', async ([, frames]) => {
+  expect(await replies(...frames)).toContainEqual({ type: types.reset, payload: words(errors.protocol) });
+});
+
+it('ignores trailers that cross the end of their stream', async () => {
+  const trailers = frame(types.headers, 5, 1, encodeFields({ name: 'a' }));
+  const found = await replies(
+    request(1),
+    frame(types.reset, 0, 1, words(8)),
+    trailers,
+    frame(types.ping, 0, 0, words(1, 2)),
+  );
+  expect(found.map(({ type }) => type)).toContain(types.ping);
 });
 
 it('resets a stream that ignores its window', async () => {

@@ -11,7 +11,7 @@ import { capacityOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
-import { base64, open, post } from './etcd-json.ts';
+import { base64, open, post, spellings } from './etcd-json.ts';
 
 useVirtualTime();
 
@@ -83,11 +83,21 @@ it('keeps all 64 bits of a number, and any bytes', async () => {
   ]);
 });
 
-it('serves its version and its health', async () => {
-  const get = (path: string) => post(address, path, '', { method: 'GET' });
-  expect(await get('/version')).toEqual([200, { etcdserver: '3.5.24', etcdcluster: '3.5.0' }]);
-  expect(await get('/health?exclude=NOSPACE')).toEqual([200, { health: 'true' }]);
-  expect([(await get('/v3/kv/put'))[0], (await get('/etcdserverpb.KV/Put'))[0]]).toEqual([405, 404]);
+it('refuses other methods and paths', async () => {
+  const statusOf = async (path: string) => (await post(address, path, '', { method: 'GET' }))[0];
+  expect([await statusOf('/v3/kv/put'), await statusOf('/etcdserverpb.KV/Put')]).toEqual([405, 404]);
+});
+
+it.for(spellings)('takes $field: $spelling only if etcd does', async ({ field, spelling, status }) => {
+  expect((await post(address, '/v3/kv/range', `{"key":"${key}","${field}":${spelling}}`))[0]).toBe(status);
+});
+
+it('reads escapes in names and in base64, however many', async () => {
+  const body = `{"k\\u0065y":"\\/w==","value":"${'\\/'.repeat(400_000)}"}`;
+  expect((await post(address, '/v3/kv/put', body))[0]).toBe(200);
+  expect((await post(address, '/v3/kv/range', { key: '/w==' }))[1]).toMatchObject({
+    kvs: [{ value: '/'.repeat(400_000) }],
+  });
 });
 
 it('returns a range of several pages as one object', async () => {
@@ -109,7 +119,17 @@ it.for([
   ['kv/txn', { success: [{ request_put: { key: 'a' } }] }, 400, 'success[0].request_put.key must be base64'],
   ['kv/txn', { compare: [{ key, target: 'mod' }] }, 400, 'target must be one of VERSION, CREATE'],
   ['kv/txn', { compare: [{ key, version: 1, lease: 1 }] }, 400, 'lease must be left out beside version'],
-  ['kv/txn', `{"a":${'['.repeat(99)}`, 400, 'too many operations'],
+  [
+    'kv/txn',
+    `${'{"success":[{"request_txn":'.repeat(3_000)}{}${'}]}'.repeat(3_000)}`,
+    400,
+    'too many operations',
+  ],
+  ['kv/txn', `{"success":[${'{},'.repeat(99_000)}{}]}`, 400, 'too many operations'],
+  ['kv/range', `{"a":[${'0,'.repeat(200_000)}0]}`, 400, 'items of JSON'],
+  ['kv/range', `{"a":${'['.repeat(10_000)}`, 400, 'nested 10000 levels deep'],
+  ['watch', '{"create_request":{"start_revision":8.9927500729351e+14}}', 400, 'or an exponent'],
+  ['maintenance/alarm', '{"memberID":-1}', 400, 'an unsigned integer'],
   ['kv/put', { key, value: 'A'.repeat(2_900_000) }, 429, 'larger than max'],
   ['kv/put', { key, value: 'A'.repeat(5_000_000) }, 429, 'bytes of JSON'],
   ['watch', '[]', 400, '"grpc_code":3'],

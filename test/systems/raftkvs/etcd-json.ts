@@ -25,3 +25,27 @@ export async function post(
   const lines = (await text(response)).split('\n').filter((line) => line !== '');
   return [response.statusCode ?? 0, ...lines.map((line) => JSON.parse(line) as Record<string, unknown>)];
 }
+
+const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels);
+
+const spellingsByField: Readonly<Record<string, Readonly<Record<number, readonly string[]>>>> = {
+  limit: {
+    200: ['-0', '"-0"', '" 1 "', '"null"', '-9223372036854775808', '"9223372036854775807"'],
+    400: String.raw`1e0 1E2 1.0 -0.0 01 +1 "1e0" "1.0" "01" "+1" "\u0031" "\u00001" "" "0x1" true [1] -9223372036854775809`.split(
+      ' ',
+    ),
+  },
+  sort_order: {
+    200: ['1', '-0', '-1', 'null'],
+    400: ['1.0', '1e0', '"1"', '2147483648', String.raw`"\u0041SCEND"`],
+  },
+  range_end: { 200: ['[98]', '[null]'], 400: ['[98.0]', '[9.8e1]', '[-0]', '["98"]', '[256]', '1e10'] },
+  unknown: { 200: ['1e999', nested(9_999)], 400: ['1.e1', '{1e3:1}', nested(10_000)] },
+};
+
+/** Values for the fields of a Range, with the HTTP status that etcd gives. `make test-etcd` confirms each. */
+export const spellings = Object.entries(spellingsByField).flatMap(([field, byStatus]) =>
+  Object.entries(byStatus).flatMap(([status, texts]) =>
+    texts.map((spelling) => ({ field, spelling, status: Number(status) })),
+  ),
+);

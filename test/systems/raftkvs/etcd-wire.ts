@@ -13,7 +13,10 @@ export function framed(message: Buffer): Buffer {
 }
 
 export function dial(address: string): ClientHttp2Session {
-  return connect(`http://${address}`, { maxSessionMemory: 1_000 }).on('error', () => undefined);
+  return connect(`http://${address}`, { maxSessionMemory: 1_000, maxSendHeaderBlockLength: 1_000_000 }).on(
+    'error',
+    () => undefined,
+  );
 }
 
 export function openCall(

@@ -5,9 +5,10 @@
  */
 import { messageOf } from '../../../shared/text.ts';
 import type { Socket } from '../../server/security.ts';
-import { firstWindowBytes } from '../exchange.ts';
+import { firstWindowBytes, headerLimitBytes } from '../exchange.ts';
 import type { Accept } from '../exchange.ts';
-import { HeaderDecoder, headerListLimitBytes } from './hpack.ts';
+import { HeaderDecoder } from './hpack.ts';
+import { isRequest, isTrailers } from './request-headers.ts';
 import { Sender } from './sender.ts';
 import { Http2Stream } from './stream.ts';
 import type { StreamHost } from './stream.ts';
@@ -15,6 +16,7 @@ import {
   errors,
   flags,
   frameHeadBytes,
+  mostOf24Bits,
   mostOf31Bits,
   payloadLimitBytes,
   settings,
@@ -27,7 +29,7 @@ const mostStreams = 16_384;
 const connectionWindowBytes = 4 * 1024 * 1024;
 
 /** The frames of one request's headers. */
-const blockLimitBytes = 4 * headerListLimitBytes;
+const blockLimitBytes = 4 * headerLimitBytes;
 
 /** After this many frames, others get a turn, and the peer must take our answers. That bounds any flood. */
 const framesPerTurn = 2_048;
@@ -36,7 +38,7 @@ const nothing: Buffer = Buffer.alloc(0);
 
 const ownSettings = Buffer.concat([
   ...[Buffer.of(0, settings.streams), words(mostStreams)],
-  ...[Buffer.of(0, settings.headerListSize), words(headerListLimitBytes)],
+  ...[Buffer.of(0, settings.headerListSize), words(headerLimitBytes)],
 ]);
 
 /** Whether each type of frame belongs to a stream, and the size of its payload, where those are fixed. */
@@ -142,20 +144,21 @@ export class Http2Connection implements StreamHost {
       if (end > bytes.length) break;
       const type = bytes[start + 3] as number;
       const id = bytes.readInt32BE(start + 5) & mostOf31Bits;
-      this.check(type, id, length);
-      this.onFrame(type, bytes[start + 4] as number, id, bytes.subarray(end - length, end));
+      const bits = bytes[start + 4] as number;
+      this.check(type, bits, id, length);
+      this.onFrame(type, bits, id, bytes.subarray(end - length, end));
       this.frames += 1;
       start = end;
     }
     this.rest = start === bytes.length ? nothing : bytes.subarray(start);
   }
 
-  private check(type: number, id: number, length: number): void {
+  private check(type: number, bits: number, id: number, length: number): void {
     const shape = shapes[type];
     const isInOrder = type === types.continuation ? this.block?.id === id : this.block === undefined;
     if (!isInOrder || type === types.pushPromise || shape?.hasStream === (id === 0))
       throw new Violation('protocol', `a frame of type ${type} is out of place on stream ${id}`);
-    if ((shape?.bytes ?? length) !== length || (type === types.settings && length % 6 !== 0))
+    if (!isSizeRight(type, bits, length))
       throw new Violation('frameSize', `a frame of type ${type} has ${length} bytes`);
   }
 
@@ -199,17 +202,26 @@ export class Http2Connection implements StreamHost {
   private onHeaders(bits: number, id: number, block: Buffer): void {
     if (id % 2 === 0) throw new Violation('protocol', 'a client must give its streams odd ids');
     const headers = this.decoder.decode(block);
-    if (id > this.lastId) this.open(new Http2Stream(this, id, headers, this.decoder.listBytes));
-    else if (!(bits & flags.endStream)) this.find(id)?.reset(errors.protocol);
-    if (bits & flags.endStream) this.find(id)?.receive(nothing, 0, true);
+    const isLast = (bits & flags.endStream) !== 0;
+    if (id > this.lastId)
+      return this.open(new Http2Stream(this, id, headers, this.decoder.listBytes), isLast);
+    // Trailers may still arrive for a stream that we have closed, but no request may begin there.
+    const stream = this.find(id);
+    if (stream === undefined && !isTrailers(headers))
+      throw new Violation('protocol', `a new stream needs an id above ${this.lastId}, but has ${id}`);
+    if (isLast && isTrailers(headers) && !this.decoder.isMalformed) stream?.receive(nothing, 0, true);
+    else stream?.reset(errors.protocol);
   }
 
-  private open(stream: Http2Stream): void {
+  private open(stream: Http2Stream, isWhole: boolean): void {
     this.lastId = stream.id;
     if (this.state !== 'open' || this.streams.size >= mostStreams) return stream.reset(errors.refusedStream);
+    const isCut = stream.headerBytes > headerLimitBytes;
+    if (this.decoder.isMalformed || !(isCut || isRequest(stream.headers)))
+      return stream.reset(errors.protocol);
     this.streams.set(stream.id, stream);
-    if (stream.headerBytes > headerListLimitBytes) stream.end({ ':status': '431' });
-    else stream.receiver = this.accept(stream);
+    stream.receiver = this.accept(stream);
+    if (isWhole) this.find(stream.id)?.receive(nothing, 0, true);
   }
 
   private onWindow(id: number, bytes: number): void {
@@ -222,8 +234,9 @@ export class Http2Connection implements StreamHost {
     for (let start = 0; start < payload.length; start += 6) {
       const [name, value] = [payload.readUInt16BE(start), payload.readUInt32BE(start + 2)];
       if (name === settings.tableSize) this.sender.owesTableSize = true;
-      if (name === settings.frameSize && value < payloadLimitBytes)
-        throw new Violation('protocol', 'the limit on frames is too small');
+      if (name === settings.push && value > 1) throw new Violation('protocol', 'ENABLE_PUSH must be 0 or 1');
+      if (name === settings.frameSize && (value < payloadLimitBytes || value > mostOf24Bits))
+        throw new Violation('protocol', 'the limit on frames is out of range');
       if (name !== settings.window) continue;
       if (value > mostOf31Bits) throw new Violation('flowControl', 'the window is too large');
       this.streamWindowBytes = value;
@@ -231,6 +244,11 @@ export class Http2Connection implements StreamHost {
     }
     this.sender.control(types.settings, flags.ack, 0, nothing);
   }
+}
+
+function isSizeRight(type: number, bits: number, length: number): boolean {
+  if (type === types.settings) return bits & flags.ack ? length === 0 : length % 6 === 0;
+  return type === types.goAway ? length >= 8 : (shapes[type]?.bytes ?? length) === length;
 }
 
 /** A payload without its padding, and without its first bytes. */

@@ -1,11 +1,12 @@
 /** HTTP/2's compression of headers (RFC 7541). */
+import { headerLimitBytes } from '../exchange.ts';
 import type { Fields, RequestHeaders } from '../exchange.ts';
 import { decodeHuffman } from './huffman.ts';
+import { isValue, mayFollow } from './request-headers.ts';
 import { Violation } from './wire.ts';
 
 type Entry = readonly [name: string, value: string];
 
-export const headerListLimitBytes = 16 * 1024;
 const tableLimitBytes = 4_096;
 
 const staticTable: readonly Entry[] =
@@ -28,6 +29,8 @@ function sizeOf(entry: Entry): number {
 export class HeaderDecoder {
   /** The size of the last block's headers, as HTTP/2 counts it. Those beyond the limit were left out. */
   listBytes = 0;
+  /** True if the last block has a header that HTTP/2 forbids, or has it in the wrong place. */
+  isMalformed = false;
   /** The newest entry is the last. */
   private readonly table: Entry[] = [];
   private tableBytes = 0;
@@ -44,6 +47,8 @@ export class HeaderDecoder {
     this.block = Buffer.from(block);
     this.repeatable = headers;
     this.position = this.listBytes = 0;
+    this.isMalformed = false;
+    let isAfterRegular = false;
     while (this.position < block.length) {
       const first = block[this.position] as number;
       if (first >> 5 === 1) {
@@ -51,9 +56,17 @@ export class HeaderDecoder {
         continue;
       }
       const entry = first >= 0x80 ? this.entry(this.integer(7)) : this.literal(first >= 0x40);
-      if ((this.listBytes += sizeOf(entry)) > headerListLimitBytes) continue;
-      const before = headers.get(entry[0]);
-      headers.set(entry[0], before === undefined ? entry[1] : `${before}, ${entry[1]}`);
+      const [name, value] = entry;
+      this.listBytes += sizeOf(entry);
+      if (this.listBytes > headerLimitBytes) {
+        // The type says in which protocol the request must be refused.
+        if (name === 'content-type') headers.set(name, value);
+        continue;
+      }
+      this.isMalformed ||= !mayFollow(name, headers, isAfterRegular) || !isValue(value);
+      isAfterRegular ||= !name.startsWith(':');
+      const before = headers.get(name);
+      headers.set(name, before === undefined ? value : `${before}, ${value}`);
     }
     return headers;
   }

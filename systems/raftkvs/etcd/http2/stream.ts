@@ -28,6 +28,8 @@ export class Http2Stream implements Exchange, Source {
   receiver: Receiver | undefined = undefined;
   private state: 'open' | 'draining' | 'ending' | 'closed' = 'open';
   private hasWholeRequest = false;
+  /** The part of the request's `content-length` that has not arrived. Undefined without that header. */
+  private owedBytes: number | undefined;
   private allowedBytes = firstWindowBytes;
   /** The peer's updates of the window, less the data that it has got. */
   private creditBytes = 0;
@@ -41,6 +43,8 @@ export class Http2Stream implements Exchange, Source {
     this.id = id;
     this.headers = headers;
     this.headerBytes = headerBytes;
+    const length = headers.get('content-length');
+    this.owedBytes = length === undefined ? undefined : Number(length);
   }
 
   get isClosed(): boolean {
@@ -102,6 +106,10 @@ export class Http2Stream implements Exchange, Source {
   receive(data: Buffer, frameBytes: number, isLast: boolean): void {
     if (this.hasWholeRequest) return this.reset(errors.streamClosed);
     if ((this.allowedBytes -= frameBytes) < 0) return this.reset(errors.flowControl);
+    if (this.owedBytes !== undefined) {
+      this.owedBytes -= data.length;
+      if (this.owedBytes < 0 || (isLast && this.owedBytes > 0)) return this.reset(errors.protocol);
+    }
     this.hasWholeRequest = isLast;
     if (this.state === 'draining') {
       if (isLast || this.allowedBytes === 0) this.state = 'ending';

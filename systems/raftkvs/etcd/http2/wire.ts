@@ -7,6 +7,9 @@ export const frameHeadBytes = 9;
 /** Every peer takes payloads of this size, and we invite no larger ones. */
 export const payloadLimitBytes = 16_384;
 
+/** The largest limit on payloads that a peer may announce. */
+export const mostOf24Bits = 0xff_ffff;
+
 /** The largest window, and the largest id of a stream. */
 export const mostOf31Bits = 0x7fff_ffff;
 
@@ -25,7 +28,14 @@ export const types = {
 
 export const flags = { endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority: 32 } as const;
 
-export const settings = { tableSize: 1, streams: 3, window: 4, frameSize: 5, headerListSize: 6 } as const;
+export const settings = {
+  tableSize: 1,
+  push: 2,
+  streams: 3,
+  window: 4,
+  frameSize: 5,
+  headerListSize: 6,
+} as const;
 
 export const errors = {
   none: 0,

@@ -2,13 +2,14 @@
 import { STATUS_CODES } from 'node:http';
 import { showValue } from '../../../shared/text.ts';
 import type { Dialect, Route } from '../dialect.ts';
+import { headerLimitBytes } from '../exchange.ts';
 import type { Exchange, Fields } from '../exchange.ts';
 import { FrameReader, messageLimitBytes, requireSize } from '../frames.ts';
 import { decodeRequest } from '../grpc.ts';
 import { pathOf } from '../messages.ts';
 import type { MethodName } from '../messages.ts';
 import type { Reply } from '../service.ts';
-import { codes, ownError } from '../statuses.ts';
+import { codes, headersTooLarge, ownError } from '../statuses.ts';
 import type { Code, Status } from '../statuses.ts';
 import { jsonOf, parseJson, textsOf } from './mapping.ts';
 import { ObjectReader, textLimitBytes } from './reader.ts';
@@ -61,7 +62,7 @@ const responseHeaders: Fields = { ':status': '200', 'content-type': 'application
 
 export class JsonDialect implements Dialect {
   readonly prefixBytes = 0;
-  private readonly exchange: Exchange;
+  protected readonly exchange: Exchange;
   private readonly objects = new ObjectReader();
   private found: Route | undefined = undefined;
   private isStream = false;
@@ -80,20 +81,18 @@ export class JsonDialect implements Dialect {
   route(routes: ReadonlyMap<string, Route>): Route {
     const { headers } = this.exchange;
     const [path = ''] = (headers.get(':path') ?? '').split('?', 1);
-    const allow = grpcPaths.has(path) ? 'POST' : 'GET';
+    if (this.exchange.headerBytes > headerLimitBytes) {
+      this.refusal = { ':status': '431' };
+      throw headersTooLarge();
+    }
     // A browser would send any site's requests, even with its user's certificate. It names the origin of every POST.
     if (headers.has('origin'))
       throw ownError(
         'PERMISSION_DENIED',
         'the request has the header Origin, but web pages may not use this API',
       );
-    this.found = routes.get(grpcPaths.get(path) ?? `GET ${path}`);
-    if (this.found !== undefined && headers.get(':method') === allow) return this.found;
-    this.refusal = this.found === undefined ? { ':status': '404' } : { ':status': '405', allow };
-    const remedy = this.found
-      ? `takes only ${allow}`
-      : "is not implemented; this port has etcd's v3 API, and --status has /metrics";
-    throw ownError('UNIMPLEMENTED', `${showValue(path)} ${remedy}`);
+    this.found = this.find(path, routes);
+    return this.found;
   }
 
   metadata(name: string): string | undefined {
@@ -102,7 +101,7 @@ export class JsonDialect implements Dialect {
   }
 
   read(chunk: Buffer): readonly Buffer[] {
-    return this.objects.read(chunk, this.isStream ? Infinity : 1);
+    return this.objects.read(chunk, this.isStream ? Infinity : 1, this.found?.name === 'Txn');
   }
 
   readEnd(): Buffer {
@@ -121,6 +120,7 @@ export class JsonDialect implements Dialect {
   /** The headers wait for the first response, so that an early error has its HTTP status. */
   begin(): void {
     this.isStream = true;
+    this.exchange.beginStream?.();
   }
 
   render(frames: readonly Buffer[]): readonly Buffer[] {
@@ -153,6 +153,16 @@ export class JsonDialect implements Dialect {
     this.endWith(lineOf(body), { ':status': String(http), ...this.refusal });
   }
 
+  protected find(path: string, routes: ReadonlyMap<string, Route>): Route {
+    const route = routes.get(grpcPaths.get(path) ?? '');
+    if (route !== undefined && this.exchange.headers.get(':method') === 'POST') return route;
+    this.refusal = route === undefined ? { ':status': '404' } : { ':status': '405', allow: 'POST' };
+    const remedy = route
+      ? 'takes only POST'
+      : "is not implemented; this port has etcd's v3 API, and --status has /metrics";
+    throw ownError('UNIMPLEMENTED', `${showValue(path)} ${remedy}`);
+  }
+
   /** Translates a long response only as fast as its client reads. */
   private pour(texts: Iterator<string, undefined>): void {
     const text = this.exchange.isClosed ? undefined : texts.next().value;
@@ -160,7 +170,7 @@ export class JsonDialect implements Dialect {
     else this.write([Buffer.from(text)], () => this.pour(texts));
   }
 
-  private endWith(body: Buffer, headers?: Fields): void {
+  protected endWith(body: Buffer, headers?: Fields): void {
     const { exchange } = this;
     if (!this.hasResponded)
       exchange.respond({ ...responseHeaders, ...headers, 'content-length': String(body.length) });

@@ -1,9 +1,11 @@
 /** Messages in the JSON of etcd's gateway. Bytes are in base64, integers are strings, and defaults are left out. */
 import { messageOf } from '../../../shared/text.ts';
 import { bytesOf, storedForm } from '../../protocol/bytes.ts';
+import { mostDepth } from '../grpc.ts';
 import { boolean, bytes, hexId, int64, integer, Message, text, unsignedHexId } from '../protobuf.ts';
 import type { Field, Kind } from '../protobuf.ts';
-import { ownError } from '../statuses.ts';
+import { etcdError, ownError } from '../statuses.ts';
+import { parseExactly, spellingOf, stringOf } from './tokens.ts';
 
 type Data = Record<string, unknown>;
 
@@ -14,24 +16,40 @@ interface Form {
   readonly write: (value: never) => unknown;
 }
 
-/** JSON.parse would round long numbers, so they become strings with a zero byte in front. */
-const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/gsu;
+/** etcd takes the quotes off, and reads the rest as JSON. So it accepts " 7 ", and "null" for zero, but not "07". */
+const quoted = /^" *([^ ]+) *"$/u;
 
-function integerForm<T>(convert: (value: bigint) => T, write: (value: T) => string = String): Form {
+/** Undefined unless the text is an integer in plain digits that has at most this many bits. */
+function integerOf(digits: string, bits: number, isSigned: boolean): bigint | undefined {
+  if (!/^-?(?:0|[1-9]\d{0,19})$/u.test(digits) || (!isSigned && digits.startsWith('-'))) return undefined;
+  const value = BigInt(digits);
+  return (isSigned ? BigInt.asIntN(bits, value) : BigInt.asUintN(bits, value)) === value ? value : undefined;
+}
+
+function integerForm<T>(
+  convert: (value: bigint) => T,
+  write: (value: T) => string = String,
+  isSigned = true,
+): Form {
   const read = (json: unknown): T | undefined => {
-    const digits = Number.isSafeInteger(json) ? String(json) : json;
-    if (typeof digits !== 'string' || !/^\0?-?\d{1,19}$/u.test(digits)) return undefined;
-    const value = BigInt(digits.replace('\0', ''));
-    return BigInt.asIntN(64, value) === value ? convert(value) : undefined;
+    const spelling = spellingOf(json);
+    const digits = quoted.exec(spelling)?.[1] ?? spelling;
+    const value = digits === 'null' ? 0n : integerOf(digits, 64, isSigned);
+    return value === undefined ? undefined : convert(value);
   };
-  return { expected: 'an integer of 64 bits', read, write };
+  const expected = `${isSigned ? 'an' : 'an unsigned'} integer of 64 bits, without a fraction or an exponent`;
+  return { expected, read, write };
 }
 
 function readBytes(json: unknown): string | undefined {
-  if (Array.isArray(json) && json.every((byte) => typeof byte === 'number' && (byte & 0xff) === byte))
-    return storedForm(Buffer.from(json as number[]));
-  if (typeof json !== 'string') return undefined;
-  const letters = json.replace(/[\r\n]/gu, '');
+  if (Array.isArray(json)) {
+    const isByte = (item: unknown): boolean =>
+      item === null || (typeof item === 'number' && (item & 0xff) === item);
+    return json.every(isByte) ? storedForm(Buffer.from(json as number[])) : undefined;
+  }
+  const base64 = stringOf(json);
+  if (base64 === undefined) return undefined;
+  const letters = base64.replace(/[\r\n]/gu, '');
   const isBase64 = letters.length % 4 === 0 && !/[^A-Za-z\d+/=]|=[^=]|===/u.test(letters);
   return isBase64 ? storedForm(Buffer.from(letters, 'base64')) : undefined;
 }
@@ -43,7 +61,7 @@ const forms = new Map<Kind<unknown>, Form>([
   [integer, integerForm((value) => Math.max(-safest, Math.min(Number(value), safest)))],
   [int64, integerForm((value) => value)],
   [hexId, integerForm(hexOf, (id) => String(BigInt.asIntN(64, BigInt(`0x${id}`))))],
-  [unsignedHexId, integerForm(hexOf, (id) => String(BigInt(`0x${id}`)))],
+  [unsignedHexId, integerForm(hexOf, (id) => String(BigInt(`0x${id}`)), false)],
   [
     boolean,
     {
@@ -52,10 +70,7 @@ const forms = new Map<Kind<unknown>, Form>([
       write: Boolean,
     },
   ],
-  [
-    text,
-    { expected: 'a string', read: (json) => (typeof json === 'string' ? json : undefined), write: String },
-  ],
+  [text, { expected: 'a string', read: stringOf, write: String }],
   [
     bytes,
     {
@@ -73,40 +88,42 @@ function formOf(kind: Kind<unknown>): Form {
     forms.get(kind) ?? {
       expected: `one of ${names.join(', ')}`,
       read: (json) => {
-        if (typeof json === 'number') return (json | 0) === json ? json : undefined;
-        return names.includes(json as string) ? names.indexOf(json as string) : undefined;
+        if (names.includes(json as string)) return names.indexOf(json as string);
+        const value = json === null ? 0n : integerOf(spellingOf(json), 32, true);
+        return value === undefined ? undefined : Number(value);
       },
       write: (value: number) => names[value] ?? value,
     }
   );
 }
 
-/** Returns a draft. As in etcd, unknown names are ignored. Throws a Status. All strings of the source must be closed. */
+/** Returns a draft. As in etcd, unknown names are ignored. Throws a Status. */
 export function parseJson(type: Message<unknown>, source: string): unknown {
-  const exact = (token: string): string => (/^-?\d{16,}$/u.test(token) ? `"\\u0000${token}"` : token);
   let json: unknown;
   try {
-    json = JSON.parse(/[:\s-]\d{16}/u.test(source) ? source.replace(stringOrNumber, exact) : source);
+    json = parseExactly(source);
   } catch (error) {
     throw ownError('INVALID_ARGUMENT', `the request is not JSON: ${messageOf(error)}`);
   }
-  return read(type, json, 'request');
+  return read(type, json, 'request', 0);
 }
 
 function refuse(path: string, expected: string): never {
   throw ownError('INVALID_ARGUMENT', `${path} must be ${expected}`);
 }
 
-function read(kind: Kind<unknown>, json: unknown, path: string): unknown {
+function read(kind: Kind<unknown>, json: unknown, path: string, depth: number): unknown {
   const { item } = kind;
-  if (kind instanceof Message) return readFields(kind.fields, json, path);
+  if (kind instanceof Message) return readFields(kind.fields, json, path, depth + 1);
   if (item === undefined) return formOf(kind).read(json) ?? refuse(path, formOf(kind).expected);
   return Array.isArray(json)
-    ? json.map((each, index) => read(item, each, `${path}[${index}]`))
+    ? json.map((each, index) => read(item, each, `${path}[${index}]`, depth))
     : refuse(path, 'a list');
 }
 
-function readFields(fields: readonly Field[], json: unknown, path: string): Data {
+function readFields(fields: readonly Field[], json: unknown, path: string, depth: number): Data {
+  // Only transactions can nest.
+  if (depth > 2 * mostDepth) throw etcdError('tooManyOperations');
   if (typeof json !== 'object' || json === null || Array.isArray(json)) refuse(path, 'an object');
   const draft: Data = {};
   let chosen: string | undefined;
@@ -116,7 +133,7 @@ function readFields(fields: readonly Field[], json: unknown, path: string): Data
     if (value === undefined || value === null) continue;
     if (isChoice && chosen !== undefined) refuse(`${path}.${protoName}`, `left out beside ${chosen}`);
     if (isChoice) chosen = protoName;
-    draft[name] = read(kind, value, `${path}.${protoName}`);
+    draft[name] = read(kind, value, `${path}.${protoName}`, depth);
   }
   return draft;
 }

@@ -1,9 +1,15 @@
 import { messageLimitBytes } from '../frames.ts';
-import { mostDepth, mostItems } from '../grpc.ts';
+import { mostItems } from '../grpc.ts';
 import { etcdError, ownError } from '../statuses.ts';
 
 /** The largest message fits in base64, with its names. */
 export const textLimitBytes = 2 * messageLimitBytes;
+
+/** As in etcd. Only a field that is ignored can be this deep. */
+const mostLevels = 10_000;
+
+/** The commas and the opening brackets. */
+const mostMarks = 4 * mostItems;
 
 const [quote, backslash, comma, openBrace, closeBrace, openBracket, closeBracket] = Buffer.from('"\\,{}[]');
 const spaces: ReadonlySet<number> = new Set(Buffer.from(' \t\r\n'));
@@ -22,11 +28,13 @@ export class ObjectReader {
   }
 
   /** Returns the objects that a chunk completes, and ignores all that follows the last one wanted. Throws a Status. */
-  read(chunk: Buffer, wanted: number): Buffer[] {
+  read(chunk: Buffer, wanted: number, isTransaction = false): Buffer[] {
     const objects: Buffer[] = [];
     let start = 0;
     for (let end = 1; end <= chunk.length; end += 1) {
-      if (!this.endsWith(chunk[end - 1] as number)) continue;
+      const isEnd = this.endsWith(chunk[end - 1] as number);
+      if (this.marks > mostMarks) throw tooManyItems(isTransaction);
+      if (!isEnd) continue;
       objects.push(this.append(chunk.subarray(start, end)));
       this.buffer = Buffer.alloc(0);
       this.pendingBytes = this.marks = 0;
@@ -62,7 +70,15 @@ export class ObjectReader {
     if (byte === quote) this.place = 'string';
     if (byte === openBrace || byte === openBracket) this.depth += 1;
     else if (byte !== comma) return false;
-    if (this.depth > 2 * mostDepth || (this.marks += 1) > 4 * mostItems) throw etcdError('tooManyOperations');
+    this.marks += 1;
+    if (this.depth > mostLevels)
+      throw ownError('INVALID_ARGUMENT', `JSON may be nested ${mostLevels} levels deep`);
     return false;
   }
+}
+
+function tooManyItems(isTransaction: boolean): Error {
+  return isTransaction
+    ? etcdError('tooManyOperations')
+    : ownError('INVALID_ARGUMENT', `a request may have ${mostMarks} items of JSON`);
 }

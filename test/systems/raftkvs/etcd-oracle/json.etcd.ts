@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { open, post } from '../etcd-json.ts';
+import { open, post, spellings } from '../etcd-json.ts';
 import { startOurStore } from './in-process.ts';
 import { startEtcdStore } from './stores.ts';
 
@@ -71,5 +71,18 @@ it("answers in JSON like etcd's gateway", async () => {
       stores.map(({ addresses }) => ask(addresses[0] as string, `/v3/${path}`, body.join(' '))),
     );
     expect.soft(JSON.stringify(ours, comparable), line).toBe(JSON.stringify(theirs, comparable));
+  }
+});
+
+it('has recorded the spellings that etcd takes', async () => {
+  const etcd = await startEtcdStore(1);
+  onTestFinished(() => etcd.stop());
+  for (const { field, spelling, status } of spellings) {
+    const [found] = await post(
+      etcd.addresses[0] as string,
+      '/v3/kv/range',
+      `{"key":"YQ==","${field}":${spelling}}`,
+    );
+    expect.soft(found, `${field}: ${spelling.slice(0, 30)}`).toBe(status);
   }
 });
