@@ -35,12 +35,6 @@ export function isPage({ headers }: Exchange, routes: ReadonlyMap<string, Route>
 
 /** A refusal, such as one for missing credentials, is the same as for a call in JSON. */
 export class PageDialect extends JsonDialect {
-  override metadata(name: string): string | undefined {
-    const value = super.metadata(name);
-    // Some probes send the password that they had for etcd, which ignores it here.
-    return name === 'authorization' && /^Basic /iu.test(value ?? '') ? undefined : value;
-  }
-
   /** A body is ignored. */
   override read(): readonly Buffer[] {
     return [Buffer.alloc(0)];

@@ -1,7 +1,7 @@
 /** Reads from a server's own state, which need no majority. The spec's compiled operators do all the work. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { asSet, asTuple, domain, fieldOf, fromValue, toValue } from 'mpcal-ts/runtime';
-import type { Value } from 'mpcal-ts/runtime';
+import type { Plain, Value } from 'mpcal-ts/runtime';
 import { withConstants } from 'mpcal-ts/runtime/generated';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -50,7 +50,10 @@ export class LocalReads {
     this.parts = parts;
     this.iface = withConstants(spec.mpcalModule, constants);
     this.missingOperators = Object.entries(readingOperators)
-      .filter(([name, { length }]) => (spec as Record<string, Partial<unknown[]>>)[name]?.length !== length)
+      .filter(
+        ([name, { length }]) =>
+          (spec as Partial<CompiledSpec>)[name as keyof typeof readingOperators]?.length !== length,
+      )
       .map(([name]) => name);
     const hasMark = directory !== undefined && this.missingOperators.length === 0;
     this.mark = hasMark ? new AppliedMark(directory, logger, () => this.applied()) : undefined;
@@ -89,14 +92,14 @@ export class LocalReads {
 
   /** True if an operation would first have to index the history of a state machine. */
   isDistant(operation: Operation, machine: Value): boolean {
-    return operation.op !== 'get' && this.unindexed(toValue([operation]), machine).length > 0;
+    return operation.op !== 'get' && this.unindexed(toValue([operation] as Plain), machine).length > 0;
   }
 
   /** Executes an operation that only reads, as the spec's `ServeBacklog` does. The state machine must have revisions. */
   async execute(operation: Operation, machine: Value): Promise<Result> {
     const { iface } = this;
     const { spec } = this.parts;
-    const operations = toValue([operation]);
+    const operations = toValue([operation] as Plain);
     while (operation.op !== 'get') {
       await this.turn();
       const revision = this.unindexed(operations, machine).at(-1);

@@ -87,4 +87,40 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'etcd-mixed-transaction-is-local',
+    promise: 'only reads that ask for it are serializable',
+    file: 'systems/raftkvs/etcd/serializable.ts',
+    edit: ['operations.every(', 'operations.some('],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-serializable.test.ts',
+        'answers serializable reads without a majority as the leader did, and no others',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-own-write-unseen',
+    promise: 'a serializable read sees the writes that its server has answered',
+    file: 'systems/raftkvs/etcd/serializable.ts',
+    edit: ['revision < this.least.revision', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-serializable.test.ts',
+        "shows a follower's callers their own writes and compactions",
+      ],
+    ],
+  },
+  {
+    name: 'etcd-replays-uncommitted',
+    promise: 'a serializable read shows only committed writes',
+    file: 'systems/raftkvs/server/local-reads.ts',
+    edit: ['Math.min(found.index, lastIndexOf(log.value))', 'lastIndexOf(log.value)'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-serializable.test.ts',
+        'shows no entry that was never committed, after a restart either',
+      ],
+    ],
+  },
 ];

@@ -1,8 +1,10 @@
 /** The etcd port as supervisors, load balancers and scripts meet it. */
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { RaftkvsError } from '../../../systems/raftkvs/errors.ts';
 import { pathOf, RangeRequest } from '../../../systems/raftkvs/etcd/messages.ts';
+import { Gateway } from '../../../systems/raftkvs/gateway/gateway.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
@@ -48,12 +50,16 @@ it('stays alive without a majority, but is not ready', async (context) => {
   expect(await page(address, '/livez/linearizable_read')).toMatch(/^404 /u);
 });
 
-it('starts no revisions by a probe', async (context) => {
+it('reads through the leader for a probe, unless that would start the revisions', async (context) => {
   const cluster = await TestCluster.during(context, { servers: 1 });
   const { address } = await serveEtcdDuring(context, cluster);
   await until('readiness', async () => (await page(address, '/readyz')) === '200 ok\n');
+  const silence = new RaftkvsError('RAFTKVS_NO_ANSWER', 'no answer');
+  const read = vi.spyOn(Gateway.prototype, 'execute').mockRejectedValue(silence);
+  onTestFinished(() => read.mockRestore());
+  expect(await page(address, '/health')).toMatch(/^503 .*"RANGE ERROR:etcdserver: request timed out"/u);
+  vi.spyOn(await cluster.leader(), 'historyExtent').mockReturnValue(undefined);
   expect(await page(address, '/health')).toBe(healthy);
-  expect(cluster.statusOf(1).revision).toBeUndefined();
 });
 
 it('is unhealthy at the quota, unless the probe excludes that alarm', async (context) => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { quickSettings, TestCluster, until } from './cluster.ts';
+import { quickSettings, TestCluster, until, watchedLogger } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient } from './etcd-api.ts';
 
@@ -152,6 +152,17 @@ it('shows no entry that was never committed, after a restart either', async (con
   await cluster.stopServer(id);
   await cluster.startServer(id);
   expect(await valueAt((await serveEtcdDuring(context, cluster, id)).client, 'a')).toBe('committed');
+});
+
+it('asks the leader, and warns, if its module lacks an operator', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  const server = await cluster.leader();
+  Object.assign(server, { spec: { ...server.spec, executedAll: undefined } });
+  const { logger, warning } = watchedLogger();
+  const { client } = await serveEtcdDuring(context, cluster, 1, { logger });
+  await client.call('Put', { key: 'a', value: '1' });
+  expect(await valueAt(client, 'a')).toBe('1');
+  expect(await warning('etcd-serializable')).toContain('executedAll');
 });
 
 it('notes its progress while it runs, because a crash leaves no time for that', async (context) => {

@@ -97,7 +97,9 @@ export class JsonDialect implements Dialect {
 
   metadata(name: string): string | undefined {
     const { headers } = this.exchange;
-    return headers.get(name) ?? headers.get(`grpc-metadata-${name}`);
+    const value = headers.get(name) ?? headers.get(`grpc-metadata-${name}`);
+    // Some clients still send a password, which etcd ignores while it has no users.
+    return name === 'authorization' && /^Basic /iu.test(value ?? '') ? undefined : value;
   }
 
   read(chunk: Buffer): readonly Buffer[] {
