@@ -117,6 +117,19 @@ it('gives a caller of the JSON gateway its role, in both versions of HTTP', asyn
   expect(String(await session.request({ ':path': '/version' }).toArray())).toContain('3.5.24');
 });
 
+it('answers a client of HTTP/1.0 that closes its sending half, also over TLS', async () => {
+  const socket = connectTls({
+    host: '127.0.0.1',
+    port,
+    ca,
+    ALPNProtocols: ['http/1.0'],
+    ...pairOf('viewer'),
+  });
+  await once(socket, 'secureConnect');
+  socket.end('POST /v3/kv/range HTTP/1.0\r\nContent-Length: 14\r\n\r\n{"key":"YQ=="}');
+  expect(String(await socket.toArray())).toMatch(/^HTTP\/1.1 200 .*"revision"/su);
+});
+
 it('lists a plain URL while clients may lack credentials', async () => {
   const { members } = await clientOf(pairOf('viewer')).call('MemberList', {});
   expect(members).toMatchObject([{ clientUrls: [`http://127.0.0.1:${port}`] }]);
