@@ -34,6 +34,7 @@ export const backupReplySchema = z.discriminatedUnion('kind', [
     level: z.int().optional(),
     revision: z.int().optional(),
     leases: z.int().optional(),
+    rules: z.string().optional(),
   }),
   z.object({
     kind: z.literal('pairs'),

@@ -16,6 +16,7 @@ import { specOf } from '../module/option.ts';
 import type { ModuleOption } from '../module/option.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import { noLease } from '../protocol/operations.ts';
+import { rulesOf } from '../protocol/rules-names.ts';
 import { startFailure } from '../start-failure.ts';
 import { memoryBudget } from './memory.ts';
 import { notePath } from './note-files.ts';
@@ -44,12 +45,14 @@ export async function restoreBackup(
   const directory = dataDirectory(config, id);
   try {
     requireNewCluster(config, id, directory);
-    const { saved, keys } = await read(config, path);
+    const { saved, keys, rules: savedRules } = await read(config, path);
+    // A backup has no entries to apply, so a module that the operator names may have any rules.
+    const rules = options.module === undefined ? savedRules : rulesOf(spec);
     const cluster = randomBytes(8).toString('hex');
     await mkdir(config.dataDir, { recursive: true });
     const draft = { ...config, dataDir: await mkdtemp(join(config.dataDir, '.restoring-')) };
     try {
-      await write(spec, draft, id, cluster, saved);
+      await write(spec, draft, id, cluster, saved, rules);
       await rename(dataDirectory(draft, id), directory);
       await syncFolder(config.dataDir);
     } finally {
@@ -82,7 +85,7 @@ function requireNewCluster(config: RaftkvsConfig, id: number, directory: string)
 async function read(
   config: RaftkvsConfig,
   path: string,
-): Promise<{ readonly saved: Value; readonly keys: number }> {
+): Promise<{ readonly saved: Value; readonly keys: number; readonly rules: string | undefined }> {
   // The data may exceed the quota, but the server must be able to hold them twice.
   const limitBytes = 2 * Math.max(memoryBudget().quotaBytes, config.quota ?? 0);
   const state = new RestoredState();
@@ -93,12 +96,13 @@ async function read(
       keys,
       revision = 1,
       level,
+      rules,
     } = await decodeBackup(chunks, (item) => {
       if ('ttl' in item) bytes += bytesOfLeases(1, 0);
       else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
       if (bytes <= limitBytes) state.add(item);
     });
-    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now(), level), keys };
+    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now(), level), keys, rules };
   } catch (error) {
     if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);
     const cause = codeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read: ${messageOf(error)}`;
@@ -116,11 +120,13 @@ async function write(
   id: number,
   name: string,
   saved: Value,
+  rules: string | undefined,
 ): Promise<void> {
   const { node, storage } = await openServerNode(config, id, nodeEnvironment(), (disk) =>
     openNode({ self: id, storage: disk, strict: true }),
   );
   storage.revisionsMark.set();
+  if (rules !== undefined) storage.rules.set(rules);
   const { currentTerm, log: plog, snapshot, cluster } = storage;
   const params = { name, saved, currentTerm, plog, snapshot, cluster };
   await node.run(newARestore, { constants: constantsOf(config, []), params }).finally(() => node.close());
