@@ -14,7 +14,7 @@ import { tokensOf } from './tokens.ts';
  * The digests of the rules that this package has shipped, with the current ones last. They all give the same data from
  * the entries that they have in common, so servers treat them as one. Never remove that of a release.
  */
-export const shippedRulesDigests: readonly string[] = ['42fc212d56d3'];
+export const shippedRulesDigests: readonly string[] = ['42fc212d56d3', 'dcaa95911bfd'];
 
 const stateMachineVariables: readonly string[] = ['sm', 'smDomain'];
 
