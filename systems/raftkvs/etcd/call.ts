@@ -1,20 +1,19 @@
 /** What unary calls and streams share: a deadline, counted memory, and one status. */
-import { showSize } from '../../shared/size.ts';
-import type { Capacity } from '../gateway/capacity.ts';
-import type { Admission } from './admission.ts';
+import { Claim, uncountedBytes } from '../gateway/claim.ts';
+import type { Caller, WaitingLine } from '../gateway/waiting-line.ts';
 import type { Dialect, Route } from './dialect.ts';
 import type { Exchange, Receiver } from './exchange.ts';
 import type { Call } from './service.ts';
-import { ownError, Status, statusOf } from './statuses.ts';
+import { Status, statusOf } from './statuses.ts';
 
 /** The time that a client gets to send the request of a unary call, and to take the end of any call. */
 export const patienceMilliseconds = 60_000;
 
+/** It gets a second more for each mebibyte of a response. */
+const bytesPerMillisecond = (1024 * 1024) / 1_000;
+
 /** The period of `review`. */
 export const reviewMilliseconds = 1_000;
-
-/** The number of calls bounds the headers and the responses up to this size. */
-export const smallBytes = 1024;
 
 const millisecondsOfUnit: Readonly<Record<string, number>> = {
   H: 3_600_000,
@@ -27,8 +26,7 @@ const millisecondsOfUnit: Readonly<Record<string, number>> = {
 
 /** The port, as a call sees it. */
 export interface CallHost {
-  readonly capacity: Capacity;
-  readonly admission: Admission;
+  readonly line: WaitingLine;
   /** Throws unless the caller of `call` has the role. */
   authorize(call: ServerCall, role: 'read' | 'write'): void;
   /** The call has its status. Undefined means OK. */
@@ -37,18 +35,18 @@ export interface CallHost {
   onGone(call: ServerCall): void;
 }
 
-export abstract class ServerCall implements Call, Receiver {
+export abstract class ServerCall implements Call, Caller, Receiver {
   readonly exchange: Exchange;
   readonly dialect: Dialect;
   /** Undefined if the headers name none. */
   readonly route: Route | undefined;
+  readonly claim: Claim;
   readonly startMilliseconds = performance.now();
   isOver = false;
   /** True while the handler runs. */
   isRunning = false;
   protected readonly host: CallHost;
   protected isWrite: boolean;
-  protected reservedBytes = 0;
   /** After this time, the exchange is reset. */
   protected resetMilliseconds = Infinity;
   private deadlineMilliseconds = Infinity;
@@ -61,6 +59,16 @@ export abstract class ServerCall implements Call, Receiver {
     this.dialect = dialect;
     this.route = route;
     this.isWrite = route?.handler.role === 'write';
+    const budget = route !== undefined && 'stream' in route.handler ? 'streams' : 'requests';
+    this.claim = new Claim(host.line, exchange.connection.socket, this, budget);
+  }
+
+  get awaitsClient(): boolean {
+    return this.isOver;
+  }
+
+  get isBehind(): boolean {
+    return this.exchange.isBehind === true;
   }
 
   abstract onData(chunk: Buffer): void;
@@ -68,7 +76,7 @@ export abstract class ServerCall implements Call, Receiver {
 
   /** Throws a Status if the headers are not acceptable. */
   start(): void {
-    if (this.exchange.headerBytes > smallBytes) this.reserve(this.exchange.headerBytes);
+    if (this.exchange.headerBytes > uncountedBytes) this.claim.receive(this.exchange.headerBytes);
     const timeout = this.dialect.metadata('grpc-timeout');
     if (timeout === undefined) return;
     this.deadlineMilliseconds = this.startMilliseconds + durationOf(timeout);
@@ -80,15 +88,8 @@ export abstract class ServerCall implements Call, Receiver {
     this.isWrite = true;
   }
 
-  reserve(bytes: number): void {
-    if (this.isGone) return;
-    const { limitBytes } = this.host.capacity;
-    if (bytes > 0 && this.reservedBytes + bytes > limitBytes) {
-      const text = `the response needs more than this server's ${showSize(limitBytes)} for requests; set a limit`;
-      throw ownError('RESOURCE_EXHAUSTED', text);
-    }
-    this.take(bytes);
-    this.reservedBytes += bytes;
+  reset(): void {
+    this.exchange.reset();
   }
 
   /** Ends the call with the status of an error, unless it is over. */
@@ -113,9 +114,6 @@ export abstract class ServerCall implements Call, Receiver {
     if (this.isGone) this.leave();
   }
 
-  /** Takes memory from the server's capacity, or returns it. */
-  protected abstract take(bytes: number): void;
-
   protected requireTime(): void {
     if (this.deadlineMilliseconds < Infinity && performance.now() >= this.deadlineMilliseconds)
       throw lateness();
@@ -125,18 +123,20 @@ export abstract class ServerCall implements Call, Receiver {
   protected finish(status: Status | undefined): void {
     const now = performance.now();
     this.isOver = true;
-    this.resetMilliseconds = now + patienceMilliseconds;
+    this.resetMilliseconds = now + patienceMilliseconds + this.claim.bytes / bytesPerMillisecond;
+    this.claim.abandon();
     clearTimeout(this.timer);
     this.host.onStatus(this, status, now - this.startMilliseconds);
   }
 
   protected onHandlerEnd(): void {
     this.isRunning = false;
+    this.claim.stopRunning();
     if (this.isGone) this.leave();
   }
 
-  protected leave(): void {
-    this.host.capacity.take(-this.reservedBytes);
+  private leave(): void {
+    this.claim.close();
     this.host.onGone(this);
   }
 

@@ -1,8 +1,7 @@
 import { messageOf } from '../../shared/text.ts';
-import type { Capacity } from '../gateway/capacity.ts';
+import { uncountedBytes } from '../gateway/claim.ts';
 import type { ApiOptions } from '../gateway/front.ts';
-import { Admission } from './admission.ts';
-import { smallBytes } from './call.ts';
+import type { WaitingLine } from '../gateway/waiting-line.ts';
 import type { CallHost, ServerCall } from './call.ts';
 import { pagesOf } from './cluster.ts';
 import type { Route } from './dialect.ts';
@@ -21,7 +20,7 @@ import { UnaryCall } from './unary-call.ts';
 const callBytes = 2 * 1024;
 const leastCalls = 32_768;
 
-/** The large headers of all refused calls. They must not take the capacity of callers that have a role. */
+/** The large headers of all refused calls. They must not take the memory of callers that have a role. */
 const mostRefusedBytes = 8 * 1024 * 1024;
 
 /** The time that streams get for their last responses when the server stops. */
@@ -43,8 +42,7 @@ type Options = Omit<ApiOptions, 'address'>;
 
 /** Admits calls, gives them to their handlers, and ends those that may not continue. */
 export class Dispatcher implements CallHost {
-  readonly capacity: Capacity;
-  readonly admission: Admission;
+  readonly line: WaitingLine;
   private readonly backend: Backend;
   private readonly options: Options;
   private readonly mostCalls: number;
@@ -56,12 +54,11 @@ export class Dispatcher implements CallHost {
   /** Until this time, a missing leader is expected soon. */
   private graceMilliseconds = performance.now() + startingMilliseconds;
 
-  constructor(service: Service, backend: Backend, capacity: Capacity, options: Options) {
+  constructor(service: Service, backend: Backend, line: WaitingLine, options: Options) {
     this.backend = backend;
-    this.capacity = capacity;
-    this.admission = new Admission(capacity);
+    this.line = line;
     this.options = options;
-    this.mostCalls = Math.max(leastCalls, capacity.limitBytes / callBytes);
+    this.mostCalls = Math.max(leastCalls, line.room.limitBytes / callBytes);
     for (const name of Object.keys(service) as MethodName[])
       this.routes.set(pathOf(name), { name, ...methods[name], handler: service[name] } as Route);
     for (const page of pagesOf(backend)) this.routes.set(`GET /${page.name}`, page);
@@ -122,12 +119,10 @@ export class Dispatcher implements CallHost {
     const now = performance.now();
     if (this.backend.server.glance().leader !== null) this.graceMilliseconds = now + leaderlessMilliseconds;
     const isLeaderless = now > this.graceMilliseconds;
-    // The HTTP API does not say when it frees a place.
-    this.admission.review();
     for (const call of this.calls) {
       call.review(now);
       const isUnary = call instanceof UnaryCall;
-      if (call.isOver || (isUnary && !call.isWaiting)) continue;
+      if (call.isOver || (isUnary && !call.claim.isWaiting)) continue;
       try {
         this.authorize(call, (call.route as Route).handler.role);
         if (!isLeaderless) continue;
@@ -155,7 +150,7 @@ export class Dispatcher implements CallHost {
   private limitRefusals(call: ServerCall): void {
     const { exchange } = call;
     if (this.calls.size >= 1.25 * this.mostCalls) return exchange.reset();
-    if (exchange.headerBytes <= smallBytes) return;
+    if (exchange.headerBytes <= uncountedBytes) return;
     this.refused.add(call);
     if ((this.refusedBytes += exchange.headerBytes) > mostRefusedBytes) exchange.reset();
   }

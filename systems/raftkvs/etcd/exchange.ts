@@ -25,6 +25,8 @@ export interface Exchange {
   readonly headers: RequestHeaders;
   readonly headerBytes: number;
   readonly isClosed: boolean;
+  /** In HTTP/1, true until the responses to the connection's earlier requests have left. */
+  readonly isBehind?: boolean;
   /** Lets the client send at least this much more of the body. */
   allow(bytes: number): void;
   respond(headers: Fields): void;

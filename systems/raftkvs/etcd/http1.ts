@@ -73,6 +73,10 @@ class Http1Exchange implements Exchange {
     return this.connection.socket.destroyed;
   }
 
+  get isBehind(): boolean {
+    return this.response.socket === null;
+  }
+
   count(bytes: number): void {
     if ((this.allowedBytes -= bytes) < 0) this.request.pause();
   }

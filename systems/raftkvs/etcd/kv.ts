@@ -26,6 +26,7 @@ import { readRange } from './paging.ts';
 import { withPastReadFirst } from './past-reads.ts';
 import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
+import { readWithRoom, writeWithRoom } from './results.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
 import type { Backend, Call, Service } from './service.ts';
 import { checked, etcdError } from './statuses.ts';
@@ -35,7 +36,7 @@ type Header = Draft<ResponseHeader>;
 export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
   const write = (operation: Operation, call: Call): Promise<Result> =>
-    pacer.run(call.exchange.connection, () => backend.execute(operation, call));
+    writeWithRoom(call, operation, () => pacer.run(call.exchange.connection, () => backend.execute(operation, call)));
   return {
     Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
     Put: {
@@ -61,7 +62,7 @@ export function kvService(backend: Backend): Service {
         const operation = checked(transaction);
         const result = await (isWrite
           ? withPastReadFirst(backend, operation, call, (rest) => write(rest, call))
-          : backend.execute(operation, call));
+          : readWithRoom(call, () => backend.execute(operation, call)));
         return txnResponse(request, result, backend.header(result.revision));
       },
     },

@@ -4,6 +4,7 @@ import { longestTtlSeconds } from '../protocol/operation-checks.ts';
 import { noLease } from '../protocol/operations.ts';
 import type { Result } from '../protocol/operations.ts';
 import type { RequestOf, ResponseOf } from './messages.ts';
+import { readWithRoom } from './results.ts';
 import { accepted } from './service.ts';
 import type { Backend, Service, Stream } from './service.ts';
 import { etcdError } from './statuses.ts';
@@ -40,8 +41,8 @@ export function leaseService(backend: Backend): Service {
     LeaseKeepAlive: { role: 'write', stream: (stream) => keepAlive(backend, stream) },
     LeaseTimeToLive: {
       role: 'read',
-      unary: async ({ id, keys: withKeys }) => {
-        const result = await backend.execute({ op: 'lease', id, withKeys });
+      unary: async ({ id, keys: withKeys }, call) => {
+        const result = await readWithRoom(call, () => backend.execute({ op: 'lease', id, withKeys }));
         const header = backend.header(result.revision);
         if (isMissing(result)) return { header, id, ttl: -1 };
         const { ttl, at, keys } = accepted<'lease'>(result);
@@ -52,8 +53,9 @@ export function leaseService(backend: Backend): Service {
     },
     LeaseLeases: {
       role: 'read',
-      unary: async () => {
-        const { revision, ids } = accepted<'leases'>(await backend.execute({ op: 'leases' }));
+      unary: async (_request, call) => {
+        const result = await readWithRoom(call, () => backend.execute({ op: 'leases' }));
+        const { revision, ids } = accepted<'leases'>(result);
         return { header: backend.header(revision), leases: ids.map((id) => ({ id })) };
       },
     },

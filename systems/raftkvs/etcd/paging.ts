@@ -1,7 +1,6 @@
 /** Answers a Range call of any size, in any order. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
-  firstPagePairs,
   isRefusal,
   mostPagePairs,
   readPagesWithRetries,
@@ -12,11 +11,15 @@ import { RangeResponse, sortTargets } from './messages.ts';
 import type { RangeRequest } from './messages.ts';
 import { orderOf, rangeOperation, rangeResponse, shown, sortsLate } from './ranges.ts';
 import type { Range } from './ranges.ts';
+import { readWithRoom } from './results.ts';
 import { accepted } from './service.ts';
 import type { Backend, Call, Reply } from './service.ts';
 import { checked, ownError, Status } from './statuses.ts';
 
 type Page = ResultOf<'pairs'>;
+
+/** JSON translates each part of a response in one piece, which takes several times its size on the heap. */
+const partBytes = 256 * 1024;
 
 export async function readRange(
   backend: Backend,
@@ -26,22 +29,22 @@ export async function readRange(
   const operation = checked(rangeOperation(request));
   const respond = (result: Result) => rangeResponse(request, result, backend.header(result.revision));
   if (operation.op === 'get' || operation.end.length === 0 || operation.shows === 'count')
-    return respond(await backend.execute(operation));
+    return respond(await readWithRoom(call, () => backend.execute(operation)));
   const isLate = sortsLate(request);
   if (operation.order === 'key' && operation.filters.length === 0 && !isLate)
     return await readInKeyOrder(backend, operation, call);
   // The leader sorts a small range, so that the waiters of a lock do not each fetch all the others.
   const { count } = accepted<'pairs'>(await backend.execute({ ...operation, shows: 'count' }));
-  const result = count <= mostPagePairs ? await backend.execute(operation) : undefined;
+  const result = count <= mostPagePairs ? await readWithRoom(call, () => backend.execute(operation)) : undefined;
   if (result !== undefined && !isRefusal(result, 'too large')) return respond(result);
   return await readAndSort(backend, request, operation, call);
 }
 
 async function readInKeyOrder(backend: Backend, range: Range, call: Call): Promise<Buffer[]> {
   const parts: Buffer[] = [];
-  const discard = (): void => parts.splice(0).forEach((part) => call.reserve(-part.length));
+  const discard = (): void => parts.splice(0).forEach((part) => call.claim.adjust(-part.length));
   const { revision, count, more } = await readAll(backend, range, call, discard, (kvs) =>
-    parts.push(encoded(kvs, call)),
+    parts.push(encoded(kvs, sizeOfPairs(kvs), call)),
   );
   return [
     RangeResponse.encode({ header: backend.header(revision) }),
@@ -67,12 +70,12 @@ async function readAndSort(
   const runs: StoredPair[][] = [];
   const best = (pairs: StoredPair[]): StoredPair[] => {
     const dropped = pairs.sort(orderOf(order, range.isDescending)).splice(limit);
-    call.reserve(-sizeOfPairs(dropped));
+    call.claim.adjust(-sizeOfPairs(dropped));
     return pairs;
   };
   let passed = 0;
   const discard = (): void => {
-    for (const run of runs.splice(0)) call.reserve(-sizeOfPairs(run));
+    for (const run of runs.splice(0)) call.claim.adjust(-sizeOfPairs(run));
     passed = 0;
   };
   const shows = order === 'value' ? 'pairs' : range.shows;
@@ -87,18 +90,17 @@ async function readAndSort(
   const { revision, count } = await readAll(backend, plain, call, discard, (pairs) => {
     let run = pairs.filter(passes);
     passed += run.length;
-    call.reserve(sizeOfPairs(run));
+    call.claim.adjust(sizeOfPairs(run) - sizeOfPairs(pairs));
     run = best(run);
     while ((runs.at(-1)?.length ?? Infinity) <= run.length)
       run = best((runs.pop() as StoredPair[]).concat(run));
     runs.push(run);
   });
-  const sorted = runs.splice(0).reduceRight((later, earlier) => best(earlier.concat(later)));
+  const rest = runs.splice(0).reduceRight((later, earlier) => best(earlier.concat(later))).reverse();
   const parts = [RangeResponse.encode({ header: backend.header(revision) })];
-  for (let start = 0; start < sorted.length; start += firstPagePairs) {
-    const pairs = sorted.slice(start, start + firstPagePairs);
-    call.reserve(-sizeOfPairs(pairs));
-    parts.push(encoded(shown(request, pairs), call));
+  while (rest.length > 0 && !call.isOver) {
+    const pairs = popPart(rest);
+    parts.push(encoded(shown(request, pairs), sizeOfPairs(pairs), call));
     await nextTurn();
   }
   return [...parts, RangeResponse.encode({ more: passed > limit, count })];
@@ -114,7 +116,7 @@ async function readAll(
 ): Promise<Omit<Page, 'pairs'>> {
   const execute = (page: Range): Promise<Result> => {
     if (call.isOver) throw new Status('CANCELLED', 'context canceled');
-    return backend.execute(page);
+    return readWithRoom(call, () => backend.execute(page));
   };
   const result = await readPagesWithRetries(execute, range, take, discard);
   // The caller has named no revision, so etcd's error about one would mislead it.
@@ -123,8 +125,20 @@ async function readAll(
   return accepted<'pairs'>(result);
 }
 
-function encoded(kvs: readonly StoredPair[], call: Call): Buffer {
+/** Removes the pairs of one part from the end of a list. */
+function popPart(rest: StoredPair[]): StoredPair[] {
+  const pairs: StoredPair[] = [];
+  for (let bytes = 0; bytes < partBytes && rest.length > 0; ) {
+    const pair = rest.pop() as StoredPair;
+    pairs.push(pair);
+    bytes += sizeOfPairs([pair]);
+  }
+  return pairs;
+}
+
+/** The part takes the place of pairs that were counted as `countedBytes`. */
+function encoded(kvs: readonly StoredPair[], countedBytes: number, call: Call): Buffer {
   const part = RangeResponse.encode({ kvs });
-  call.reserve(part.length);
+  call.claim.adjust(part.length - countedBytes);
   return part;
 }

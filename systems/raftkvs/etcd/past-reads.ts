@@ -2,7 +2,6 @@
  * The reads of earlier revisions in a transaction that goes through the log. Only the leader has an index of the history,
  * so every server would scan all later changes for each of them. The past does not change, so a query can read it first.
  */
-import { sizeOfPairs } from '../client/pager.ts';
 import { mostOperations } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
 import type {
@@ -12,6 +11,7 @@ import type {
   Transaction,
   TransactionResult,
 } from '../protocol/operations.ts';
+import { readWithRoom } from './results.ts';
 import type { Backend, Call } from './service.ts';
 
 type Answers = ReadonlyMap<KeyOperation, ResultOf<'pairs'>>;
@@ -28,15 +28,12 @@ export async function withPastReadFirst(
 ): Promise<Result> {
   const reads = pastReadsIn(transaction).slice(0, mostOperations);
   if (reads.length === 0) return await write(transaction);
-  const query = await backend.execute({ op: 'txn', compare: [], success: reads, failure: [] }, call);
+  const query = await readWithRoom(call, () => backend.execute({ op: 'txn', compare: [], success: reads, failure: [] }, call));
   // A refusal counts only if the comparisons choose the list of that read.
   if (query.kind !== 'txn') return await write(transaction);
   const found = query.results as readonly ResultOf<'pairs'>[];
   const answers: Answers = new Map(reads.map((read, index) => [read, found[index] as ResultOf<'pairs'>]));
-  const bytes = found.reduce((sum, { pairs }) => sum + sizeOfPairs(pairs), 0);
-  call.reserve(bytes);
   const result = await write(withoutAnswered(transaction, answers));
-  call.reserve(-bytes);
   return result.kind === 'txn' ? withAnswers(result, transaction, answers) : result;
 }
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Address } from 'mpcal-ts/runtime';
 import { canonicalAddress, parseAddress } from '../../shared/address.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
-import { capacityOf, listen, openGateway } from '../gateway/front.ts';
+import { lineOf, listen, openGateway } from '../gateway/front.ts';
 import type { Api, ApiOptions } from '../gateway/front.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { RunningServer } from '../server/running-server.ts';
@@ -43,7 +43,7 @@ export async function serveEtcd(
   const { logger, timeoutMilliseconds } = options;
   const gateway = openGateway(config, server, options);
   const backend = backendOf(server, gateway);
-  const dispatcher = new Dispatcher(servicesOf(backend, options), backend, capacityOf(server), options);
+  const dispatcher = new Dispatcher(servicesOf(backend, options), backend, lineOf(server), options);
   const port = new EtcdPort(server.security, (exchange) => dispatcher.accept(exchange));
   await listen(port.listener, { flag: 'etcd', title: 'etcd' }, server, gateway, options);
   const reviews = setInterval(() => dispatcher.review(), reviewMilliseconds);

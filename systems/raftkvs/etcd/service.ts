@@ -1,4 +1,5 @@
 /** The interface between the port and the services behind it. */
+import type { Claim } from '../gateway/claim.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { KeyRange, Operation, Result, ResultOf } from '../protocol/operations.ts';
 import type { RunningServer } from '../server/running-server.ts';
@@ -23,12 +24,12 @@ export type Reply<Response> = Draft<Response> | readonly Buffer[];
 
 export interface Call {
   readonly exchange: { readonly connection: object };
+  /** Counts the call's memory until it ends. A handler counts its results through results.ts. */
+  readonly claim: Claim;
   /** True once the client has cancelled, the deadline has passed, or the server has ended the call. */
   readonly isOver: boolean;
   /** Throws unless the caller has the role `write`. */
   requireWriter(): void;
-  /** Counts memory until the call ends, or returns it if `bytes` is negative. Throws if the server has no room. */
-  reserve(bytes: number): void;
 }
 
 export interface Stream<Request, Response> extends Call {
@@ -54,7 +55,6 @@ export interface Stream<Request, Response> extends Call {
 }
 
 export interface UnaryHandler<Request, Response> {
-  /** It may be called a second time, unless the call needs the role `write`. */
   unary(request: Request, call: Call): Promise<Reply<Response>>;
 }
 

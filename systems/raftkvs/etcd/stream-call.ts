@@ -11,9 +11,6 @@ import type { Status } from './statuses.ts';
 /** The memory of a waiting message, besides its bytes. */
 const messageOverheadBytes = 256;
 
-/** A stream keeps up while it holds no more than this. */
-const backlogBytes = 256 * 1024;
-
 /** `send` makes its caller wait while this much has not left. */
 const mostUnsentBytes = 64 * 1024;
 
@@ -39,9 +36,9 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
   onData(chunk: Buffer): void {
     if (this.isOver) return;
     try {
-      this.reserve(chunk.length);
+      this.claim.receive(chunk.length);
       const messages = this.dialect.read(chunk);
-      this.reserve(messages.length * messageOverheadBytes);
+      this.claim.receive(messages.length * messageOverheadBytes);
       for (const message of messages) this.backlog.push(Buffer.from(message));
       this.wakeReader?.();
     } catch (error) {
@@ -70,7 +67,7 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
         if (count % 1_024 === 1_023) await nextTurn();
         if (this.isOver) return;
         yield this.dialect.decode(message);
-        this.reserve(-message.length - this.dialect.prefixBytes - messageOverheadBytes);
+        this.claim.adjust(-message.length - this.dialect.prefixBytes - messageOverheadBytes);
       }
     }
   }
@@ -79,7 +76,7 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
     const parts = this.render(framesOf((this.route as Route).response, response));
     const bytes = lengthOf(parts) + messageOverheadBytes;
     try {
-      this.reserve(bytes);
+      this.claim.receive(bytes);
     } catch (error) {
       return this.fail(error);
     }
@@ -88,7 +85,7 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
       if (this.unsentBytes < mostUnsentBytes) resolve();
       this.write(parts, () => {
         this.unsentBytes -= bytes;
-        this.reserve(-bytes);
+        this.claim.adjust(-bytes);
         resolve();
       });
     });
@@ -103,21 +100,10 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
     else this.dialect.write(parts, onSent);
   }
 
-  reset(): void {
-    this.exchange.reset();
-  }
-
   /** Its client continues at another server. */
   async stop(patience: Promise<void>): Promise<void> {
     await Promise.race([this.beforeStop?.(), patience]);
     this.fail(etcdError('stopped'));
-  }
-
-  /** A stream that keeps up must outlive other clients' unread responses, because locks depend on its renewals. */
-  protected take(bytes: number): void {
-    const { capacity } = this.host;
-    const keepsUp = this.reservedBytes + bytes <= backlogBytes;
-    if (!keepsUp || !capacity.overdraw(bytes, 'stream')) capacity.take(bytes);
   }
 
   protected override finish(status: Status | undefined): void {

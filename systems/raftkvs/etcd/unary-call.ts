@@ -1,29 +1,22 @@
-/** A call with one request and one response. It waits in its connection's lines: to send a large request, and to run. */
-import type { Applicant, Line, Share } from './admission.ts';
-import { patienceMilliseconds, ServerCall, smallBytes } from './call.ts';
+/** A call with one request and one response. It waits in the server's line: to send a large request, and to run. */
+import { uncountedBytes } from '../gateway/claim.ts';
+import { patienceMilliseconds, ServerCall } from './call.ts';
 import { firstWindowBytes } from './exchange.ts';
 import type { Reply, UnaryHandler } from './service.ts';
 import { ownError } from './statuses.ts';
 import type { Status } from './statuses.ts';
+import { Throttle } from './throttle.ts';
 
-/** Makes a read give up its response, and wait for another turn. */
-const postponement = new Error('the connection has too many unread responses');
+export class UnaryCall extends ServerCall {
+  private readonly throttle = Throttle.of(this.exchange.connection);
+  /** A request that exceeds its first window is `held` until it has room, and is then `invited`. */
+  private upload: 'starting' | 'held' | 'invited' | 'ended' = 'starting';
+  private receivedBytes = 0;
+  /** The bytes that the throttle counts. */
+  private pendingBytes = 0;
 
-export class UnaryCall extends ServerCall implements Applicant {
-  private readonly share: Share = this.host.admission.shareOf(this.exchange.connection);
-  /** The line in which the call waits, or which it has charged. */
-  private line: Line | undefined = undefined;
-  private charge = 0;
-  private hasRequest = false;
-  private requestBytes = 0;
-  /** The request, while it waits for its first turn. Decoded, it could be many times as large. */
-  private message: Buffer | undefined = undefined;
-  private request: unknown = undefined;
-  /** The memory that the call needed when it was postponed. That happens only once. */
-  private knownBytes = 0;
-
-  get isWaiting(): boolean {
-    return this.line?.waiting.has(this) === true;
+  override get awaitsClient(): boolean {
+    return this.upload === 'invited' || this.isOver;
   }
 
   override start(): void {
@@ -32,20 +25,20 @@ export class UnaryCall extends ServerCall implements Applicant {
   }
 
   onData(chunk: Buffer): void {
-    if (this.isOver || this.hasRequest) return;
+    if (this.upload === 'ended') return;
     try {
-      this.reserve(chunk.length);
+      this.claim.receive(chunk.length);
+      this.receivedBytes += chunk.length;
       const message = this.dialect.read(chunk)[0];
       if (message !== undefined) this.receive(message);
-      else if (this.line === undefined && this.reservedBytes + this.dialect.missingBytes > firstWindowBytes)
-        this.wait(this.share.upload);
+      else if (this.upload === 'starting' && this.needsInvitation) this.holdUpload();
     } catch (error) {
       this.fail(error);
     }
   }
 
   onEnd(): void {
-    if (this.isOver || this.hasRequest) return;
+    if (this.upload === 'ended') return;
     try {
       this.receive(this.dialect.readEnd() as Buffer);
     } catch (error) {
@@ -53,94 +46,75 @@ export class UnaryCall extends ServerCall implements Applicant {
     }
   }
 
-  proceed(line: Line): void {
-    const { message, dialect } = this;
-    this.stopWaiting();
-    if (this.hasRequest) return this.run(line, message);
-    this.charge = line.charge(0, this.reservedBytes + dialect.missingBytes);
-    this.resetMilliseconds = performance.now() + patienceMilliseconds;
-    this.exchange.allow(dialect.missingBytes);
-  }
-
-  /** Counts the response. A write that has taken effect must not be reported as refused. */
+  /** Counts the encoded response. A write that has taken effect must not be reported as refused. */
   hold(bytes: number): void {
-    if (bytes <= smallBytes) return;
-    if (!this.isWrite) return this.reserve(bytes);
-    if (!this.host.capacity.overdraw(bytes, 'write'))
+    const { claim } = this;
+    const isExpected = !this.isWrite || claim.spareBytes > 0 || bytes <= uncountedBytes;
+    if (!isExpected && !claim.tryKeep(bytes) && !claim.tryReceive(bytes))
       throw ownError(
         'UNAVAILABLE',
         'the request has taken effect, but this server has no room for the response',
       );
-    this.reservedBytes += bytes;
-    this.charge = (this.line as Line).charge(this.charge, this.reservedBytes);
-  }
-
-  protected take(bytes: number): void {
-    const { line, charge } = this;
-    if (this.isRunning && line !== undefined) {
-      this.charge = line.charge(charge, this.reservedBytes + bytes);
-      const mayRepeat = !this.isWrite && this.knownBytes === 0;
-      if (this.charge > charge && line.isOverrun && mayRepeat) throw postponement;
-    }
-    this.host.capacity.take(bytes);
+    claim.keepOnly(bytes);
   }
 
   protected override finish(status: Status | undefined): void {
+    this.endUpload();
+    this.throttle.countPending(-this.pendingBytes);
     super.finish(status);
-    if (status !== undefined) this.stopWaiting();
   }
 
-  protected override leave(): void {
-    this.leaveLine(this.reservedBytes);
-    super.leave();
+  /** The most that the client has still to send. */
+  private get missingBytes(): number {
+    const announcedBytes = Number(this.exchange.headers.get('content-length')) - this.receivedBytes;
+    return Math.min(this.dialect.missingBytes, announcedBytes > 0 ? announcedBytes : Infinity);
   }
 
-  private get handler(): UnaryHandler<unknown, unknown> {
-    return this.route?.handler as UnaryHandler<unknown, unknown>;
+  /** A client that announces a large request and sends little of it gets no room. */
+  private get needsInvitation(): boolean {
+    const { receivedBytes } = this;
+    return receivedBytes >= firstWindowBytes / 2 && receivedBytes + this.missingBytes > firstWindowBytes;
+  }
+
+  private holdUpload(): void {
+    this.upload = 'held';
+    this.resetMilliseconds = Infinity;
+    this.claim.waitFor(this.missingBytes, () => {
+      this.upload = 'invited';
+      this.resetMilliseconds = performance.now() + patienceMilliseconds;
+      this.throttle.countUploads(1);
+      this.exchange.allow(this.missingBytes);
+    });
+  }
+
+  private endUpload(): void {
+    if (this.upload === 'held') this.claim.stopWaiting();
+    if (this.upload === 'invited') {
+      this.throttle.countUploads(-1);
+      this.claim.releaseSpare();
+    }
+    this.upload = 'ended';
   }
 
   private receive(message: Buffer): void {
-    const line = this.isWrite ? this.share.write : this.share.read;
-    this.stopWaiting();
-    this.leaveLine(0);
-    this.hasRequest = true;
-    this.requestBytes = this.reservedBytes;
+    const { claim } = this;
+    this.endUpload();
     this.resetMilliseconds = Infinity;
-    if (this.host.admission.isOpen(line)) return this.run(line, message);
-    this.message = Buffer.from(message);
-    this.share.countWaiting(message.length);
-    this.wait(line);
+    this.pendingBytes = claim.roomBytes === 0 ? message.length : 0;
+    this.throttle.countPending(this.pendingBytes);
+    const kind = this.isWrite ? 'write' : 'read';
+    if (claim.tryTake(kind)) return this.run(message);
+    // The message may be part of a much larger buffer. Decoded, it could be many times as large.
+    const copy = Buffer.from(message);
+    claim.waitFor(kind, () => this.run(copy));
   }
 
-  private wait(line: Line): void {
-    this.line = line;
-    this.resetMilliseconds = Infinity;
-    line.waiting.add(this);
-    this.host.admission.review(line);
-  }
-
-  private stopWaiting(): void {
-    this.line?.waiting.delete(this);
-    if (this.message !== undefined) this.share.countWaiting(-this.message.length);
-    this.message = undefined;
-  }
-
-  private leaveLine(usedBytes: number): void {
-    if (this.charge === 0) return;
-    this.line?.refund(this.charge, usedBytes);
-    this.charge = 0;
-    this.host.admission.review(this.line);
-  }
-
-  private run(line: Line, message: Buffer | undefined): void {
-    this.line = line;
-    this.charge = line.charge(0, Math.max(this.reservedBytes, this.knownBytes, line.usualBytes));
-    this.host.capacity.enter();
+  private run(message: Buffer): void {
+    const handler = this.route?.handler as UnaryHandler<unknown, unknown>;
     this.isRunning = true;
     try {
       this.requireTime();
-      if (message !== undefined) this.request = this.dialect.decode(message);
-      this.handler.unary(this.request, this).then(
+      handler.unary(this.dialect.decode(message), this).then(
         (reply) => this.answer(reply),
         (error: unknown) => this.giveUp(error),
       );
@@ -160,17 +134,8 @@ export class UnaryCall extends ServerCall implements Applicant {
   }
 
   private giveUp(error: unknown): void {
+    this.claim.keepOnly(0);
     this.onHandlerEnd();
-    if (error !== postponement || this.isOver) return this.fail(error);
-    this.knownBytes = this.charge;
-    this.leaveLine(this.charge);
-    this.reserve(this.requestBytes - this.reservedBytes);
-    this.wait(this.line as Line);
-  }
-
-  protected override onHandlerEnd(): void {
-    this.host.capacity.leave();
-    this.host.admission.review();
-    super.onHandlerEnd();
+    this.fail(error);
   }
 }

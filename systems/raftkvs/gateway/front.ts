@@ -9,8 +9,8 @@ import type { RaftkvsConfig } from '../config/config.ts';
 import { memoryBudget } from '../server/memory.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { startFailure } from '../start-failure.ts';
-import { Capacity, bodyLimitBytes } from './capacity.ts';
 import { Gateway } from './gateway.ts';
+import { WaitingLine } from './waiting-line.ts';
 
 export interface ApiOptions {
   /** `host:port` */
@@ -28,14 +28,16 @@ export interface Api {
 /** For each port. */
 export const mostConnections = 4_096;
 
-const capacities = new WeakMap<RunningServer, Capacity>();
+/** Even on a small heap, the largest request fits without the pass. */
+const leastRoomBytes = 20 * 1024 * 1024;
 
-/** The APIs of a server share one heap, and so one capacity. */
-export function capacityOf(server: RunningServer): Capacity {
-  const limitBytes = Math.max(2 * bodyLimitBytes, memoryBudget().mailboxBytes);
-  const capacity = capacities.get(server) ?? new Capacity(limitBytes);
-  capacities.set(server, capacity);
-  return capacity;
+const lines = new WeakMap<RunningServer, WaitingLine>();
+
+/** The APIs of a server share one heap, and so one waiting line. */
+export function lineOf(server: RunningServer): WaitingLine {
+  const line = lines.get(server) ?? new WaitingLine(Math.max(leastRoomBytes, memoryBudget().mailboxBytes));
+  lines.set(server, line);
+  return line;
 }
 
 export function openGateway(config: RaftkvsConfig, server: RunningServer, options: ApiOptions): Gateway {

@@ -4,9 +4,10 @@ import { Hono } from 'hono';
 import { z } from 'zod';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf, showValue } from '../../shared/text.ts';
-import type { Capacity } from '../gateway/capacity.ts';
+import type { Claim } from '../gateway/claim.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import { Problem, problemOf } from '../gateway/problems.ts';
+import type { WaitingLine } from '../gateway/waiting-line.ts';
 import { requestKinds } from '../protocol/request-kinds.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { refuseWebPages } from './browsers.ts';
@@ -26,12 +27,13 @@ import { describeApi, descriptionPath } from './openapi.ts';
 import { preconditionsOf, tagOf } from './preconditions.ts';
 import { routes } from './routes.ts';
 import type { Backend, Reply, Route } from './routes.ts';
+import { Visit } from './visit.ts';
 
 export interface AppParts {
   readonly server: Pick<RunningServer, 'security' | 'recordHttpRequest'>;
   /** Runs a request on the server's connection to its cluster. */
   readonly withStore: Gateway['run'];
-  readonly capacity: Capacity;
+  readonly line: WaitingLine;
   readonly logger: Logger;
 }
 
@@ -39,6 +41,15 @@ type App = Hono<{ Bindings: HttpBindings }>;
 
 /** The time that a caller gets to finish the body of a refused request. */
 const lingerMilliseconds = 10_000;
+
+/** The memory of a request, besides its URL and body. One connection can send many without waiting for the answers. */
+const requestBytes = 4 * 1024;
+
+/** A reply with its body as JSON, which is empty if it has none. */
+interface EncodedReply {
+  readonly text: string;
+  readonly revision: number | undefined;
+}
 
 /** A name in the body of a DELETE, such as `expected`, would be a condition that nobody checks. */
 const noBody = z.strictObject({}).nullable();
@@ -69,21 +80,21 @@ export function newApp(given: AppParts): App {
 
 async function answer(route: Route, bindings: HttpBindings, parts: AppParts & Backend): Promise<Response> {
   const start = performance.now();
+  const visit = new Visit(parts.line, bindings.outgoing);
   let response: Response;
   let status: number;
   try {
-    const { body, revision } = await execute(route, bindings, parts);
-    const text = body === undefined ? '' : JSON.stringify(body);
-    // A write that has taken effect must not be reported as refused. Its response is small.
-    if (route.method === 'GET') parts.capacity.hold(bindings.outgoing, text.length);
+    const { text, revision } = await execute(route, bindings, parts, visit.claim);
+    visit.onHandled(text.length);
     const tag = revision === undefined ? {} : { etag: tagOf(revision) };
-    status = body === undefined ? 304 : 200;
+    status = text === '' ? 304 : 200;
     // The adapter would call a 304 without a type plain text.
     response =
-      body === undefined
+      text === ''
         ? new Response(null, { status, headers: { ...jsonHeaders, ...tag } })
         : jsonResponse(status, text, tag);
   } catch (error) {
+    visit.onHandled(0);
     const problem = problemOf(error);
     if (problem.code === 'RAFTKVS_FAILED')
       parts.logger.error({ event: 'http-failed', err: error }, `an HTTP request failed: ${messageOf(error)}`);
@@ -95,11 +106,12 @@ async function answer(route: Route, bindings: HttpBindings, parts: AppParts & Ba
 }
 
 /** Everything that the headers can decide comes before the body is read. */
-function execute(
+async function execute(
   route: Route,
   { incoming, outgoing }: HttpBindings,
   parts: AppParts & Backend,
-): Promise<Reply> {
+  claim: Claim,
+): Promise<EncodedReply> {
   refuseWebPages(incoming);
   const { type = route.command, effect } = requestKinds[route.command];
   parts.server.security.authorize(incoming, type);
@@ -114,16 +126,25 @@ function execute(
       'a change of members takes no Idempotency-Key; the cluster refuses a repeat',
     );
   checkBodySize(Number(incoming.headers['content-length'] ?? 0));
-  return parts.capacity.admit(async (reserve) => {
-    let body: unknown;
-    if (route.body !== undefined || (route.method === 'DELETE' && hasBody(incoming))) {
-      if (incoming.headers.expect !== undefined && incoming.httpVersion === '1.1') outgoing.writeContinue();
-      const bytes = await readBody(incoming, reserve);
-      if (route.body !== undefined || bytes.length > 0)
-        body = checked('the body', route.body ?? noBody, parseJson(bytes));
-    }
-    return await route.run(parts, parameters, body, { idempotencyKey, preconditions });
-  });
+  claim.receive(requestBytes + (incoming.url?.length ?? 0));
+  let bytes: Buffer | undefined;
+  if (route.body !== undefined || (route.method === 'DELETE' && hasBody(incoming))) {
+    if (incoming.headers.expect !== undefined && incoming.httpVersion === '1.1') outgoing.writeContinue();
+    bytes = await readBody(incoming, claim);
+  }
+  const kind = route.method === 'GET' ? 'read' : 'write';
+  if (!claim.tryTake(kind)) await claim.turnFor(kind);
+  const body =
+    bytes !== undefined && (route.body !== undefined || bytes.length > 0)
+      ? checked('the body', route.body ?? noBody, parseJson(bytes))
+      : undefined;
+  const run = (): Promise<EncodedReply> => route.run(parts, parameters, body, { idempotencyKey, preconditions }).then(encoded);
+  // The response to a write is small.
+  return await (kind === 'read' ? claim.read(run, ({ text }) => text.length) : run());
+}
+
+function encoded({ body, revision }: Reply): EncodedReply {
+  return { text: body === undefined ? '' : JSON.stringify(body), revision };
 }
 
 /** A cached answer would not be linearizable. */

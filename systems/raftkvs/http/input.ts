@@ -4,8 +4,14 @@ import type { IncomingMessage } from 'node:http';
 import type { z } from 'zod';
 import { showSize } from '../../shared/size.ts';
 import { messageOf, showValue } from '../../shared/text.ts';
-import { bodyLimitBytes } from '../gateway/capacity.ts';
+import type { Claim } from '../gateway/claim.ts';
 import { Problem } from '../gateway/problems.ts';
+
+/** The largest pair fits even if JSON escapes every character. */
+const bodyLimitBytes = 10 * 1024 * 1024;
+
+/** A client may send this much of a body before it has room. */
+const uninvitedBytes = 64 * 1024;
 
 /** A valid body has little besides its strings. Megabytes of nested arrays would stall the server in `JSON.parse`. */
 const mostSyntaxBytes = 4_096;
@@ -89,24 +95,33 @@ export function checkBodySize(bytes: number): void {
   throw new Problem('RAFTKVS_TOO_LARGE', `the body of a request may have ${showSize(bodyLimitBytes)}`);
 }
 
-/** Reads a body. `reserve` is called with the size of each chunk, and may throw to refuse the request. */
-export function readBody(request: IncomingMessage, reserve: (bytes: number) => void): Promise<Buffer> {
+/** Reads a body. A large one pauses after its start, until the server has room for all the rest. */
+export function readBody(request: IncomingMessage, claim: Claim): Promise<Buffer> {
   return new Promise((resolve, reject) => {
+    const mostBytes = Number(request.headers['content-length'] ?? bodyLimitBytes);
     const chunks: Buffer[] = [];
     let bytes = 0;
     const take = (chunk: Buffer): void => {
+      const wasSmall = bytes <= uninvitedBytes;
       try {
         checkBodySize((bytes += chunk.length));
-        reserve(chunk.length);
+        claim.receive(chunk.length);
         chunks.push(chunk);
       } catch (error) {
         request.off('data', take);
         chunks.length = 0;
-        reject(error as Error);
+        return reject(error as Error);
       }
+      if (!wasSmall || bytes <= uninvitedBytes || bytes === mostBytes) return;
+      request.pause();
+      claim.waitFor(mostBytes - bytes, () => request.resume());
     };
     request.on('data', take);
-    request.on('end', () => resolve(Buffer.concat(chunks.splice(0))));
+    request.on('end', () => {
+      claim.stopWaiting();
+      claim.releaseSpare();
+      resolve(Buffer.concat(chunks.splice(0)));
+    });
     request.on('close', () => {
       if (!request.readableEnded) reject(badRequest('the connection ended within the body'));
     });

@@ -6,7 +6,7 @@ import { getRequestListener } from '@hono/node-server';
 import { showSize } from '../../shared/size.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
-import { capacityOf, listen, mostConnections, openGateway } from '../gateway/front.ts';
+import { lineOf, listen, mostConnections, openGateway } from '../gateway/front.ts';
 import type { Api, ApiOptions } from '../gateway/front.ts';
 import { headOverflow, Problem } from '../gateway/problems.ts';
 import type { RunningServer } from '../server/running-server.ts';
@@ -28,8 +28,8 @@ export async function serveApi(
 ): Promise<Api> {
   const { address, timeoutMilliseconds, logger } = options;
   const gateway = openGateway(config, server, options);
-  const capacity = capacityOf(server);
-  const app = newApp({ server, capacity, logger, withStore: (request) => gateway.run(request) });
+  const line = lineOf(server);
+  const app = newApp({ server, line, logger, withStore: (request) => gateway.run(request) });
   const handle = getRequestListener(app.fetch, { hostname: 'localhost', errorHandler: malformedUrl });
   const latest = new WeakMap<Duplex, ServerResponse>();
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
