@@ -36,7 +36,9 @@ type Header = Draft<ResponseHeader>;
 export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
   const write = (operation: Operation, call: Call): Promise<Result> =>
-    writeWithRoom(call, operation, () => pacer.run(call.exchange.connection, () => backend.execute(operation, call)));
+    writeWithRoom(call, operation, () =>
+      pacer.run(call.exchange.connection, () => backend.execute(operation, call)),
+    );
   return {
     Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
     Put: {

@@ -1,11 +1,6 @@
 /** Answers a Range call of any size, in any order. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import {
-  isRefusal,
-  mostPagePairs,
-  readPagesWithRetries,
-  sizeOfPairs,
-} from '../client/pager.ts';
+import { isRefusal, mostPagePairs, readPagesWithRetries, sizeOfPairs } from '../client/pager.ts';
 import type { Result, ResultOf, StoredPair } from '../protocol/operations.ts';
 import { RangeResponse, sortTargets } from './messages.ts';
 import type { RangeRequest } from './messages.ts';
@@ -35,7 +30,8 @@ export async function readRange(
     return await readInKeyOrder(backend, operation, call);
   // The leader sorts a small range, so that the waiters of a lock do not each fetch all the others.
   const { count } = accepted<'pairs'>(await backend.execute({ ...operation, shows: 'count' }));
-  const result = count <= mostPagePairs ? await readWithRoom(call, () => backend.execute(operation)) : undefined;
+  const result =
+    count <= mostPagePairs ? await readWithRoom(call, () => backend.execute(operation)) : undefined;
   if (result !== undefined && !isRefusal(result, 'too large')) return respond(result);
   return await readAndSort(backend, request, operation, call);
 }
@@ -96,7 +92,10 @@ async function readAndSort(
       run = best((runs.pop() as StoredPair[]).concat(run));
     runs.push(run);
   });
-  const rest = runs.splice(0).reduceRight((later, earlier) => best(earlier.concat(later))).reverse();
+  const rest = runs
+    .splice(0)
+    .reduceRight((later, earlier) => best(earlier.concat(later)))
+    .reverse();
   const parts = [RangeResponse.encode({ header: backend.header(revision) })];
   while (rest.length > 0 && !call.isOver) {
     const pairs = popPart(rest);
@@ -128,7 +127,7 @@ async function readAll(
 /** Removes the pairs of one part from the end of a list. */
 function popPart(rest: StoredPair[]): StoredPair[] {
   const pairs: StoredPair[] = [];
-  for (let bytes = 0; bytes < partBytes && rest.length > 0; ) {
+  for (let bytes = 0; bytes < partBytes && rest.length > 0;) {
     const pair = rest.pop() as StoredPair;
     pairs.push(pair);
     bytes += sizeOfPairs([pair]);

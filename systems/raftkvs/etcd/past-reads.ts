@@ -28,7 +28,9 @@ export async function withPastReadFirst(
 ): Promise<Result> {
   const reads = pastReadsIn(transaction).slice(0, mostOperations);
   if (reads.length === 0) return await write(transaction);
-  const query = await readWithRoom(call, () => backend.execute({ op: 'txn', compare: [], success: reads, failure: [] }, call));
+  const query = await readWithRoom(call, () =>
+    backend.execute({ op: 'txn', compare: [], success: reads, failure: [] }, call),
+  );
   // A refusal counts only if the comparisons choose the list of that read.
   if (query.kind !== 'txn') return await write(transaction);
   const found = query.results as readonly ResultOf<'pairs'>[];

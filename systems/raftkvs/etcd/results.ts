@@ -18,7 +18,11 @@ export function readWithRoom(call: Call, query: () => Promise<Result>): Promise<
 }
 
 /** A write cannot be repeated. So one that may return many pairs first waits for room for the largest result. */
-export function writeWithRoom(call: Call, operation: Operation, write: () => Promise<Result>): Promise<Result> {
+export function writeWithRoom(
+  call: Call,
+  operation: Operation,
+  write: () => Promise<Result>,
+): Promise<Result> {
   return mostPairsOf(operation) <= fewPairs ? write() : call.claim.turnFor(mostResultBytes).then(write);
 }
 
@@ -34,7 +38,8 @@ function sizeOfTexts(texts: readonly string[]): number {
 }
 
 function mostPairsOf(operation: Operation): number {
-  const sumOf = (list: readonly Operation[]): number => list.reduce((sum, inner) => sum + mostPairsOf(inner), 0);
+  const sumOf = (list: readonly Operation[]): number =>
+    list.reduce((sum, inner) => sum + mostPairsOf(inner), 0);
   if (operation.op === 'txn') return Math.max(sumOf(operation.success), sumOf(operation.failure));
   if (operation.op === 'get') return 1;
   if (operation.op === 'put') return operation.withPairs ? 1 : 0;

@@ -17,9 +17,7 @@ export const mostRunningCalls = 3_072;
 /** The places of one connection. A call keeps its place until its response has left. */
 const mostPlaces = { read: 256, write: 1_024 };
 
-/** A call gets no room while the others of its connection have this much. Their writes would delay everybody's. */
-const connectionRoomBytes = 8 * 1024 * 1024;
-
+const mostConnectionRoomBytes = 8 * 1024 * 1024;
 const allowanceBytes = 32 * 1024;
 
 /** A client has stalled if its connection carries less than `leastTrafficBytes` during so many checks. */
@@ -78,6 +76,8 @@ export class WaitingLine {
   /** The same for the messages of streams. Locks depend on renewals, so no flood of other calls may end those. */
   readonly streams: Budget;
   runningCalls = 0;
+  /** A call gets no room while the others of its connection have this much. Their writes would delay everybody's. */
+  private readonly connectionRoomBytes: number;
   private pass: Ticket | undefined = undefined;
   private readonly accounts = new WeakMap<Socket, Account>();
   /** The queues that are not empty, in the order of their turns. */
@@ -88,6 +88,7 @@ export class WaitingLine {
   private checks: NodeJS.Timeout | undefined = undefined;
 
   constructor(limitBytes: number) {
+    this.connectionRoomBytes = Math.min(limitBytes / 4, mostConnectionRoomBytes);
     this.room = { limitBytes, allowanceBytes: 0, usedBytes: 0 };
     this.requests = { limitBytes: 2 * limitBytes, allowanceBytes, usedBytes: 0 };
     this.streams = { limitBytes, allowanceBytes, usedBytes: 0 };
@@ -181,7 +182,7 @@ export class WaitingLine {
   private grantRoom(ticket: Ticket, bytes: number, mayTakePass: boolean): boolean {
     if (ticket.caller.isBehind) return false;
     const { room } = ticket.account;
-    const fits = room.fits(bytes) && room.bytes - ticket.roomBytes < connectionRoomBytes;
+    const fits = room.fits(bytes) && room.bytes - ticket.roomBytes < this.connectionRoomBytes;
     if (!fits && ticket !== this.pass) {
       if (this.pass !== undefined || !mayTakePass) return false;
       this.pass = ticket;

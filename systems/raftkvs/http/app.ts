@@ -138,7 +138,8 @@ async function execute(
     bytes !== undefined && (route.body !== undefined || bytes.length > 0)
       ? checked('the body', route.body ?? noBody, parseJson(bytes))
       : undefined;
-  const run = (): Promise<EncodedReply> => route.run(parts, parameters, body, { idempotencyKey, preconditions }).then(encoded);
+  const run = (): Promise<EncodedReply> =>
+    route.run(parts, parameters, body, { idempotencyKey, preconditions }).then(encoded);
   // The response to a write is small.
   return await (kind === 'read' ? claim.read(run, ({ text }) => text.length) : run());
 }

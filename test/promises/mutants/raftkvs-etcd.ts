@@ -54,14 +54,33 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'etcd-large-reads-refused',
-    promise: 'Calls beyond the share of a connection wait.',
-    file: 'systems/raftkvs/etcd/unary-call.ts',
-    edit: ['line.isOverrun', 'false'],
+    name: 'line-counts-no-reads',
+    promise: 'A read waits while the server has no room for its result.',
+    file: 'systems/raftkvs/gateway/claim.ts',
+    edit: ['if (this.tryKeep(bytes))', 'if (true)'],
+    caughtBy: [['systems/raftkvs/etcd-calls.test.ts', 'holds its memory until its stream closes']],
+  },
+  {
+    name: 'line-without-pass',
+    promise: 'The line always admits one call, however large.',
+    file: 'systems/raftkvs/gateway/waiting-line.ts',
+    edit: ['this.pass !== undefined || !mayTakePass', 'true'],
     caughtBy: [
       [
-        'systems/raftkvs/etcd-calls.test.ts',
-        'waits with a large response while its connection has many unread ones',
+        'systems/raftkvs/waiting-line.test.ts',
+        'finishes all calls that grow in steps, and only one exceeds the limit (seed %i)',
+      ],
+    ],
+  },
+  {
+    name: 'line-keeps-stalled-client',
+    promise: 'A stalled client loses its room to others.',
+    file: 'systems/raftkvs/gateway/waiting-line.ts',
+    edit: ['>= stalledChecks', '>= Infinity'],
+    caughtBy: [
+      [
+        'systems/raftkvs/waiting-line.test.ts',
+        'resets only a client that has stalled for ten seconds while another connection waits',
       ],
     ],
   },

@@ -152,7 +152,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'etcd-write-called-refused',
     promise: 'A write that has taken effect is not reported as refused.',
     file: 'systems/raftkvs/etcd/unary-call.ts',
-    edit: ['if (!this.isWrite)', 'if (true)'],
+    edit: ["'UNAVAILABLE',", "'RESOURCE_EXHAUSTED',"],
     caughtBy: [
       ['systems/raftkvs/etcd-calls.test.ts', 'is never reported as refused after its write has taken effect'],
     ],

@@ -1,7 +1,8 @@
 /** The etcd API between a scripted store and streams in memory. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { clusterService } from '../../../systems/raftkvs/etcd/cluster.ts';
 import { Dispatcher } from '../../../systems/raftkvs/etcd/dispatcher.ts';
+import { firstWindowBytes } from '../../../systems/raftkvs/etcd/exchange.ts';
 import type { Connection } from '../../../systems/raftkvs/etcd/exchange.ts';
 import { prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
 import { kvService } from '../../../systems/raftkvs/etcd/kv.ts';
@@ -11,11 +12,12 @@ import type { MethodName } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Backend } from '../../../systems/raftkvs/etcd/service.ts';
 import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import { watchService } from '../../../systems/raftkvs/etcd/watch.ts';
-import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
+import { mostRunningCalls, WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { settle, stopTheClock } from '../../waiting.ts';
 import { silentLogger } from './cluster.ts';
+import { fillRoom, otherClaim } from './full-line.ts';
 
 function portOf(
   answer: (operation: Operation) => unknown = () => new Promise(() => undefined),
@@ -40,8 +42,8 @@ function portOf(
     ...watchService(backend),
     ...clusterService(backend),
   };
-  const capacity = new Capacity(limitBytes);
-  const dispatcher = new Dispatcher(service, backend, capacity, {
+  const line = new WaitingLine(limitBytes);
+  const dispatcher = new Dispatcher(service, backend, line, {
     logger: silentLogger(),
     timeoutMilliseconds: 7_000,
   });
@@ -84,7 +86,7 @@ function portOf(
     await settle();
     return opened;
   };
-  return { view, codes, service, capacity, dispatcher, call, open, connection: usual };
+  return { view, codes, service, line, dispatcher, call, open, connection: usual };
 }
 
 function newConnection() {
@@ -112,16 +114,29 @@ describe('a call of the etcd API', () => {
   });
 
   it('holds its memory until its stream closes', async () => {
-    const { call, codes } = portOf(() => page(1, false, 'x'.repeat(6_000)));
-    const { receiver } = await call('Range', [{ key: 'a' }]);
-    await call('Range', [{ key: 'a' }]);
-    receiver.onClose();
-    await call('Range', [{ key: 'a' }]);
-    expect(codes).toEqual(['OK', 'RESOURCE_EXHAUSTED', 'OK']);
+    const { call, codes, line } = portOf(() => page(1, false, 'x'.repeat(200_000)));
+    const first = await call('Range', [{ key: 'a' }]);
+    const second = await call('Range', [{ key: 'a' }]);
+    expect(codes).toEqual(['OK']);
+    first.receiver.onClose();
+    await settle();
+    expect(codes).toEqual(['OK', 'OK']);
+    second.receiver.onClose();
+    expect(line.isIdle).toBe(true);
+  });
+
+  it('leaves the line when it is cancelled', async () => {
+    const { call, line } = portOf(() => page(1, false, 'x'.repeat(200_000)));
+    const free = fillRoom(line);
+    (await call('Range', [{ key: 'a' }])).receiver.onClose();
+    await settle();
+    free();
+    expect(line.isIdle).toBe(true);
   });
 
   it('is broken off if it is refused while unread refusals hold many large headers', () => {
-    const { open } = portOf();
+    const { open, line, connection } = portOf();
+    line.accountOf(connection.socket).requests.add(1e6);
     const refuse = (): ReturnType<typeof open> => open('Range', [], { long: 'x'.repeat(16_384) });
     const calls = Array.from({ length: 513 }, refuse);
     expect(calls.findIndex(({ stream }) => stream.destroyed)).toBe(512);
@@ -132,11 +147,11 @@ describe('a call of the etcd API', () => {
   it('waits for a place, in turn with other connections, and only until its deadline', async () => {
     const advance = stopTheClock();
     const keys: unknown[] = [];
-    const { capacity, open, codes } = portOf((operation) =>
-      page(keys.push('key' in operation && operation.key), false),
+    const { line, open, codes } = portOf(
+      (operation) => page(keys.push('key' in operation && operation.key), false),
+      1_000_000,
     );
-    while (!capacity.isCrowded) capacity.enter();
-    capacity.leave();
+    for (let count = 1; count < mostRunningCalls; count += 1) otherClaim(line).tryTake('write');
     for (const key of 'abc') open('Put', [{ key }]);
     open('Put', [{ key: 'late' }], { 'grpc-timeout': '1H' });
     open('Put', [{ key: 'cancelled' }]).receiver.onClose();
@@ -156,32 +171,67 @@ describe('a call of the etcd API', () => {
     expect(new Set(codes)).toEqual(new Set(['OK']));
   });
 
-  it('invites a few large requests at a time, each as a whole, and holds back a client whose requests wait', async () => {
-    const { open, connection } = portOf(undefined, 30_000_000);
-    const calls = Array.from({ length: 20 }, () => open('Put', []));
+  it('invites a few large requests at a time, each as a whole', async () => {
+    const { open, codes } = portOf(() => ({ kind: 'done', revision: 1 }), 40_000_000);
+    const calls = new Set(Array.from({ length: 20 }, () => open('Put', [])));
     const request = withPrefix(
       methods.Put.request.encode({ key: 'a', value: 'x'.repeat(1_048_576) }, prefixBytes),
     );
-    const invited = (): number =>
-      calls.filter(({ stream }) => stream.allowedBytes === request.length - 9).length;
-    for (const { receiver } of calls) receiver.onData(request.subarray(0, 9));
-    await expect.poll(invited).toBe(8);
-    for (const { receiver } of calls) receiver.onData(request.subarray(9));
+    for (const { receiver } of calls) receiver.onData(request.subarray(0, firstWindowBytes));
+    const rounds: number[] = [];
+    while (calls.size > 0 && rounds.length < 20) {
+      const invited = [...calls].filter(
+        ({ stream }) => stream.allowedBytes === request.length - firstWindowBytes,
+      );
+      rounds.push(invited.length);
+      for (const { receiver } of invited) receiver.onData(request.subarray(firstWindowBytes));
+      await settle();
+      for (const call of invited) if (calls.delete(call)) call.receiver.onClose();
+      await settle();
+    }
+    expect(rounds).toEqual([10, 10]);
+    expect(new Set(codes)).toEqual(new Set(['OK']));
+  });
+
+  it('holds back a client whose small requests pile up, except during an upload that has room', () => {
+    const { open, connection } = portOf(undefined, 30_000_000);
+    const calls = Array.from({ length: 100 }, () => open('Put', [{ key: 'a', value: 'x'.repeat(50_000) }]));
     expect(connection.isThrottled).toBe(true);
-    for (const { receiver } of calls) receiver.onClose();
+    const request = withPrefix(
+      methods.Put.request.encode({ key: 'a', value: 'x'.repeat(100_000) }, prefixBytes),
+    );
+    const { receiver } = open('Put', []);
+    receiver.onData(request.subarray(0, firstWindowBytes));
+    expect(connection.isThrottled).toBe(false);
+    receiver.onData(request.subarray(firstWindowBytes));
+    expect(connection.isThrottled).toBe(true);
+    for (const call of calls) call.receiver.onClose();
     expect(connection.isThrottled).toBe(false);
   });
 
+  it.each([
+    ['DeleteRange', { key: 'a', rangeEnd: 'z', prevKv: true }],
+    ['Txn', { success: [{ requestPut: { key: 'b' } }, { requestRange: { key: 'a', rangeEnd: 'z' } }] }],
+  ] as const)('waits for room before a %s that may return many pairs takes effect', async (name, request) => {
+    const found = page(1, false, 'x'.repeat(200_000));
+    const execute = vi.fn(({ op }: Operation) =>
+      op === 'txn' ? { kind: 'txn', revision: 1, ok: true, results: [{ kind: 'done' }, found] } : found,
+    );
+    const { call, codes, line } = portOf(execute);
+    const free = fillRoom(line);
+    await call(name, [request]);
+    expect(execute).not.toHaveBeenCalled();
+    free();
+    await settle();
+    expect(execute).toHaveBeenCalledOnce();
+    expect(codes).toEqual(['OK']);
+  });
+
   it('is never reported as refused after its write has taken effect', async () => {
-    const { call, codes } = portOf(({ op }) => {
-      const found = page(1, false, 'x'.repeat(op === 'txn' ? 16_000 : 12_000));
-      return op === 'txn' ? { kind: 'txn', revision: 1, ok: true, results: [found] } : found;
-    });
-    const requestPut = { key: 'a', prevKv: true };
-    await call('Range', [{ key: 'a' }]);
-    await call('Txn', [{ success: [{ requestPut }] }]);
-    await call('Put', [requestPut]);
-    expect(codes).toEqual(['RESOURCE_EXHAUSTED', 'UNAVAILABLE', 'OK']);
+    const { call, codes, line } = portOf(() => page(1, false, 'x'.repeat(200_000)), 300_000);
+    fillRoom(line);
+    for (let count = 0; count < 2; count += 1) await call('Put', [{ key: 'a', prevKv: true }]);
+    expect(codes).toEqual(['OK', 'UNAVAILABLE']);
   });
 
   it('is reset if its client takes over a minute to send the request, or to take the end', async () => {
@@ -274,6 +324,22 @@ describe('a range of several pages', () => {
       { code: 'OUT_OF_RANGE' },
     ]);
   });
+
+  it.each([0, 4])(
+    'may exceed the memory for all calls, in short parts, with sort target %i',
+    async (sortTarget) => {
+      const counted = sortTarget === 0 ? [] : [{ ...page(7, false), count: 10_000 }];
+      const results = [...counted, ...[true, true, false].map((more) => page(7, more, 'x'.repeat(300_000)))];
+      const { call, line } = portOf(() => results.shift());
+      const { written, receiver } = await call('Range', [
+        { key: 'a', rangeEnd: 'z', sortTarget, sortOrder: 1 },
+      ]);
+      expect(methods.Range.response.decode(Buffer.concat(written).subarray(prefixBytes)).kvs).toHaveLength(3);
+      expect(Math.max(...written.map(({ length }) => length))).toBeLessThan(600_000);
+      receiver.onClose();
+      expect(line.isIdle).toBe(true);
+    },
+  );
 
   it('asks for fewer keys if a page is too large', async () => {
     expect(await read([{ kind: 'error', error: 'too large' }, page(7, false)])).toMatchObject({

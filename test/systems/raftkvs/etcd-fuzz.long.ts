@@ -1,9 +1,9 @@
 import type { ClientHttp2Session } from 'node:http2';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { MethodName, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft, Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
+import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster, until } from './cluster.ts';
@@ -194,10 +194,8 @@ it(
     const settings = 'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }';
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     const { address, client } = await serveEtcdDuring(context, cluster);
-    const enter = vi.spyOn(Capacity.prototype, 'enter');
     let revision = await empty(client);
-    const capacity = enter.mock.contexts[0] as { readonly bytes: number; readonly requests: number };
-    enter.mockRestore();
+    const line = lineOf(await cluster.leader());
 
     const random = seededRandom(firstSeed);
     const answered = new Set<MethodName>();
@@ -205,7 +203,7 @@ it(
       const length = Math.min(callsPerRound, count - done);
       const calls = Array.from({ length }, () => new RandomCall(random, revision));
       await runRound(address, calls, answered);
-      await until('all capacity to return', () => capacity.bytes === 0 && capacity.requests === 0);
+      await until('all memory to return', () => line.isIdle);
       revision = await empty(client);
       done += length;
       if (done % 50_000 === 0) console.log(`made ${done} calls`);

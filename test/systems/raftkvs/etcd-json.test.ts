@@ -7,7 +7,7 @@ import { ObjectReader } from '../../../systems/raftkvs/etcd/json/reader.ts';
 import { methods } from '../../../systems/raftkvs/etcd/messages.ts';
 import { Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import type { Kind } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { capacityOf } from '../../../systems/raftkvs/gateway/front.ts';
+import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
@@ -141,6 +141,6 @@ it('streams events until the client leaves or the server stops, and then returns
   await api.close();
   expect(await next()).toMatchObject({ error: { grpc_code: 14, http_code: 503 } });
   expect((await post(address, '/health', '', { method: 'GET' }))[0]).toBe(503);
-  const capacity = capacityOf(await cluster.leader()) as unknown as Record<string, number>;
-  await until('all capacity to return', () => capacity['bytes'] === 0 && capacity['requests'] === 0);
+  const line = lineOf(await cluster.leader());
+  await until('all memory to return', () => line.isIdle);
 });

@@ -4,12 +4,13 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
+import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient, TestEtcd } from './etcd-api.ts';
+import { fillRoom } from './full-line.ts';
 import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
 
 useVirtualTime();
@@ -84,23 +85,26 @@ describe('the etcd API of one server', () => {
     expect(await stream.end().toArray()).toMatchObject(answers);
   });
 
-  it('renews leases and creates watches while unread responses fill its memory', async (context) => {
-    const enter = vi.spyOn(Capacity.prototype, 'enter');
-    await client.call('Range', { key: 'a' });
-    const capacity = enter.mock.contexts[0] as Capacity;
-    enter.mockRestore();
+  it('answers small calls, renews leases and creates watches while a large call waits for room', async (context) => {
+    await client.call('Put', { key: 'large', value: 'x'.repeat(200_000) });
+    const line = lineOf(await cluster.leader());
+    await until('an idle line', () => line.room.usedBytes === 0);
+    const free = fillRoom(line);
+    context.onTestFinished(free);
+    const onAnswer = vi.fn();
+    const large = client.call('Range', { key: 'large' }).then(onAnswer);
+    await client.call('Put', { key: 'small', value: '1' });
+    expect(await client.call('Range', { key: 'small', rangeEnd: 'small0' })).toMatchObject({ count: 1 });
     const [renewals, watch] = [client.stream('LeaseKeepAlive'), client.stream('Watch')];
-    let filled = 0;
-    context.onTestFinished(() => capacity.take(-filled));
-    for (let bytes = 2 ** 30; bytes >= 1; bytes /= 2) if (capacity.overdraw(bytes, 'write')) filled += bytes;
-    await expect(client.call('Range', { key: 'a' })).rejects.toMatchObject(
-      etcdRefusal(status.RESOURCE_EXHAUSTED, 'too many requests'),
-    );
     renewals.write({ id: someLease });
     expect(await renewals.end().toArray()).toMatchObject([{ id: someLease, ttl: 600 }]);
     watch.write({ createRequest: { key: 'a' } });
     expect(await once(watch, 'data')).toMatchObject([{ created: true, canceled: false }]);
     watch.on('error', () => undefined).cancel();
+    expect(onAnswer).not.toHaveBeenCalled();
+    free();
+    await large;
+    expect(onAnswer).toHaveBeenCalledWith(expect.objectContaining({ count: 1 }));
   });
 
   it.for(['Range', 'Put', 'DeleteRange'] as const)('refuses a key above the limit in %s', async (name) => {

@@ -1,53 +1,77 @@
-import { EventEmitter } from 'node:events';
-import type { ServerResponse } from 'node:http';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it, vi } from 'vitest';
-import { Capacity } from '../../../systems/raftkvs/gateway/capacity.ts';
-import { capacityOf } from '../../../systems/raftkvs/gateway/front.ts';
+import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { problemOf } from '../../../systems/raftkvs/gateway/problems.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
+import { fillRoom, otherClaim } from './full-line.ts';
 import { refusal, send, TestApi } from './http-api.ts';
 
 useVirtualTime();
 
-const busy = 'too many requests';
-
-describe('the capacity of a server', () => {
-  it('admits 4,096 requests, and takes back the room of one that fails', async () => {
-    const capacity = new Capacity(100);
-    for (let count = 1; count < 4_096; count += 1) capacity.enter();
-    const request = (...chunks: number[]) =>
-      capacity.admit((reserve) => Promise.resolve(chunks.forEach(reserve)));
-    await expect(request(60, 41)).rejects.toThrow(busy);
-    await expect(request(60, 40)).resolves.toBeUndefined();
-    capacity.enter();
-    await expect(request()).rejects.toThrow(busy);
-  });
-
-  it.each(['finish', 'close', 'close and finish'])('counts an unread answer until %s', (events) => {
-    const capacity = new Capacity(20_000);
-    const socket = new EventEmitter();
-    const response = Object.assign(new EventEmitter(), { req: { socket } });
-    capacity.hold(response as ServerResponse, 20_000);
-    expect(() => capacity.take(1)).toThrow(busy);
-    for (const event of events.split(' and ')) (event === 'close' ? socket : response).emit(event);
-    expect(() => capacity.take(20_000)).not.toThrow();
-    expect(() => capacity.take(1)).toThrow(busy);
-  });
-});
+const value = 'x'.repeat(200_000);
 
 describe('the HTTP API', () => {
-  it('refuses bodies and large answers while its memory is full', async (context) => {
+  it('makes large bodies and answers wait while its memory is full, but not small ones', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1 });
     const api = await TestApi.start(cluster, 1);
     context.onTestFinished(api.close);
-    await api.send('PUT /v1/keys/a', { value: 'x'.repeat(20_000) });
-    const capacity = capacityOf(await cluster.leader());
-    capacity.take(capacity.limitBytes);
-    expect(await api.send('PUT /v1/keys/a', { value: '' })).toMatchObject(refusal(503, 'BUSY'));
-    expect(await api.send('GET /v1/keys/a')).toMatchObject(refusal(503, 'BUSY'));
-    expect(await api.send('DELETE /v1/keys/a')).toMatchObject({ body: { deleted: true } });
+    await api.send('PUT /v1/keys/large', { value });
+    const line = lineOf(await cluster.leader());
+    await until('an idle line', () => line.isIdle);
+    const free = fillRoom(line);
+    const join = vi.spyOn(line, 'join');
+    const chunked = { headers: { 'transfer-encoding': 'chunked' } };
+    const replies = Promise.all([
+      api.send('PUT /v1/keys/a', { value }),
+      api.send('PUT /v1/keys/b', { value }, chunked),
+      api.send('GET /v1/keys/large'),
+      api.send('GET /v1/keys?prefix=large'),
+    ]);
+    await until(
+      'four requests to wait',
+      () => join.mock.calls.filter(([{ need }]) => Number(need) > 0).length === 4,
+    );
+    expect(await api.send('PUT /v1/keys/small', { value: '1' })).toMatchObject({ status: 200 });
+    expect(await api.send('GET /v1/keys/a')).toMatchObject({ status: 404 });
+    free();
+    expect((await replies).map(({ status }) => status)).toEqual([200, 200, 200, 200]);
+    await until('all memory to return', () => line.isIdle);
+  });
+
+  it('answers pipelined requests one by one, and frees those of a client that leaves', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    const api = await TestApi.start(cluster, 1);
+    context.onTestFinished(api.close);
+    await api.send('PUT /v1/keys/large', { value });
+    const line = lineOf(await cluster.leader());
+    await until('an idle line', () => line.isIdle);
+    const free = fillRoom(line);
+    const join = vi.spyOn(line, 'join');
+    const head = 'GET /v1/keys/large HTTP/1.1\r\nHost: localhost\r\n';
+    const [staying, leaving] = [connect(api.port, '127.0.0.1'), connect(api.port, '127.0.0.1')];
+    for (const socket of [staying, leaving])
+      socket.write(`${head}\r\n${head}\r\n${head}Connection: close\r\n\r\n`);
+    await until(
+      'six requests to wait',
+      () => join.mock.calls.filter(([{ need }]) => Number(need) > 0).length === 6,
+    );
+    leaving.destroy();
+    free();
+    expect((await text(staying)).match(/HTTP\/1.1 200/gu)).toHaveLength(3);
+    await until('all memory to return', () => line.isIdle);
+  });
+
+  it('refuses a large body during a flood, but not a small one', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    const api = await TestApi.start(cluster, 1);
+    context.onTestFinished(api.close);
+    const line = lineOf(await cluster.leader());
+    otherClaim(line).adjust(line.requests.limitBytes);
+    expect(await api.send('PUT /v1/keys/a', { value })).toMatchObject(refusal(503, 'BUSY'));
+    expect(await api.send('PUT /v1/keys/a', { value: '1' })).toMatchObject({ status: 200 });
   });
 
   it('says that an unanswered write may take effect, even while it closes', async (context) => {

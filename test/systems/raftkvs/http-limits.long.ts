@@ -4,7 +4,6 @@ import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../seeded-random.ts';
 import type { Random } from '../../seeded-random.ts';
-import { until } from './cluster.ts';
 import { send, startWithApi } from './http-api.ts';
 import { peakMegabytes } from './run-program.ts';
 
@@ -161,16 +160,16 @@ it('clients that stall hold bounded memory, which is free again when they leave'
   await send(port, 'PUT /v1/keys/large', { value });
   const uploads = `PUT /v1/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9000000\r\n\r\n${value.slice(0, 1e6)}`;
   const unreadAnswers = 'GET /v1/keys/large HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(6);
-  const isBusy = async (): Promise<boolean> => (await send(port, 'GET /v1/keys/large')).status === 503;
   for (const text of [uploads, unreadAnswers]) {
     const bytes = Buffer.from(text);
     const sockets = Array.from({ length: 30 }, (): Socket =>
       connect(port, '127.0.0.1').on('error', () => undefined),
     );
     await Promise.all(sockets.map((socket) => once(socket, 'connect').then(() => socket.write(bytes))));
-    await until('a refusal', isBusy);
+    for (let count = 0; count < 50; count += 1)
+      expect((await send(port, 'PUT /v1/keys/small', { value: '1' })).status).toBe(200);
     for (const socket of sockets) socket.destroy();
-    await until('room', async () => !(await isBusy()));
+    expect((await send(port, 'GET /v1/keys/large')).status).toBe(200);
   }
   const replies = await Promise.all(
     Array.from({ length: 10 }, () => send(port, 'PUT /v1/keys/large', { value })),
