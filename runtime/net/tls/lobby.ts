@@ -13,6 +13,8 @@ interface Visitor {
   readonly socket: Socket;
   readonly host: string | undefined;
   readonly deadlineMilliseconds: number;
+  /** A busy process sweeps less often. Its own delays then do not use up a visitor's time. */
+  sweepsLeft: number;
 }
 
 /** Limits the number, the time and the bytes of incoming connections until they have authenticated. */
@@ -32,8 +34,9 @@ export class Lobby {
     const [key, host] = [keyOf(socket), socket.remoteAddress];
     if (this.visitors.size >= lobbyLimit) this.makeRoomFor(host);
     const deadlineMilliseconds = this.clock.nowMilliseconds() + this.admission.timeoutMilliseconds;
+    const sweepsLeft = Math.floor(this.admission.timeoutMilliseconds / sweepMilliseconds);
     this.visitors.get(key)?.socket.destroy();
-    this.visitors.set(key, { socket, host, deadlineMilliseconds });
+    this.visitors.set(key, { socket, host, deadlineMilliseconds, sweepsLeft });
     socket.on('error', () => undefined);
     socket.once('close', () => this.visitors.get(key)?.socket === socket && this.remove(key));
     this.timer ??= this.clock.setTimer(sweepMilliseconds, () => this.sweep());
@@ -67,14 +70,17 @@ export class Lobby {
 
   private sweep(): void {
     this.timer = this.clock.setTimer(sweepMilliseconds, () => this.sweep());
-    for (const key of this.visitors.keys()) this.check(key);
+    for (const [key, visitor] of this.visitors) {
+      visitor.sweepsLeft -= 1;
+      this.check(key);
+    }
   }
 
   private check(key: string): void {
     const visitor = this.visitors.get(key);
     if (visitor === undefined) return;
     if (visitor.socket.bytesRead > lobbyLimitBytes) this.drop(key, 'oversized');
-    else if (this.clock.nowMilliseconds() >= visitor.deadlineMilliseconds) this.drop(key, 'handshakeTimeout');
+    else if (visitor.sweepsLeft <= 0 && this.clock.nowMilliseconds() >= visitor.deadlineMilliseconds) this.drop(key, 'handshakeTimeout');
   }
 
   private drop(key: string, cause: DropCause): void {
