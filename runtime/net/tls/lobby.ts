@@ -80,7 +80,8 @@ export class Lobby {
     const visitor = this.visitors.get(key);
     if (visitor === undefined) return;
     if (visitor.socket.bytesRead > lobbyLimitBytes) this.drop(key, 'oversized');
-    else if (visitor.sweepsLeft <= 0 && this.clock.nowMilliseconds() >= visitor.deadlineMilliseconds) this.drop(key, 'handshakeTimeout');
+    else if (visitor.sweepsLeft <= 0 && this.clock.nowMilliseconds() >= visitor.deadlineMilliseconds)
+      this.drop(key, 'handshakeTimeout');
   }
 
   private drop(key: string, cause: DropCause): void {

@@ -11,7 +11,7 @@ export function otherClaim(line: WaitingLine): Claim {
 /** Takes the pass and all the room of an idle line. Returns a function that frees them. */
 export function fillRoom(line: WaitingLine): () => void {
   const claims: Claim[] = [];
-  for (let bytes = 2 ** 30; bytes >= 1; ) {
+  for (let bytes = 2 ** 30; bytes >= 1;) {
     const claim = otherClaim(line);
     if (claim.tryTake(bytes)) claims.push(claim);
     else bytes /= 2;
