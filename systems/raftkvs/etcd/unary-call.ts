@@ -25,8 +25,9 @@ export class UnaryCall extends ServerCall {
   }
 
   onData(chunk: Buffer): void {
-    if (this.upload === 'ended') return;
+    if (this.isOver) return;
     try {
+      if (this.upload === 'ended') return this.dialect.readExcess?.();
       this.claim.receive(chunk.length);
       this.receivedBytes += chunk.length;
       const message = this.dialect.read(chunk)[0];

@@ -6,6 +6,7 @@ import { packageVersion } from '../../shared/version.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
+import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
@@ -13,6 +14,7 @@ import type { Interpose } from '../protocol/interpose.ts';
 import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
+import { shippedName } from '../protocol/rules-names.ts';
 import {
   historyExtentOf,
   lastIndexOf,
@@ -32,6 +34,7 @@ import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
 import { quotaParameter } from './history-room.ts';
+import { LocalReads } from './local-reads.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
 import { newServerMetrics } from './metrics.ts';
@@ -41,6 +44,8 @@ import { runArchetypes } from './parameters.ts';
 import { Quota } from './quota.ts';
 import { reportRecovery } from './recovery-report.ts';
 import { RequestTimes } from './request-times.ts';
+import { RulesGuard } from './rules-guard.ts';
+import type { Rules } from './rules-guard.ts';
 import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
@@ -52,13 +57,16 @@ export interface RunningServer extends Observable {
   /** For the HTTP API, like the next. They may change in any release. */
   readonly spec?: CompiledSpec;
   readonly security: ServerSecurity;
-  /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
+  /**
+   * Rejects with RAFTKVS_FAILED on a fatal error, or with RAFTKVS_CANNOT_START if the cluster applies the log by other
+   * rules than this server's module. The caller must then still call `stop`. Never resolves.
+   */
   readonly failed: Promise<never>;
   /** For the HTTP API. The server is not ready while `condition` returns a cause. It may change in any release. */
   requireForReadiness(condition: () => string | undefined): void;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
-  /** For the etcd API, like the next four. They may change in any release. */
+  /** For the etcd API, like the next six. They may change in any release. */
   recordEtcdCall(method: string, code: string, seconds: number): void;
   /** Tells the other servers where this one serves the etcd API. */
   advertiseEtcd(url: string): void;
@@ -66,6 +74,10 @@ export interface RunningServer extends Observable {
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
   historyExtent(): HistoryExtent | undefined;
   description(): Description;
+  /** The cause for which the server is not ready, unless it is only that the server is a learner. */
+  obstacle(): string | undefined;
+  /** From the first call on, the server notes on its disk how far it has applied the log. */
+  localReads(): LocalReads;
   /**
    * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
    * to false if the server does not lead, or if none has taken over within the election timeout; it then serves again.
@@ -85,6 +97,7 @@ const usageReportInterval = 30_000;
 
 interface ServerParts {
   readonly spec: CompiledSpec;
+  readonly rules: Rules;
   readonly node: SystemNode<number>;
   readonly interpose: Interpose | undefined;
   readonly logger: Logger;
@@ -114,7 +127,10 @@ export class Server implements RunningServer {
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
+  private readonly rulesGuard: RulesGuard;
+  private rejectFailed: (error: RaftkvsError) => void = () => undefined;
   private etcdUrl: string | undefined = undefined;
+  private reads: LocalReads | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, parts: ServerParts) {
@@ -132,8 +148,14 @@ export class Server implements RunningServer {
     this.contacts = new Contacts(config, storage);
     const circumstances = { ...this.contacts.circumstances, isVouchedFor };
     const hadCluster = new FormerCluster(circumstances);
+    this.rulesGuard = new RulesGuard({
+      ...parts,
+      hasEntries: () => lastIndexOf(this.variables.log.value) > 0,
+      refuse: (message) => this.refuseRules(message),
+    });
     this.network = new ServerNetwork(config, {
       ...parts,
+      checkSender: (message, features) => this.rulesGuard.check(message, features),
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
@@ -181,7 +203,8 @@ export class Server implements RunningServer {
       isHandingOver: this.succession,
       ...{ storage, bulkTimeout, compaction, circumstances, hadCluster, interpose },
     });
-    this.failed = new Promise((_resolve, reject) => void running.catch((cause) => reject(this.fail(cause))));
+    this.failed = new Promise((_resolve, reject) => (this.rejectFailed = reject));
+    running.catch((cause) => this.rejectFailed(this.fail(cause)));
     // Callers need not await `failed`.
     this.failed.catch(() => undefined);
     const reports = [
@@ -221,7 +244,23 @@ export class Server implements RunningServer {
   }
 
   health(): ServerHealth {
-    return this.checkup.check(this.succession.isRunning || this.stopping !== undefined);
+    return this.checkup.check(this.isLeaving);
+  }
+
+  obstacle(): string | undefined {
+    return this.checkup.obstacle(this.isLeaving);
+  }
+
+  localReads(): LocalReads {
+    this.reads ??= new LocalReads({
+      spec: this.spec,
+      constants: constantsOf(this.config, this.contacts.ids),
+      variables: this.variables,
+      quota: this.quota,
+      directory: this.parts.storage.directory,
+      logger: this.parts.logger,
+    });
+    return this.reads;
   }
 
   requireForReadiness(condition: () => string | undefined): void {
@@ -268,6 +307,10 @@ export class Server implements RunningServer {
     return this.stopping;
   }
 
+  private get isLeaving(): boolean {
+    return this.succession.isRunning || this.stopping !== undefined;
+  }
+
   private fail(cause: unknown): RaftkvsError {
     const message = `cannot continue: ${messageOf(cause)}`;
     this.parts.monitor.markFailed(this.id);
@@ -275,6 +318,15 @@ export class Server implements RunningServer {
     const err = isStorageFailure(cause) ? { code: codeOf(cause), message: messageOf(cause) } : cause;
     this.parts.logger.fatal({ event: 'failed', err }, message);
     return new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} ${message}`, { cause });
+  }
+
+  /** The server stops by itself, because a program need not await `failed`. */
+  private refuseRules(message: string): void {
+    if (this.stopping !== undefined) return;
+    this.parts.logger.fatal({ event: 'otherRules' }, message);
+    this.rejectFailed(new RaftkvsError('RAFTKVS_CANNOT_START', message));
+    // The caller's own `stop` reports a failure.
+    this.stop().catch(() => undefined);
   }
 
   private newVariables(compaction: CompactionPolicy, bulkTimer: BulkTimer): ServerVariables {
@@ -289,13 +341,16 @@ export class Server implements RunningServer {
         if (state === 'leader') queueMicrotask(() => reportRecovery(this.variables, this.parts.logger));
         if (state === 'leader') this.serverMetrics.leadershipWon();
       },
-      leader: (leader) =>
+      leader: (leader) => {
+        if (leader !== nil) this.rulesGuard.settle();
         queueMicrotask(() => {
           this.log.leader(leader, this.id);
           this.network.trust(leader as number);
           this.succession.leaderChanged();
+          this.reads?.onChange();
           this.network.describer.announce();
-        }),
+        });
+      },
       members: (members) => {
         this.learn(members);
         this.log.members(members, this.id);
@@ -321,6 +376,7 @@ export class Server implements RunningServer {
           this.network.describer.announce();
         });
       },
+      commitIndex: () => this.reads?.onChange(),
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
       spare: (spare) => bulkTimer.observeCommit(spare, this.variables.matchIndex.value),
@@ -347,6 +403,8 @@ export class Server implements RunningServer {
     const revision = revisionOf(sm.value);
     return {
       version: packageVersion,
+      module: this.spec === shippedSpec ? shippedName : this.spec.mpcalModule.digest,
+      rules: this.parts.rules.name,
       role: state.value as ServerStatus['role'],
       isLearner: this.checkup.isLearner,
       term: Number(this.parts.storage.currentTerm.value),
@@ -431,7 +489,7 @@ export class Server implements RunningServer {
     // Clients turn elsewhere at once, even if this address no longer refuses connections, as when a container ends.
     monitor.markFinished(this.id);
     try {
-      await node.close();
+      await Promise.all([this.reads?.close(), node.close()]);
     } catch (cause) {
       // The node's own message advises an option that a server lacks.
       const isHung = codeOf(cause) === 'CLOSE_TIMED_OUT';

@@ -29,7 +29,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'unreleased-uncounted',
     promise: 'Writers to a TCP mailbox block while it is full.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',
-    edit: ['this.queue.length + this.unreleased - this.taken', 'this.queue.length - this.taken'],
+    edit: ['this.localMessages + this.unreleased', 'this.localMessages'],
     caughtBy: [
       [
         'runtime/resources/mailboxes/guarantees.test.ts',
@@ -140,7 +140,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'peer-not-given',
     promise: "isAcceptable gets the sender's name.",
     file: 'runtime/resources/mailboxes/mailboxes.ts',
-    edit: ['rules.isAcceptable(message, peer)', 'rules.isAcceptable(message, undefined)'],
+    edit: ['isAcceptable(message, peer, features)', 'isAcceptable(message, undefined, features)'],
     caughtBy: [['runtime/net/tls/guarantees.test.ts', "give isAcceptable the sender's name"]],
   },
   {
