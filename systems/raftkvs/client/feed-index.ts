@@ -10,15 +10,15 @@ export const allKeys: KeyRange = { key: '', end: [''] };
 const longestBound = 1_024;
 
 /** The first key after a range. It is empty if there is none. */
-function endOf({ key, end }: KeyRange): string {
+export function endOf({ key, end }: KeyRange): string {
   return end[0] ?? keyBehind(key);
 }
 
-function isBefore(key: string, end: string): boolean {
+export function isBefore(key: string, end: string): boolean {
   return end === '' || compare(key, end) < 0;
 }
 
-function laterEnd(a: string, b: string): string {
+export function laterEnd(a: string, b: string): string {
   return a !== '' && isBefore(a, b) ? b : a;
 }
 

@@ -47,6 +47,10 @@ export class ChangeQueue {
     return this.parcels[this.head]?.changes[this.offset]?.revision;
   }
 
+  get firstWeight(): number {
+    return this.parcels[this.head]?.weight ?? 0;
+  }
+
   /** Adds the changes from the revision `from` on. Returns true if there are any. */
   push(parcel: Parcel, from: number): boolean {
     const offset = parcel.positionOf(from);

@@ -44,6 +44,8 @@ export class CompactedError extends RaftkvsError {
 export interface Watcher {
   /** Every change up to this revision has been taken. */
   readonly position: number;
+  /** About the bytes of the changes that `take` would return. */
+  readonly nextWeight: number;
   /**
    * Returns the next changes up to the revision `last`, in whole revisions, or undefined if none has arrived. Throws the
    * cause once the watcher has ended.
@@ -152,6 +154,9 @@ export class Feed {
     return {
       get position() {
         return (queue.firstRevision ?? nextOf(member)) - 1;
+      },
+      get nextWeight() {
+        return queue.firstWeight;
       },
       take: (last = Infinity) => this.take(member, last),
       close: () => {

@@ -12,6 +12,7 @@ export interface Route {
 
 /** Each call has its own. The methods that read throw a Status for a client's mistake. */
 export interface Dialect {
+  readonly name: 'grpc' | 'json';
   /** The bytes before each message of a request. */
   readonly prefixBytes: number;
   /** The most that the client has still to send of the present message. */
@@ -26,9 +27,10 @@ export interface Dialect {
   decode(message: Buffer): unknown;
   /** The call is a stream, and was accepted. */
   begin(): void;
-  /** Translates whole messages of gRPC, with their prefixes, for `write`. */
-  render(frames: readonly Buffer[]): readonly Buffer[];
-  write(parts: readonly Buffer[], onSent: () => void): void;
+  /** Encodes a response of a stream for `write`. */
+  encode(reply: Reply<unknown>): readonly Buffer[];
+  /** In JSON, the parts of one write are one message. */
+  write(parts: readonly Buffer[], onSent?: () => void): void;
   /** Ends a unary call. `hold` learns the size of what has to be encoded, and may throw before anything is sent. */
   answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void;
   /** Ends any other call. Undefined means OK. */

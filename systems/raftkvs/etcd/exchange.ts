@@ -25,10 +25,12 @@ export interface Exchange {
   readonly headers: RequestHeaders;
   readonly headerBytes: number;
   readonly isClosed: boolean;
+  /** The bytes of a response without a length that have gone to the socket. */
+  readonly sentBytes: number;
   /** Lets the client send at least this much more of the body. */
   allow(bytes: number): void;
   respond(headers: Fields): void;
-  /** `onSent` follows once the parts have left or were discarded. */
+  /** In HTTP/1, the parts are one chunk. `onSent` follows once the parts have left or were discarded. */
   write(parts: readonly Buffer[], onSent?: () => void): void;
   /** Ends the response, and discards the rest of the request. Only HTTP/2 has trailers. */
   end(trailers?: Fields): void;

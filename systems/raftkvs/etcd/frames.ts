@@ -8,6 +8,12 @@ export const prefixBytes = 5;
 /** As in etcd: the largest request, and half a mebibyte. */
 export const messageLimitBytes = 2 * 1024 * 1024;
 
+/** A part of this size is sent by reference. Smaller ones are copied together. */
+const sharedBytes = 1024;
+
+/** Consecutive parts of an encoding. */
+export type Parts = readonly Buffer[];
+
 export function requireSize(bytes: number, limitBytes: number): void {
   if (bytes > limitBytes)
     throw new Status(
@@ -33,6 +39,23 @@ export function lengthOf(parts: readonly Buffer[]): number {
   let length = 0;
   for (const part of parts) length += part.length;
   return length;
+}
+
+/** The same bytes, with each run of small parts in one. */
+export function joined(parts: Parts): Parts {
+  const result: Buffer[] = [];
+  let start = 0;
+  for (let position = 0; position <= parts.length; position++) {
+    const part = parts[position];
+    if (part !== undefined && part.length < sharedBytes) continue;
+    if (position > start)
+      result.push(
+        position === start + 1 ? (parts[start] as Buffer) : Buffer.concat(parts.slice(start, position)),
+      );
+    if (part !== undefined) result.push(part);
+    start = position + 1;
+  }
+  return result;
 }
 
 /** Splits the bytes of a stream into messages. It copies what it keeps, so that it holds no larger buffer alive. */

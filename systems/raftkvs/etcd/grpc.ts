@@ -33,6 +33,7 @@ export function decodeRequest(type: Message<unknown>, message: Buffer): unknown 
 }
 
 export class GrpcDialect implements Dialect {
+  readonly name = 'grpc';
   readonly prefixBytes = prefixBytes;
   private readonly exchange: Exchange;
   private readonly frames = new FrameReader(messageLimitBytes);
@@ -82,16 +83,16 @@ export class GrpcDialect implements Dialect {
     this.exchange.respond(responseHeaders);
   }
 
-  render(frames: readonly Buffer[]): readonly Buffer[] {
-    return frames;
+  encode(reply: Reply<unknown>): readonly Buffer[] {
+    return framesOf((this.found as Route).response, reply);
   }
 
-  write(parts: readonly Buffer[], onSent: () => void): void {
+  write(parts: readonly Buffer[], onSent?: () => void): void {
     this.exchange.write(parts, onSent);
   }
 
   answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void {
-    const parts = framesOf((this.found as Route).response, reply);
+    const parts = this.encode(reply);
     if (!Array.isArray(reply)) holder.hold(lengthOf(parts));
     this.begin();
     this.exchange.write(parts);

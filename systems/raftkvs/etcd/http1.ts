@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from '../server/security.ts';
 import { firstWindowBytes } from './exchange.ts';
 import type { Accept, Connection, Exchange, Fields, Receiver } from './exchange.ts';
+import { ChunkWriter } from './http1-chunks.ts';
 
 export class Http1Connection implements Connection {
   readonly socket: Socket;
@@ -54,6 +55,7 @@ class Http1Exchange implements Exchange {
   private readonly response: ServerResponse;
   private allowedBytes = firstWindowBytes;
   private hasLength = false;
+  private chunks: ChunkWriter | undefined = undefined;
 
   constructor(connection: Http1Connection, request: IncomingMessage, response: ServerResponse) {
     this.connection = connection;
@@ -73,6 +75,10 @@ class Http1Exchange implements Exchange {
     return this.connection.socket.destroyed;
   }
 
+  get sentBytes(): number {
+    return this.chunks?.sentBytes ?? 0;
+  }
+
   count(bytes: number): void {
     if ((this.allowedBytes -= bytes) < 0) this.request.pause();
   }
@@ -88,13 +94,14 @@ class Http1Exchange implements Exchange {
       Number(status),
       this.connection.isClosing ? { ...headers, connection: 'close' } : headers,
     );
+    if (!this.hasLength) this.chunks = new ChunkWriter(this.response);
   }
 
-  /** Each part is a chunk of its own, because some clients take a chunk for a message. */
   write(parts: readonly Buffer[], onSent?: () => void): void {
     if (this.isClosed) return void (onSent && setImmediate(onSent));
     const report = (): void => void (this.unsent.delete(report) && onSent && setImmediate(onSent));
     this.unsent.add(report);
+    if (this.chunks !== undefined) return this.chunks.write(parts, report);
     parts.forEach((part, index) =>
       this.response.write(part, index === parts.length - 1 ? report : undefined),
     );
@@ -103,6 +110,7 @@ class Http1Exchange implements Exchange {
   end(): void {
     const { request, response } = this;
     this.allow(Infinity);
+    if (this.chunks !== undefined) return this.chunks.end();
     // Many clients read nothing until they have sent everything, and the end may close the connection.
     if (this.hasLength && !request.complete) request.once('end', () => response.end());
     else response.end();

@@ -45,10 +45,14 @@ export interface Stream<Request, Response> extends Call {
    * room for the responses that wait, it ends the call. Never rejects.
    */
   send(response: Reply<Response>): Promise<void>;
-  /** Translates whole messages with their prefixes for `write`. For gRPC, it copies nothing. */
-  render(frames: readonly Buffer[]): readonly Buffer[];
-  /** The caller bounds the memory of the parts. `onSent` follows later, once they have left or were discarded. */
-  write(parts: readonly Buffer[], onSent: () => void): void;
+  readonly dialectName: 'grpc' | 'json';
+  /** Grows while the client reads. */
+  readonly sentBytes: number;
+  /**
+   * Queues bytes in the call's dialect: whole messages, and in JSON only one. The caller bounds their memory. `onSent`
+   * follows later, once they have left or were discarded.
+   */
+  write(parts: readonly Buffer[], onSent?: () => void): void;
   /** Ends the call without a status, and discards what has not left. */
   reset(): void;
 }

@@ -1,9 +1,9 @@
 /** A call with any number of requests and responses. Its client may send only while its handler reads. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ServerCall } from './call.ts';
-import type { Route } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import { firstWindowBytes } from './exchange.ts';
-import { framesOf, lengthOf } from './frames.ts';
+import { lengthOf } from './frames.ts';
 import type { Reply, Stream, StreamHandler } from './service.ts';
 import { etcdError } from './statuses.ts';
 import type { Status } from './statuses.ts';
@@ -76,7 +76,7 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
   }
 
   async send(response: Reply<unknown>): Promise<void> {
-    const parts = this.render(framesOf((this.route as Route).response, response));
+    const parts = this.dialect.encode(response);
     const bytes = lengthOf(parts) + messageOverheadBytes;
     try {
       this.reserve(bytes);
@@ -94,13 +94,17 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
     });
   }
 
-  render(frames: readonly Buffer[]): readonly Buffer[] {
-    return this.dialect.render(frames);
+  get dialectName(): Dialect['name'] {
+    return this.dialect.name;
   }
 
-  write(parts: readonly Buffer[], onSent: () => void): void {
-    if (this.isOver) setImmediate(onSent);
-    else this.dialect.write(parts, onSent);
+  get sentBytes(): number {
+    return this.exchange.sentBytes;
+  }
+
+  write(parts: readonly Buffer[], onSent?: () => void): void {
+    if (!this.isOver) this.dialect.write(parts, onSent);
+    else if (onSent !== undefined) setImmediate(onSent);
   }
 
   reset(): void {

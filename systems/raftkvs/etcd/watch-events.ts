@@ -1,11 +1,10 @@
-/** Encodes the responses of the Watch service. The parts of a message are encodings of their own, which watchers share. */
+/** Chooses and encodes the events of a response. Each is encoded once in each format, and watchers share the bytes. */
 import type { Change } from '../protocol/operations.ts';
-import { lengthOf, prefixBytes } from './frames.ts';
+import { joined, lengthOf } from './frames.ts';
+import type { Parts } from './frames.ts';
 import { eventTypes, watchFilters, WatchResponse } from './messages.ts';
 import type { WatchCreateRequest } from './messages.ts';
-
-/** A part of this size is sent by reference. Smaller ones are copied together. */
-const sharedBytes = 1024;
+import type { WatchFormat } from './watch-formats.ts';
 
 /** As in etcd, a fragment stays below the size of the largest request, unless it has one event. */
 const fragmentBytes = 2 * 1024 * 1024;
@@ -13,44 +12,51 @@ const fragmentBytes = 2 * 1024 * 1024;
 /** More than the fields of a response besides its events. */
 const headBytes = 64;
 
-const isFragment = WatchResponse.encode({ fragment: true });
-
-/** Consecutive parts of an encoding. */
-export type Parts = readonly Buffer[];
+/** The events without and with previous pairs. An entry lasts as long as a watcher has still to take its change. */
+const encodings = [new WeakMap<Change, Buffer>(), new WeakMap<Change, Buffer>()] as const;
 
 /** A watcher's choice of events, and of their form. There is one object for each choice. */
 export class EventView {
   private static readonly views = new Map<string, EventView>();
-  /** The events without and with previous pairs. An entry lasts as long as a watcher has still to take its change. */
-  private static readonly encodings = [new WeakMap<Change, Buffer>(), new WeakMap<Change, Buffer>()] as const;
-  private readonly lists = new WeakMap<readonly Change[], Parts>();
-  private readonly hasPuts: boolean;
+  readonly hasPuts: boolean;
+  readonly hasPrevious: boolean;
   private readonly hasDeletes: boolean;
-  private readonly hasPrevious: boolean;
+  private readonly mayFragment: boolean;
+  private readonly format: WatchFormat;
+  private readonly responses = new WeakMap<readonly Change[], readonly Parts[]>();
 
-  private constructor(hasPuts: boolean, hasDeletes: boolean, hasPrevious: boolean) {
-    this.hasPuts = hasPuts;
-    this.hasDeletes = hasDeletes;
-    this.hasPrevious = hasPrevious;
+  private constructor({ filters, prevKv, fragment }: WatchCreateRequest, format: WatchFormat) {
+    this.hasPuts = !filters.includes(watchFilters.indexOf('noPut'));
+    this.hasDeletes = !filters.includes(watchFilters.indexOf('noDelete'));
+    this.hasPrevious = prevKv;
+    this.mayFragment = fragment;
+    this.format = format;
   }
 
-  static of({ filters, prevKv }: WatchCreateRequest): EventView {
-    const lacks = (filter: (typeof watchFilters)[number]): boolean =>
-      !filters.includes(watchFilters.indexOf(filter));
-    const choice = [lacks('noPut'), lacks('noDelete'), prevKv] as const;
-    const view = EventView.views.get(choice.join()) ?? new EventView(...choice);
-    EventView.views.set(choice.join(), view);
-    return view;
+  static of(request: WatchCreateRequest, format: WatchFormat): EventView {
+    const view = new EventView(request, format);
+    const choice = [view.hasPuts, view.hasDeletes, view.hasPrevious, view.mayFragment, format.name].join();
+    if (!EventView.views.has(choice)) EventView.views.set(choice, view);
+    return EventView.views.get(choice) as EventView;
   }
 
-  /** The events of each response that these changes need. There is none if the filters leave no event. */
-  responsesOf(changes: readonly Change[], mayFragment: boolean): readonly Parts[] {
-    let parts = this.lists.get(changes);
-    if (parts === undefined) this.lists.set(changes, (parts = joined(this.eventsOf(changes))));
-    if (parts.length === 0) return [];
-    return mayFragment && headBytes + lengthOf(parts) >= fragmentBytes
-      ? fragmentsOf(this.eventsOf(changes))
-      : [parts];
+  /** The fields after the id, for each response that these changes need. There is none if the filters leave no event. */
+  responsesOf(changes: readonly Change[]): readonly Parts[] {
+    let responses = this.responses.get(changes);
+    if (responses === undefined) this.responses.set(changes, (responses = this.encode(changes)));
+    return responses;
+  }
+
+  private encode(changes: readonly Change[]): readonly Parts[] {
+    const { format } = this;
+    const events = this.eventsOf(changes);
+    if (events.length === 0) return [];
+    const isSplit = this.mayFragment && headBytes + lengthOf(events) >= fragmentBytes;
+    const groups = isSplit ? fragmentsOf(events) : [events];
+    return groups.map((group) => {
+      const list = format.events(group);
+      return joined(group === groups.at(-1) ? list : [format.fields({ fragment: true }), ...list]);
+    });
   }
 
   private eventsOf(changes: readonly Change[]): Parts {
@@ -59,10 +65,10 @@ export class EventView {
       .map((change) => {
         const { pair, before } = change;
         const prevKv = this.hasPrevious && before.version > 0 ? before : undefined;
-        const encodings = EventView.encodings[prevKv === undefined ? 0 : 1];
+        const known = encodings[prevKv === undefined ? 0 : 1];
         const type = eventTypes.indexOf(pair.version === 0 ? 'delete' : 'put');
-        const event = encodings.get(change) ?? WatchResponse.encode({ events: [{ type, kv: pair, prevKv }] });
-        encodings.set(change, event);
+        const event = known.get(change) ?? WatchResponse.encode({ events: [{ type, kv: pair, prevKv }] });
+        known.set(change, event);
         return event;
       });
   }
@@ -86,53 +92,10 @@ function fragmentsOf(events: Parts): readonly Parts[] {
   let [start, bytes] = [0, headBytes];
   for (const [position, { length }] of events.entries()) {
     if (position > start && bytes + length >= fragmentBytes) {
-      fragments.push(joined([isFragment, ...events.slice(start, position)]));
+      fragments.push(events.slice(start, position));
       [start, bytes] = [position, headBytes];
     }
     bytes += length;
   }
-  return [...fragments, joined(events.slice(start))];
-}
-
-/** The same bytes, with each run of small parts in one. */
-function joined(parts: Parts): Parts {
-  const result: Buffer[] = [];
-  let start = 0;
-  for (let position = 0; position <= parts.length; position++) {
-    const part = parts[position];
-    if (part !== undefined && part.length < sharedBytes) continue;
-    if (position > start)
-      result.push(
-        position === start + 1 ? (parts[start] as Buffer) : Buffer.concat(parts.slice(start, position)),
-      );
-    if (part !== undefined) result.push(part);
-    start = position + 1;
-  }
-  return result;
-}
-
-/** Collects gRPC messages for one write. */
-export class Batch {
-  bytes = 0;
-  private parts: Buffer[] = [];
-  /** The watchers of one key need few different prefixes. */
-  private prefix = Buffer.alloc(prefixBytes);
-
-  add(head: Buffer, id: Buffer, events: Parts): void {
-    const length = head.length + id.length + lengthOf(events);
-    if (this.prefix.readUInt32BE(1) !== length) {
-      this.prefix = Buffer.allocUnsafe(prefixBytes);
-      this.prefix.writeUInt32BE(length, this.prefix.writeUInt8(0));
-    }
-    this.parts.push(this.prefix, head, id);
-    for (const part of events) this.parts.push(part);
-    this.bytes += prefixBytes + length;
-  }
-
-  take(): Parts {
-    const parts = joined(this.parts);
-    this.parts = [];
-    this.bytes = 0;
-    return parts;
-  }
+  return [...fragments, events.slice(start)];
 }

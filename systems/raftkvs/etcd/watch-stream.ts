@@ -4,14 +4,16 @@ import { isEmptyRange } from '../client/feed-index.ts';
 import { CompactedError } from '../client/feed.ts';
 import type { Feed, Watcher } from '../client/feed.ts';
 import type { Change, ResultOf } from '../protocol/operations.ts';
-import { WatchResponse } from './messages.ts';
-import type { WatchCreateRequest, WatchRequest } from './messages.ts';
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from './messages.ts';
 import type { Draft } from './protobuf.ts';
 import { keyRangeOf } from './service.ts';
 import type { Stream } from './service.ts';
 import { ownError } from './statuses.ts';
-import { Batch, EventView } from './watch-events.ts';
-import type { Horizon } from './watch-horizon.ts';
+import { EventView } from './watch-events.ts';
+import { watchFormats } from './watch-formats.ts';
+import type { Batch, WatchFormat } from './watch-formats.ts';
+import type { QuietProofs } from './watch-proofs.ts';
+import { ResumingWatcher } from './watch-resume.ts';
 import type { WatchRoom } from './watch-room.ts';
 
 /** A write ends with the response at which it reaches this size. */
@@ -23,10 +25,12 @@ const noWatch = -1n;
 /** The service, as a stream sees it. */
 export interface WatchHost {
   readonly room: WatchRoom;
-  readonly horizon: Horizon;
+  readonly proofs: QuietProofs;
   readonly progressMilliseconds: number;
   /** The encoded header of a response. */
-  headOf(revision: number): Buffer;
+  headOf(revision: number, format: WatchFormat): Buffer;
+  /** The revision of this server's own state. */
+  appliedRevision(): number;
 }
 
 /** A linearizable read that began after a request had arrived, and the feed that made it. */
@@ -36,7 +40,6 @@ interface Watch {
   readonly id: bigint;
   readonly encodedId: Buffer;
   readonly view: EventView;
-  readonly mayFragment: boolean;
   readonly keyCharacters: number;
   readonly createdAt: number;
   readonly feed: Feed;
@@ -61,7 +64,10 @@ export class WatchStream {
   private readonly watches = new Map<bigint, Watch>();
   /** The watches that may have something to send. They take turns. */
   private readonly ready = new Set<Watch>();
-  private readonly batch = new Batch();
+  /** The watches whose next changes wait for memory. */
+  private readonly postponed = new Set<Watch>();
+  private readonly format: WatchFormat;
+  private readonly batch: Batch;
   private state: 'idle' | 'scheduled' | 'writing' = 'idle';
   private onRoom: (() => void) | undefined = undefined;
   private nextId = 0n;
@@ -69,16 +75,17 @@ export class WatchStream {
   private announced = 0;
   private barrier: Barrier | undefined = undefined;
   private ticker: NodeJS.Timeout | undefined = undefined;
-  /** The watches that get progress unasked, once they have reached a revision. */
-  private readonly owed = new Map<Watch, number>();
+  /** The watches that get a last notification from a stopping server, once they have reached `lastRevision`. */
+  private readonly owed = new Set<Watch>();
+  private lastRevision = 0;
   private stopHurrying: (() => void) | undefined = undefined;
   private onPaid: (() => void) | undefined = undefined;
-  private readonly stopFollowing: () => void;
 
   constructor(host: WatchHost, stream: Stream<WatchRequest, WatchResponse>) {
     this.host = host;
     this.stream = stream;
-    this.stopFollowing = host.horizon.follow(() => this.remind(() => host.horizon.revision));
+    this.format = watchFormats[stream.dialectName];
+    this.batch = this.format.newBatch();
   }
 
   /** Handles a request. The next one must wait for the result. */
@@ -91,12 +98,15 @@ export class WatchStream {
     else await this.reportProgress(present);
   }
 
-  /** Resolves when the watches can be resumed elsewhere. Those that take notifications get a last one. */
+  /** Gives a last notification to the watches that take them, and resolves when those are on their way. */
   takeLeave(): Promise<void> {
-    const { horizon } = this.host;
-    horizon.review();
-    const latest = horizon.extent()?.revision ?? 0;
-    this.remind(({ progress }) => (progress === 'unwanted' ? horizon.revision : latest));
+    this.lastRevision = this.host.appliedRevision();
+    for (const watch of this.watches.values())
+      if (watch.progress !== 'unwanted' && watch.watcher !== undefined) this.owed.add(watch);
+    const wakeOwed = (): void => this.owed.forEach((watch) => this.wake(watch));
+    const [first] = this.owed;
+    this.stopHurrying = first?.feed.hurry(this.lastRevision, wakeOwed);
+    wakeOwed();
     this.schedule();
     return new Promise((resolve) => (this.onPaid = resolve));
   }
@@ -105,7 +115,7 @@ export class WatchStream {
   close(): void {
     for (const watch of this.watches.values()) this.remove(watch);
     clearInterval(this.ticker);
-    this.stopFollowing();
+    this.host.room.stopWaiting(this.retry);
     this.stopHurrying?.();
     this.barrier?.lift();
     this.onRoom?.();
@@ -123,9 +133,15 @@ export class WatchStream {
       return refuse('raftkvs: this server has too many watches; watch a prefix, or use another server');
     const id = request.watchId === 0n ? this.freeId() : request.watchId;
     const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
+    const view = EventView.of(request, this.format);
     const watch: Watch = {
-      ...{ id, encodedId: WatchResponse.encode({ watchId: id }), view: EventView.of(request) },
-      ...{ mayFragment: request.fragment, keyCharacters, createdAt: revision, feed, watcher: undefined },
+      id,
+      encodedId: this.format.fields({ watchId: id }),
+      view,
+      keyCharacters,
+      createdAt: revision,
+      feed,
+      watcher: undefined,
       heard: start - 1,
       progress: request.progressNotify ? 'quiet' : 'unwanted',
     };
@@ -134,8 +150,10 @@ export class WatchStream {
     if (request.progressNotify)
       this.ticker ??= setInterval(() => this.tick(), this.host.progressMilliseconds);
     try {
-      watch.watcher = feed.watch(range, start, { revision, first }, () => this.wake(watch), request.prevKv);
-      this.wake(watch);
+      const subject = { range, hasPuts: view.hasPuts, hasPrevious: view.hasPrevious };
+      const wake = (): void => this.wake(watch);
+      watch.watcher = new ResumingWatcher(feed, this.host.proofs, subject, start, { revision, first }, wake);
+      wake();
     } catch (cause) {
       this.end(watch, cause);
     }
@@ -159,6 +177,7 @@ export class WatchStream {
     this.owed.delete(watch);
     this.watches.delete(watch.id);
     this.ready.delete(watch);
+    this.postponed.delete(watch);
     this.host.room.leave(watch.keyCharacters);
   }
 
@@ -205,22 +224,6 @@ export class WatchStream {
     this.batch.add(this.headOf(revision), watch.encodedId, []);
   }
 
-  /** Sees to it that each watch hears of its revision, by an event or by progress. */
-  private remind(revisionOf: (watch: Watch) => number): void {
-    let [feed, latest] = [undefined as Feed | undefined, 0];
-    for (const watch of this.watches.values()) {
-      const revision = revisionOf(watch);
-      if (watch.watcher === undefined || watch.heard >= revision) continue;
-      this.owed.set(watch, revision);
-      [feed, latest] = [watch.feed, Math.max(latest, revision)];
-    }
-    if (feed === undefined) return;
-    const wakeOwed = (): void => this.owed.forEach((_, watch) => this.wake(watch));
-    this.stopHurrying?.();
-    this.stopHurrying = feed.hurry(latest, wakeOwed);
-    wakeOwed();
-  }
-
   private tick(): void {
     for (const watch of this.watches.values()) {
       if (watch.progress === 'busy') watch.progress = 'quiet';
@@ -230,13 +233,13 @@ export class WatchStream {
   }
 
   private respond(revision: number, fields: Draft<WatchResponse>): void {
-    this.batch.add(this.headOf(revision), WatchResponse.encode(fields), []);
+    this.batch.add(this.headOf(revision), this.format.fields(fields), []);
     this.schedule();
   }
 
   private headOf(revision: number): Buffer {
     this.announced = Math.max(this.announced, revision);
-    return this.host.headOf(revision);
+    return this.host.headOf(revision, this.format);
   }
 
   private wake(watch: Watch): void {
@@ -272,25 +275,40 @@ export class WatchStream {
 
   private write(): void {
     const { stream, host } = this;
-    const parts = stream.render(this.batch.take());
-    host.room.hold(stream, parts);
-    stream.write(parts, () => {
+    const writes = this.batch.take();
+    host.room.hold(stream, writes.flat());
+    const onSent = (): void => {
       host.room.release(stream);
       this.flush();
-    });
+    };
+    for (const parts of writes) stream.write(parts, parts === writes.at(-1) ? onSent : undefined);
     this.onRoom?.();
   }
+
+  /** Leaves a watch's changes in the feed until the server has memory for them. */
+  private postpone(watch: Watch): void {
+    this.postponed.add(watch);
+    this.host.room.wait(this.retry);
+  }
+
+  /** Writes at once, so that the room can count that before it calls the next stream. */
+  private readonly retry = (): void => {
+    for (const watch of this.postponed) this.ready.add(watch);
+    this.postponed.clear();
+    if (this.state === 'idle') this.flush();
+  };
 
   /** Adds the next response of a watch to the batch. */
   private serve(watch: Watch): void {
     const { watcher, encodedId, createdAt } = watch;
     if (watcher === undefined) return;
+    if (!this.host.room.admits(watcher.nextWeight)) return this.postpone(watch);
     const changes = watcher.take(this.barrier?.revision);
     if (changes !== undefined) {
       // Some clients resume after the header's revision, so it never passes an event that is still to come.
       const last = (changes.at(-1) as Change).revision;
       const head = this.headOf(last > createdAt ? last : Math.min(watcher.position, createdAt));
-      for (const events of watch.view.responsesOf(changes, watch.mayFragment)) {
+      for (const events of watch.view.responsesOf(changes)) {
         this.batch.add(head, encodedId, events);
         watch.heard = last;
         if (watch.progress !== 'unwanted') watch.progress = 'busy';
@@ -301,7 +319,7 @@ export class WatchStream {
   }
 
   private serveProgress(watch: Watch, revision: number): void {
-    const owed = this.owed.get(watch) ?? 0;
+    const owed = this.owed.has(watch) ? this.lastRevision : 0;
     const isDue = watch.progress === 'due';
     if (isDue) watch.progress = 'quiet';
     if ((isDue && revision >= watch.createdAt) || (watch.heard < owed && revision >= owed))

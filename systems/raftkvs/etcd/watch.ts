@@ -1,8 +1,8 @@
 /** etcd's Watch service. All its streams share the feed of the server's gateway. */
-import { WatchResponse } from './messages.ts';
-import type { WatchRequest } from './messages.ts';
+import type { WatchRequest, WatchResponse } from './messages.ts';
 import type { Backend, Service, Stream } from './service.ts';
-import { Horizon } from './watch-horizon.ts';
+import type { WatchFormat } from './watch-formats.ts';
+import { QuietProofs } from './watch-proofs.ts';
 import { WatchRoom } from './watch-room.ts';
 import { WatchStream } from './watch-stream.ts';
 import type { Present, WatchHost } from './watch-stream.ts';
@@ -11,6 +11,9 @@ const defaults = {
   watches: 100_000,
   keyCharacters: 32 * 1024 * 1024,
   unreadBytes: 64 * 1024 * 1024,
+  stuckMilliseconds: 2_000,
+  /** A resumed watch waits this long for its server to apply the log. Then its client tries another. */
+  catchUpMilliseconds: 30_000,
   /** The period of etcd's progress notifications. */
   progressMilliseconds: 10 * 60_000,
 };
@@ -22,10 +25,11 @@ const [mostWaitingRequests, mostWaitingCharacters] = [512, 64 * 1024];
 
 export function watchService(backend: Backend, overrides: Partial<WatchSettings> = {}): Service {
   const settings = { ...defaults, ...overrides };
-  const horizon = new Horizon(() => backend.server.historyExtent());
+  const tombstones = backend.server.keepTombstones();
   const host: WatchHost = {
     ...settings,
-    horizon,
+    proofs: new QuietProofs(tombstones, (page) => backend.execute(page), settings.catchUpMilliseconds),
+    appliedRevision: () => tombstones.revision,
     room: new WatchRoom(settings),
     headOf: headEncoder(backend),
   };
@@ -63,12 +67,13 @@ async function serve(
 
 /** Watchers that are served in the same turn share the encoding of a header. */
 function headEncoder(backend: Backend): WatchHost['headOf'] {
-  const heads = new Map<number, Buffer>();
-  return (revision) => {
-    let head = heads.get(revision);
-    if (head !== undefined) return head;
+  const heads = new Map<WatchFormat, Map<number, Buffer>>();
+  return (revision, format) => {
     if (heads.size === 0) process.nextTick(() => heads.clear());
-    heads.set(revision, (head = WatchResponse.encode({ header: backend.header(revision) })));
+    let known = heads.get(format);
+    if (known === undefined) heads.set(format, (known = new Map<number, Buffer>()));
+    let head = known.get(revision);
+    if (head === undefined) known.set(revision, (head = format.head(backend.header(revision))));
     return head;
   };
 }

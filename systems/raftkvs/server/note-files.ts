@@ -25,6 +25,6 @@ export const realNoteFiles: NoteFiles = {
   },
 };
 
-export function notePath(directory: string, kind: 'last' | 'members'): string {
+export function notePath(directory: string, kind: 'last' | 'members' | 'deletes'): string {
   return join(dirname(directory), `.${basename(directory)}.${kind}`);
 }

@@ -14,7 +14,6 @@ import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import {
-  historyExtentOf,
   lastIndexOf,
   lastTermOf,
   leasesOf,
@@ -22,7 +21,7 @@ import {
   nil,
   revisionOf,
 } from '../protocol/server-variables.ts';
-import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
+import type { ServerVariables } from '../protocol/server-variables.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
@@ -44,6 +43,8 @@ import { RequestTimes } from './request-times.ts';
 import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
+import { TombstoneNote } from './tombstone-note.ts';
+import { Tombstones } from './tombstones.ts';
 import { WaitReport } from './wait-report.ts';
 
 /** A server that runs in this process. */
@@ -64,7 +65,8 @@ export interface RunningServer extends Observable {
   advertiseEtcd(url: string): void;
   /** The part of the status that costs nothing to read. `cluster` is empty until the cluster has a name. */
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
-  historyExtent(): HistoryExtent | undefined;
+  /** From the first call on, the server also keeps its tombstones across restarts. */
+  keepTombstones(): Tombstones;
   description(): Description;
   /**
    * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
@@ -114,6 +116,8 @@ export class Server implements RunningServer {
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
+  private readonly tombstones: Tombstones;
+  private readonly tombstoneNote: TombstoneNote | undefined;
   private etcdUrl: string | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
 
@@ -152,6 +156,10 @@ export class Server implements RunningServer {
     this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
+    if (storage.directory !== undefined && environment.simulation === undefined)
+      this.tombstoneNote = new TombstoneNote(storage.directory, storage.incarnation, logger);
+    this.tombstones = new Tombstones(this.tombstoneNote?.read());
+    this.observeApplied();
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
     this.checkup = new Health(id, this.variables, storage);
     // In the mode allow, nobody needs the certificate yet.
@@ -245,8 +253,10 @@ export class Server implements RunningServer {
     this.network.describer.announce();
   }
 
-  historyExtent(): HistoryExtent | undefined {
-    return historyExtentOf(this.variables.sm.value);
+  keepTombstones(): Tombstones {
+    this.tombstones.follow(this.noteTombstones);
+    this.noteTombstones();
+    return this.tombstones;
   }
 
   glance(): ReturnType<RunningServer['glance']> {
@@ -276,6 +286,13 @@ export class Server implements RunningServer {
     this.parts.logger.fatal({ event: 'failed', err }, message);
     return new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} ${message}`, { cause });
   }
+
+  private readonly observeApplied = (): void => {
+    const { sm, commitIndex, log } = this.variables;
+    this.tombstones.observe({ stateMachine: sm.value, index: commitIndex.value as number }, log.value);
+  };
+
+  private readonly noteTombstones = (): void => this.tombstoneNote?.write(this.tombstones.deletes);
 
   private newVariables(compaction: CompactionPolicy, bulkTimer: BulkTimer): ServerVariables {
     const { recovered, snapshot, revisionsMark } = this.parts.storage;
@@ -309,6 +326,8 @@ export class Server implements RunningServer {
         if (fieldOf(log, 'index') !== fieldOf(before, 'index')) queueMicrotask(() => this.followUsage());
       },
       sm: (sm, before) => {
+        // The log and the commit index may belong to the same section.
+        queueMicrotask(this.observeApplied);
         compaction.observeKeys(
           asFunction(fieldOf(sm, 'data')).size,
           asFunction(fieldOf(sm, 'sessions')).size,
@@ -441,6 +460,7 @@ export class Server implements RunningServer {
     } finally {
       await monitor.close();
     }
+    await this.tombstoneNote?.flush();
     logger.info({ event: 'stopped' }, `server ${this.id} stopped`);
   }
 }

@@ -42,10 +42,58 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     caughtBy: [['systems/raftkvs/etcd-watch.test.ts', 'gives a watch no progress below its start']],
   },
   {
+    name: 'etcd-resume-skips-put',
+    promise: 'A resumed watch misses no put.',
+    file: 'systems/raftkvs/etcd/watch-proofs.ts',
+    edit: ['isTouchedLater = true', 'isTouchedLater = false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a watch from before the history gets all its events, or ends as compacted',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-resume-skips-delete',
+    promise: 'A resumed watch misses no delete.',
+    file: 'systems/raftkvs/server/tombstones.ts',
+    edit: ["hidesPut || numberIn(row, 'version') === 0", 'hidesPut'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a watch from before the history gets all its events, or ends as compacted',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-resume-skips-sweep',
+    promise: 'A resumed watch misses no delete that outweighs the history.',
+    file: 'systems/raftkvs/server/swept-deletes.ts',
+    edit: ['deleted === 0', 'deleted >= 0'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a delete that outweighs the history ends only the resumed watches of its keys',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-reader-reset',
+    promise: 'A watcher that keeps reading is not cut off.',
+    file: 'systems/raftkvs/etcd/watch-room.ts',
+    edit: ['write.idleReviews + 1 : 0', 'write.idleReviews + 1 : write.idleReviews + 1'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch.test.ts',
+        'a client that reads slowly keeps its stream, and one that has stopped loses it',
+      ],
+    ],
+  },
+  {
     name: 'etcd-stops-without-progress',
     promise: 'A stopping server sends a last notification of progress.',
     file: 'systems/raftkvs/etcd/watch-stream.ts',
-    edit: ["progress === 'unwanted' ? horizon", "progress !== 'unwanted' ? horizon"],
+    edit: ["progress !== 'unwanted' && watch", "progress === 'unwanted' && watch"],
     caughtBy: [
       [
         'systems/raftkvs/etcd-watch.test.ts',

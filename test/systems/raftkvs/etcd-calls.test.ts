@@ -26,7 +26,7 @@ function portOf(
   const backend = {
     server: {
       glance: () => view,
-      historyExtent: () => undefined,
+      keepTombstones: () => undefined,
       security: { authorize: () => undefined },
       recordEtcdCall: (_: string, code: string) => codes.push(code),
     },
@@ -67,6 +67,7 @@ function portOf(
         headers: new Map(Object.entries({ ...grpc, ...headers })),
         headerBytes: Object.values<string>(headers).join('').length,
         isClosed: false,
+        sentBytes: 0,
       },
       ...{ respond: () => undefined, end: () => undefined },
       allow: (bytes) => (stream.allowedBytes = bytes),
@@ -290,7 +291,7 @@ it('an overdue lease has the time 0, because a negative one means that it is gon
 });
 
 it('the keys of all watches have a limit, and a cancelled watch makes room', () => {
-  const room = new WatchRoom({ watches: 9, keyCharacters: 10, unreadBytes: 0 });
+  const room = new WatchRoom({ watches: 9, keyCharacters: 10, unreadBytes: 0, stuckMilliseconds: 1 });
   expect([6, 5, 4].map((characters) => room.enter(characters))).toEqual([true, false, true]);
   room.leave(6);
   expect(room.enter(6)).toBe(true);

@@ -1,70 +1,18 @@
 import { once } from 'node:events';
-import { connect, constants } from 'node:http2';
-import type { ClientHttp2Stream } from 'node:http2';
+import { constants } from 'node:http2';
+import { createConnection } from 'node:net';
+import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
-import { FrameReader, prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
-import { pathOf, WatchRequest, WatchResponse } from '../../../systems/raftkvs/etcd/messages.ts';
-import type { WatchCreateRequest } from '../../../systems/raftkvs/etcd/messages.ts';
-import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import type { WatchSettings } from '../../../systems/raftkvs/etcd/watch.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
+import { base64, open as openJson } from './etcd-json.ts';
+import { eventsOf, WatchCall } from './etcd-watch-call.ts';
 
 useVirtualTime();
-
-/** A Watch stream on a connection of its own. It reads only when the test asks for a response. */
-class WatchCall {
-  readonly stream: ClientHttp2Stream;
-  private readonly frames = new FrameReader(Infinity);
-  private readonly chunks: AsyncIterator<Buffer, undefined>;
-  private readonly messages: Buffer[] = [];
-
-  constructor({ onTestFinished }: TestContext, address: string) {
-    const session = connect(`http://${address}`).on('error', () => undefined);
-    onTestFinished(() => session.destroy());
-    const headers = { ':method': 'POST', ':path': pathOf('Watch'), 'content-type': 'application/grpc' };
-    this.stream = session.request(headers).on('error', () => undefined);
-    this.chunks = this.stream[Symbol.asyncIterator]();
-  }
-
-  send(request: Draft<WatchRequest>): void {
-    this.stream.write(withPrefix(WatchRequest.encode(request, prefixBytes)));
-  }
-
-  create(createRequest: Draft<WatchCreateRequest>): Promise<WatchResponse> {
-    this.send({ createRequest });
-    return this.next();
-  }
-
-  async next(): Promise<WatchResponse> {
-    while (this.messages.length === 0) {
-      const { value } = await this.chunks.next();
-      if (value === undefined) throw new Error('the stream has ended');
-      this.messages.push(...this.frames.read(value));
-    }
-    return WatchResponse.decode(this.messages.shift() as Buffer);
-  }
-
-  /** Asks for progress, and returns the responses up to its answer, which is the last. */
-  async untilProgress(): Promise<WatchResponse[]> {
-    this.send({ progressRequest: {} });
-    const responses = [await this.next()];
-    while (responses.at(-1)?.watchId !== -1n) responses.push(await this.next());
-    return responses;
-  }
-}
-
-/** A watch's events, each in the form `put a=2 was 1`. */
-function eventsOf(responses: readonly WatchResponse[], id: bigint): string[] {
-  return responses
-    .flatMap(({ watchId, events }) => (watchId === id ? events : []))
-    .map(({ type, kv, prevKv }) => {
-      const was = prevKv === undefined ? '' : ` was ${prevKv.value}`;
-      return `${type === 0 ? `put ${kv?.key}=${kv?.value}` : `delete ${kv?.key}`}${was}`;
-    });
-}
 
 const large = 'x'.repeat(900_000);
 
@@ -81,7 +29,7 @@ describe('the Watch service', () => {
     const put = async (key: string, value = ''): Promise<number> =>
       (await client.call('Put', { key, value })).header?.revision ?? 0;
     const open = (): WatchCall => new WatchCall(context, address);
-    return { client, close, put, open, call: open() };
+    return { address, client, close, put, open, call: open() };
   }
 
   it('gives and takes ids as etcd does', async (context) => {
@@ -183,24 +131,6 @@ describe('the Watch service', () => {
     expect(await call.create({ key: 'a' })).toMatchObject({ created: true });
   });
 
-  it('tells a quiet watch of a later revision before the history drops its last one', async (context) => {
-    const { call, put, close } = await served(context);
-    const server = await cluster.leader();
-    const extent = server.historyExtent.bind(server);
-    const spy = vi.spyOn(server, 'historyExtent').mockImplementation(() => {
-      const real = extent();
-      return real && { ...real, room: 30_000 };
-    });
-    context.onTestFinished(() => spy.mockRestore());
-    await put('busy', 'x'.repeat(20_000));
-    await call.create({ key: 'quiet' });
-    for (const wait of [() => undefined, close]) {
-      const revision = await put('busy', 'x'.repeat(20_000));
-      void wait();
-      expect(await call.next()).toMatchObject({ watchId: 0n, header: { revision }, events: [] });
-    }
-  });
-
   it('gives a last notification when the server stops, to the watches that take them', async (context) => {
     const { call, put, close } = await served(context);
     await call.create({ key: 'quiet' });
@@ -244,8 +174,8 @@ describe('the Watch service', () => {
     expect(await other.create({ key: 'm'.repeat(5_000) })).toMatchObject(full);
   });
 
-  it('waits for clients that do not read, and resets the slowest when their responses fill the memory', async (context) => {
-    const { call, open, put } = await served(context, { unreadBytes: 2.5 * large.length });
+  it('waits for clients that do not read, and resets the oldest when their responses fill the memory', async (context) => {
+    const { call, open, put } = await served(context, { unreadBytes: 1.5 * large.length });
     const [oldest, sharing] = [open(), [open(), open(), open()]];
     await Promise.all([oldest.create({ key: 's0' }), call.create({ key: 's', rangeEnd: 't' })]);
     for (const slow of sharing) await slow.create({ key: 's1' });
@@ -259,6 +189,67 @@ describe('the Watch service', () => {
     for (const slow of sharing) expect(eventsOf(await slow.untilProgress(), 0n)).toHaveLength(4);
   });
 
+  it('makes clients that read wait for memory, and cuts none off', async (context) => {
+    const { open, put } = await served(context, { unreadBytes: large.length / 4 });
+    const keys = ['r0', 'r1', 'r2', 'r3'];
+    const startRevision = (await put('other')) + 1;
+    for (const key of keys) await put(key, large);
+    const holds = vi.spyOn(WatchRoom.prototype, 'wait');
+    context.onTestFinished(() => holds.mockRestore());
+    const read = async (key: string): Promise<unknown> => {
+      const call = open();
+      await call.create({ key, startRevision });
+      return (await call.next()).events.map(({ kv }) => kv?.key);
+    };
+    expect(await Promise.all(keys.map(read))).toEqual(keys.map((key) => [key]));
+    expect(holds).toHaveBeenCalled();
+  });
+
+  it('shares the bytes of an event between JSON watchers, whatever their ids and options', async (context) => {
+    const { address, put } = await served(context);
+    const options = [{}, { watch_id: 7 }, { fragment: true }, { filters: ['NODELETE'] }];
+    const watchers = await Promise.all(
+      options.map(async (more) => {
+        const response = await openJson(address, '/v3/watch', {
+          create_request: { key: base64('j'), ...more },
+        });
+        context.onTestFinished(() => void response.on('error', () => undefined).destroy());
+        const lines = createInterface(response)
+          .on('error', () => undefined)
+          [Symbol.asyncIterator]();
+        await lines.next();
+        return lines;
+      }),
+    );
+    const holds = vi.spyOn(WatchRoom.prototype, 'hold');
+    context.onTestFinished(() => holds.mockRestore());
+    await put('j', large);
+    for (const lines of watchers)
+      expect(JSON.parse((await lines.next()).value as string)).toMatchObject({
+        result: { events: [{ kv: { key: base64('j'), value: base64(large) } }] },
+      });
+    const parts = holds.mock.calls.flatMap(([, held]) => held.filter(({ length }) => length > large.length));
+    expect(parts).toHaveLength(options.length);
+    expect(new Set(parts).size).toBe(1);
+  });
+
+  it('sends each JSON response as one chunk of HTTP/1, also a long one', async (context) => {
+    const { address, put, close } = await served(context);
+    const [host, port] = address.split(':');
+    const body = JSON.stringify({ create_request: { key: base64('c') } });
+    const socket = createConnection(Number(port), host);
+    socket.write(`POST /v3/watch HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+    let text = '';
+    socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
+    await until('the watch', () => text.includes('created'));
+    await put('c', large);
+    await until('the event', () => text.endsWith(']}}\n\r\n'));
+    await Promise.all([once(socket, 'close'), close()]);
+    const chunks = [...text.matchAll(/^([\da-f]+)\r\n(.*\n)\r\n/gmu)];
+    expect(chunks.map(([, size = '', line = '']) => parseInt(size, 16) - line.length)).toEqual([0, 0, 0]);
+    expect(text.endsWith('\r\n0\r\n\r\n')).toBe(true);
+  });
+
   it('ends its streams with a status that makes clients move when the server stops', async (context) => {
     const { call, close } = await served(context);
     await call.create({ key: 'a' });
@@ -267,4 +258,22 @@ describe('the Watch service', () => {
     call.stream.close();
     expect((await ended)[0][0]).toMatchObject({ 'grpc-status': '14' });
   });
+});
+
+it('a client that reads slowly keeps its stream, and one that has stopped loses it', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  try {
+    const room = new WatchRoom({ watches: 9, keyCharacters: 9, unreadBytes: 1_000, stuckMilliseconds: 800 });
+    const slow = { sentBytes: 0, reset: vi.fn() };
+    const stuck = { sentBytes: 0, reset: vi.fn() };
+    room.hold(slow, [Buffer.alloc(1_100)]);
+    room.hold(stuck, [Buffer.alloc(1_100)]);
+    expect([room.admits(100), room.admits(1_000_000)]).toEqual([true, false]);
+    const retry = vi.fn();
+    room.wait(retry);
+    for (; slow.sentBytes < 10; slow.sentBytes += 1) vi.advanceTimersByTime(500);
+    expect([slow.reset, stuck.reset, retry].map(({ mock }) => mock.calls.length)).toEqual([0, 1, 1]);
+  } finally {
+    vi.useRealTimers();
+  }
 });

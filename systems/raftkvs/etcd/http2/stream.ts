@@ -26,6 +26,7 @@ export class Http2Stream implements Exchange, Source {
   headers: RequestHeaders;
   readonly headerBytes: number;
   receiver: Receiver | undefined = undefined;
+  sentBytes = 0;
   private state: 'open' | 'draining' | 'ending' | 'closed' = 'open';
   private hasWholeRequest = false;
   private allowedBytes = firstWindowBytes;
@@ -140,6 +141,7 @@ export class Http2Stream implements Exchange, Source {
     if (bytes > 0) {
       writer.begin(types.data, 0, this.id, bytes);
       this.queuedBytes -= bytes;
+      this.sentBytes += bytes;
       this.creditBytes -= bytes;
       sender.windowBytes -= bytes;
     }

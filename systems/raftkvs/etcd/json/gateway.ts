@@ -3,7 +3,7 @@ import { STATUS_CODES } from 'node:http';
 import { showValue } from '../../../shared/text.ts';
 import type { Dialect, Route } from '../dialect.ts';
 import type { Exchange, Fields } from '../exchange.ts';
-import { FrameReader, messageLimitBytes, requireSize } from '../frames.ts';
+import { messageLimitBytes, requireSize } from '../frames.ts';
 import { decodeRequest } from '../grpc.ts';
 import { pathOf } from '../messages.ts';
 import type { MethodName } from '../messages.ts';
@@ -60,6 +60,7 @@ const httpStatuses: Readonly<Record<Code, number>> = {
 const responseHeaders: Fields = { ':status': '200', 'content-type': 'application/json' };
 
 export class JsonDialect implements Dialect {
+  readonly name = 'json';
   readonly prefixBytes = 0;
   private readonly exchange: Exchange;
   private readonly objects = new ObjectReader();
@@ -123,11 +124,10 @@ export class JsonDialect implements Dialect {
     this.isStream = true;
   }
 
-  render(frames: readonly Buffer[]): readonly Buffer[] {
+  encode(reply: Reply<unknown>): readonly Buffer[] {
     const { response } = this.found as Route;
-    return new FrameReader(Infinity)
-      .read(Buffer.concat(frames))
-      .map((message) => lineOf({ result: jsonOf(response, response.decode(message)) }));
+    const message = Array.isArray(reply) ? Buffer.concat(reply as readonly Buffer[]) : response.encode(reply);
+    return [lineOf({ result: jsonOf(response, response.decode(message)) })];
   }
 
   write(parts: readonly Buffer[], onSent?: () => void): void {
