@@ -137,7 +137,7 @@ class Rows {
     for (let position = this.positionOf('revision', deletes.through + 1); position < end; position++) {
       const row = this.at(position);
       const revision = numberIn(row, 'revision');
-      // A transaction may overwrite its own put, of which no pair then tells.
+      // Nested transactions may put a key and then delete it, and no pair shows that put.
       const hidesPut = numberIn(row, 'oldRevision') === revision;
       if (hidesPut || numberIn(row, 'version') === 0)
         added.push(deletedRange({ key: fieldOf(row, 'key') as string, end: [] }, revision, !hidesPut));

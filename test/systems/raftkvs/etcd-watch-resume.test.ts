@@ -30,6 +30,7 @@ function deleteOf(key: string, ...end: string[]): KeyOperation {
 async function storeDuring(context: TestContext) {
   const settings = `${quickSettings.replace('40', '8')}\nhistory: 8MB`;
   const cluster = await TestCluster.during(context, { servers: 1, settings });
+  const connection = await cluster.open();
   let api = await serveEtcdDuring(context, cluster);
   const put = async (key: string, value = ''): Promise<number> =>
     (await api.client.call('Put', { key, value })).header?.revision ?? 0;
@@ -40,11 +41,15 @@ async function storeDuring(context: TestContext) {
     open: () => new WatchCall(context, api.address),
     remove: async (key: string, rangeEnd = ''): Promise<number> =>
       (await api.client.call('DeleteRange', { key, rangeEnd })).header?.revision ?? 0,
-    /** Skips the checks of the APIs, so a key may change twice. Nested transactions of etcd's API can do that too. */
-    async transact(success: readonly KeyOperation[]): Promise<void> {
-      const { operations, store } = await cluster.open();
-      await operations.execute({ op: 'txn', compare: [], success, failure: [] });
-      await store.close();
+    async transact(operations: readonly KeyOperation[]): Promise<void> {
+      // As in etcd, one nested transaction may delete a key that an earlier one puts.
+      const txnOf = (success: readonly KeyOperation[]): KeyOperation => ({
+        op: 'txn',
+        compare: [],
+        success,
+        failure: [],
+      });
+      await connection.operations.execute(txnOf(operations.map((operation) => txnOf([operation]))));
     },
     async turnHistoryOver(): Promise<void> {
       for (let count = 0; count < 6; count++) await put('~busy', large);
@@ -136,7 +141,7 @@ it('a watch from before the history gets all its events, or ends as compacted', 
     else if (choice < 0.8) last = await store.remove(anyKey());
     else {
       const key = anyKey();
-      await store.transact([putOf(key, 'first'), choice < 0.9 ? deleteOf(key) : putOf(key, 'second')]);
+      await store.transact([putOf(key, 'first'), deleteOf(key)]);
     }
   }
   await store.turnHistoryOver();
