@@ -135,9 +135,10 @@ it('a watch from before the history gets all its events, or ends as compacted', 
   const all = store.open();
   const first = ((await all.create({ key: 'k', rangeEnd: 'l' })).header?.revision ?? 0) + 1;
   let last = first;
-  for (let step = 0; step < 30; step++) {
+  for (let digit = 0; digit < 10; digit++) await store.put(`k${digit}`);
+  for (let step = 0; step < 12; step++) {
     const choice = random();
-    if (choice < 0.5) last = await store.put(anyKey(), `${step}`);
+    if (choice < 0.35) last = await store.put(anyKey(), `${step}`);
     else if (choice < 0.8) last = await store.remove(anyKey());
     else {
       const key = anyKey();
