@@ -63,6 +63,17 @@ export function revisionOf(stateMachine: Value): number | undefined {
   return asFunction(stateMachine).get('revision') as number | undefined;
 }
 
+/** A history has all changes from `oldest` to `revision`. `size` is the weight that it has ever got, and `room` what it keeps. */
+export type HistoryExtent = Readonly<Record<'oldest' | 'revision' | 'size' | 'room', number>>;
+
+/** Undefined until a state machine has revisions. */
+export function historyExtentOf(stateMachine: Value): HistoryExtent | undefined {
+  const revision = revisionOf(stateMachine);
+  if (revision === undefined) return undefined;
+  const read = (name: string): number => fieldOf(fieldOf(stateMachine, 'history'), name) as number;
+  return { revision, oldest: read('oldest'), size: read('size'), room: read('room') };
+}
+
 /** The leases of a state machine by their ids. */
 export function leasesOf(stateMachine: Value): TlaFunctionLike {
   const leases = asFunction(stateMachine).get('leases');

@@ -16,6 +16,7 @@ import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import { shippedName } from '../protocol/rules-names.ts';
 import {
+  historyExtentOf,
   lastIndexOf,
   lastTermOf,
   leasesOf,
@@ -23,7 +24,7 @@ import {
   nil,
   revisionOf,
 } from '../protocol/server-variables.ts';
-import type { ServerVariables } from '../protocol/server-variables.ts';
+import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
@@ -73,6 +74,7 @@ export interface RunningServer extends Observable {
   advertiseEtcd(url: string): void;
   /** The part of the status that costs nothing to read. `cluster` is empty until the cluster has a name. */
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
+  historyExtent(): HistoryExtent | undefined;
   /** From the first call on, the server also keeps its tombstones across restarts. */
   keepTombstones(): Tombstones;
   description(): Description;
@@ -290,6 +292,10 @@ export class Server implements RunningServer {
   advertiseEtcd(url: string): void {
     this.etcdUrl = url;
     this.network.describer.announce();
+  }
+
+  historyExtent(): HistoryExtent | undefined {
+    return historyExtentOf(this.variables.sm.value);
   }
 
   keepTombstones(): Tombstones {
