@@ -30,12 +30,14 @@ export interface Exchange {
   readonly isClosed: boolean;
   /** In HTTP/1, true until the responses to the connection's earlier requests have left. */
   readonly isBehind?: boolean;
+  /** The bytes of a response without a length that have gone to the socket. */
+  readonly sentBytes: number;
   /** Lets the client send at least this much more of the body. */
   allow(bytes: number): void;
   /** The response is a stream without a natural end, so the exchange must notice when the client leaves. */
   beginStream?(): void;
   respond(headers: Fields): void;
-  /** `onSent` follows once the parts have left or were discarded. */
+  /** In HTTP/1, the parts are one chunk. `onSent` follows once the parts have left or were discarded. */
   write(parts: readonly Buffer[], onSent?: () => void): void;
   /** Ends the response, and discards the rest of the request. Only HTTP/2 has trailers. */
   end(trailers?: Fields): void;

@@ -49,6 +49,8 @@ import type { Rules } from './rules-guard.ts';
 import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
+import { TombstoneNote } from './tombstone-note.ts';
+import { Tombstones } from './tombstones.ts';
 import { WaitReport } from './wait-report.ts';
 
 /** A server that runs in this process. */
@@ -73,6 +75,8 @@ export interface RunningServer extends Observable {
   /** The part of the status that costs nothing to read. `cluster` is empty until the cluster has a name. */
   glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
   historyExtent(): HistoryExtent | undefined;
+  /** From the first call on, the server also keeps its tombstones across restarts. */
+  keepTombstones(): Tombstones;
   description(): Description;
   /** The cause for which the server is not ready, unless it is only that the server is a learner. */
   obstacle(): string | undefined;
@@ -127,6 +131,8 @@ export class Server implements RunningServer {
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
+  private readonly tombstones: Tombstones;
+  private readonly tombstoneNote: TombstoneNote | undefined;
   private readonly rulesGuard: RulesGuard;
   private rejectFailed: (error: RaftkvsError) => void = () => undefined;
   private etcdUrl: string | undefined = undefined;
@@ -174,6 +180,10 @@ export class Server implements RunningServer {
     this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
+    if (storage.directory !== undefined && environment.simulation === undefined)
+      this.tombstoneNote = new TombstoneNote(storage.directory, storage.incarnation, logger);
+    this.tombstones = new Tombstones(this.tombstoneNote?.read());
+    this.observeApplied();
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
     this.checkup = new Health(id, this.variables, storage);
     // In the mode allow, nobody needs the certificate yet.
@@ -288,6 +298,12 @@ export class Server implements RunningServer {
     return historyExtentOf(this.variables.sm.value);
   }
 
+  keepTombstones(): Tombstones {
+    this.tombstones.follow(this.noteTombstones);
+    this.noteTombstones();
+    return this.tombstones;
+  }
+
   glance(): ReturnType<RunningServer['glance']> {
     const { currentTerm, cluster } = this.parts.storage;
     const leader = Number(this.variables.leader.value);
@@ -319,6 +335,13 @@ export class Server implements RunningServer {
     this.parts.logger.fatal({ event: 'failed', err }, message);
     return new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} ${message}`, { cause });
   }
+
+  private readonly observeApplied = (): void => {
+    const { sm, commitIndex, log } = this.variables;
+    this.tombstones.observe({ stateMachine: sm.value, index: commitIndex.value as number }, log.value);
+  };
+
+  private readonly noteTombstones = (): void => this.tombstoneNote?.write(this.tombstones.deletes);
 
   /** The server stops by itself, because a program need not await `failed`. */
   private refuseRules(message: string): void {
@@ -364,6 +387,8 @@ export class Server implements RunningServer {
         if (fieldOf(log, 'index') !== fieldOf(before, 'index')) queueMicrotask(() => this.followUsage());
       },
       sm: (sm, before) => {
+        // The log and the commit index may belong to the same section.
+        queueMicrotask(this.observeApplied);
         compaction.observeKeys(
           asFunction(fieldOf(sm, 'data')).size,
           asFunction(fieldOf(sm, 'sessions')).size,
@@ -499,6 +524,7 @@ export class Server implements RunningServer {
     } finally {
       await monitor.close();
     }
+    await this.tombstoneNote?.flush();
     logger.info({ event: 'stopped' }, `server ${this.id} stopped`);
   }
 }
