@@ -26,6 +26,7 @@ import { readRange } from './paging.ts';
 import { withPastReadFirst } from './past-reads.ts';
 import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
+import { readWithRoom, writeWithRoom } from './results.ts';
 import { isSerializable, SerializableBackend } from './serializable.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
 import type { Backend, Call, Service } from './service.ts';
@@ -36,7 +37,9 @@ type Header = Draft<ResponseHeader>;
 export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
   const write = (operation: Operation, call: Call): Promise<Result> =>
-    pacer.run(call.exchange.connection, () => backend.execute(operation, call));
+    writeWithRoom(call, operation, () =>
+      pacer.run(call.exchange.connection, () => backend.execute(operation, call)),
+    );
   let compacted = -1;
   const reader = (serializable: boolean): Backend =>
     serializable ? new SerializableBackend(backend, compacted) : backend;
@@ -65,7 +68,7 @@ export function kvService(backend: Backend): Service {
         const operation = checked(transaction);
         const result = await (isWrite
           ? withPastReadFirst(backend, operation, call, (rest) => write(rest, call))
-          : reader(isSerializable(request)).execute(operation, call));
+          : readWithRoom(call, () => reader(isSerializable(request)).execute(operation, call)));
         return txnResponse(request, result, backend.header(result.revision));
       },
     },

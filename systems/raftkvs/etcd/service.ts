@@ -1,4 +1,5 @@
 /** The interface between the port and the services behind it. */
+import type { Claim } from '../gateway/claim.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { KeyRange, Operation, Result, ResultOf } from '../protocol/operations.ts';
 import type { RunningServer } from '../server/running-server.ts';
@@ -23,12 +24,12 @@ export type Reply<Response> = Draft<Response> | readonly Buffer[];
 
 export interface Call {
   readonly exchange: { readonly connection: object };
+  /** Counts the call's memory until it ends. A handler counts its results through results.ts. */
+  readonly claim: Claim;
   /** True once the client has cancelled, the deadline has passed, or the server has ended the call. */
   readonly isOver: boolean;
   /** Throws unless the caller has the role `write`. */
   requireWriter(): void;
-  /** Counts memory until the call ends, or returns it if `bytes` is negative. Throws if the server has no room. */
-  reserve(bytes: number): void;
 }
 
 export interface Stream<Request, Response> extends Call {
@@ -45,16 +46,19 @@ export interface Stream<Request, Response> extends Call {
    * room for the responses that wait, it ends the call. Never rejects.
    */
   send(response: Reply<Response>): Promise<void>;
-  /** Translates whole messages with their prefixes for `write`. For gRPC, it copies nothing. */
-  render(frames: readonly Buffer[]): readonly Buffer[];
-  /** The caller bounds the memory of the parts. `onSent` follows later, once they have left or were discarded. */
-  write(parts: readonly Buffer[], onSent: () => void): void;
+  readonly dialectName: 'grpc' | 'json';
+  /** Grows while the client reads. */
+  readonly sentBytes: number;
+  /**
+   * Queues bytes in the call's dialect: whole messages, and in JSON only one. The caller bounds their memory. `onSent`
+   * follows later, once they have left or were discarded.
+   */
+  write(parts: readonly Buffer[], onSent?: () => void): void;
   /** Ends the call without a status, and discards what has not left. */
   reset(): void;
 }
 
 export interface UnaryHandler<Request, Response> {
-  /** It may be called a second time, unless the call needs the role `write`. */
   unary(request: Request, call: Call): Promise<Reply<Response>>;
 }
 

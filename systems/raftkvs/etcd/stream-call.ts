@@ -1,18 +1,15 @@
 /** A call with any number of requests and responses. Its client may send only while its handler reads. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ServerCall } from './call.ts';
-import type { Route } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import { firstWindowBytes } from './exchange.ts';
-import { framesOf, lengthOf } from './frames.ts';
+import { lengthOf } from './frames.ts';
 import type { Reply, Stream, StreamHandler } from './service.ts';
 import { etcdError } from './statuses.ts';
 import type { Status } from './statuses.ts';
 
 /** The memory of a waiting message, besides its bytes. */
 const messageOverheadBytes = 256;
-
-/** A stream keeps up while it holds no more than this. */
-const backlogBytes = 256 * 1024;
 
 /** `send` makes its caller wait while this much has not left. */
 const mostUnsentBytes = 64 * 1024;
@@ -39,9 +36,9 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
   onData(chunk: Buffer): void {
     if (this.isOver) return;
     try {
-      this.reserve(chunk.length);
+      this.claim.receive(chunk.length);
       const messages = this.dialect.read(chunk);
-      this.reserve(messages.length * messageOverheadBytes);
+      this.claim.receive(messages.length * messageOverheadBytes);
       for (const message of messages) this.backlog.push(Buffer.from(message));
       this.wakeReader?.();
     } catch (error) {
@@ -70,16 +67,16 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
         if (count % 1_024 === 1_023) await nextTurn();
         if (this.isOver) return;
         yield this.dialect.decode(message);
-        this.reserve(-message.length - this.dialect.prefixBytes - messageOverheadBytes);
+        this.claim.adjust(-message.length - this.dialect.prefixBytes - messageOverheadBytes);
       }
     }
   }
 
   async send(response: Reply<unknown>): Promise<void> {
-    const parts = this.render(framesOf((this.route as Route).response, response));
+    const parts = this.dialect.encode(response);
     const bytes = lengthOf(parts) + messageOverheadBytes;
     try {
-      this.reserve(bytes);
+      this.claim.receive(bytes);
     } catch (error) {
       return this.fail(error);
     }
@@ -88,36 +85,29 @@ export class StreamCall extends ServerCall implements Stream<unknown, unknown> {
       if (this.unsentBytes < mostUnsentBytes) resolve();
       this.write(parts, () => {
         this.unsentBytes -= bytes;
-        this.reserve(-bytes);
+        this.claim.adjust(-bytes);
         resolve();
       });
     });
   }
 
-  render(frames: readonly Buffer[]): readonly Buffer[] {
-    return this.dialect.render(frames);
+  get dialectName(): Dialect['name'] {
+    return this.dialect.name;
   }
 
-  write(parts: readonly Buffer[], onSent: () => void): void {
-    if (this.isOver) setImmediate(onSent);
-    else this.dialect.write(parts, onSent);
+  get sentBytes(): number {
+    return this.exchange.sentBytes;
   }
 
-  reset(): void {
-    this.exchange.reset();
+  write(parts: readonly Buffer[], onSent?: () => void): void {
+    if (!this.isOver) this.dialect.write(parts, onSent);
+    else if (onSent !== undefined) setImmediate(onSent);
   }
 
   /** Its client continues at another server. */
   async stop(patience: Promise<void>): Promise<void> {
     await Promise.race([this.beforeStop?.(), patience]);
     this.fail(etcdError('stopped'));
-  }
-
-  /** A stream that keeps up must outlive other clients' unread responses, because locks depend on its renewals. */
-  protected take(bytes: number): void {
-    const { capacity } = this.host;
-    const keepsUp = this.reservedBytes + bytes <= backlogBytes;
-    if (!keepsUp || !capacity.overdraw(bytes, 'stream')) capacity.take(bytes);
   }
 
   protected override finish(status: Status | undefined): void {

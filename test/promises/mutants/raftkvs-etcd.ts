@@ -42,10 +42,58 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     caughtBy: [['systems/raftkvs/etcd-watch.test.ts', 'gives a watch no progress below its start']],
   },
   {
+    name: 'etcd-resume-skips-put',
+    promise: 'A resumed watch misses no put.',
+    file: 'systems/raftkvs/etcd/watch-proofs.ts',
+    edit: ['isTouchedLater = true', 'isTouchedLater = false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a watch from before the history gets all its events, or ends as compacted',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-resume-skips-delete',
+    promise: 'A resumed watch misses no delete.',
+    file: 'systems/raftkvs/server/tombstones.ts',
+    edit: ["hidesPut || numberIn(row, 'version') === 0", 'hidesPut'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a watch from before the history gets all its events, or ends as compacted',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-resume-skips-sweep',
+    promise: 'A resumed watch misses no delete that outweighs the history.',
+    file: 'systems/raftkvs/server/swept-deletes.ts',
+    edit: ['deleted === 0', 'deleted >= 0'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch-resume.test.ts',
+        'a delete that outweighs the history ends only the resumed watches of its keys',
+      ],
+    ],
+  },
+  {
+    name: 'etcd-reader-reset',
+    promise: 'A watcher that keeps reading is not cut off.',
+    file: 'systems/raftkvs/etcd/watch-room.ts',
+    edit: ['write.idleReviews + 1 : 0', 'write.idleReviews + 1 : write.idleReviews + 1'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-watch.test.ts',
+        'a client that reads slowly keeps its stream, and one that has stopped loses it',
+      ],
+    ],
+  },
+  {
     name: 'etcd-stops-without-progress',
     promise: 'A stopping server sends a last notification of progress.',
     file: 'systems/raftkvs/etcd/watch-stream.ts',
-    edit: ["progress === 'unwanted' ? horizon", "progress !== 'unwanted' ? horizon"],
+    edit: ["progress !== 'unwanted' && watch", "progress === 'unwanted' && watch"],
     caughtBy: [
       [
         'systems/raftkvs/etcd-watch.test.ts',
@@ -54,14 +102,33 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'etcd-large-reads-refused',
-    promise: 'Calls beyond the share of a connection wait.',
-    file: 'systems/raftkvs/etcd/unary-call.ts',
-    edit: ['line.isOverrun', 'false'],
+    name: 'line-counts-no-reads',
+    promise: 'A read waits while the server has no room for its result.',
+    file: 'systems/raftkvs/gateway/claim.ts',
+    edit: ['if (this.tryKeep(bytes))', 'if (true)'],
+    caughtBy: [['systems/raftkvs/etcd-calls.test.ts', 'holds its memory until its stream closes']],
+  },
+  {
+    name: 'line-without-pass',
+    promise: 'The line always admits one call, however large.',
+    file: 'systems/raftkvs/gateway/waiting-line.ts',
+    edit: ['this.pass !== undefined || !mayTakePass', 'true'],
     caughtBy: [
       [
-        'systems/raftkvs/etcd-calls.test.ts',
-        'waits with a large response while its connection has many unread ones',
+        'systems/raftkvs/waiting-line.test.ts',
+        'finishes all calls that grow in steps, and only one exceeds the limit (seed %i)',
+      ],
+    ],
+  },
+  {
+    name: 'line-keeps-stalled-client',
+    promise: 'A stalled client loses its room to others.',
+    file: 'systems/raftkvs/gateway/waiting-line.ts',
+    edit: ['>= stalledChecks', '>= Infinity'],
+    caughtBy: [
+      [
+        'systems/raftkvs/waiting-line.test.ts',
+        'resets only a client that has stalled for ten seconds while another connection waits',
       ],
     ],
   },

@@ -4,7 +4,7 @@ import { showValue } from '../../../shared/text.ts';
 import type { Dialect, Route } from '../dialect.ts';
 import { headerLimitBytes } from '../exchange.ts';
 import type { Exchange, Fields } from '../exchange.ts';
-import { FrameReader, messageLimitBytes, requireSize } from '../frames.ts';
+import { messageLimitBytes, requireSize } from '../frames.ts';
 import { decodeRequest } from '../grpc.ts';
 import { pathOf } from '../messages.ts';
 import type { MethodName } from '../messages.ts';
@@ -61,6 +61,7 @@ const httpStatuses: Readonly<Record<Code, number>> = {
 const responseHeaders: Fields = { ':status': '200', 'content-type': 'application/json' };
 
 export class JsonDialect implements Dialect {
+  readonly name = 'json';
   readonly prefixBytes = 0;
   protected readonly exchange: Exchange;
   private readonly objects = new ObjectReader();
@@ -125,11 +126,10 @@ export class JsonDialect implements Dialect {
     this.exchange.beginStream?.();
   }
 
-  render(frames: readonly Buffer[]): readonly Buffer[] {
+  encode(reply: Reply<unknown>): readonly Buffer[] {
     const { response } = this.found as Route;
-    return new FrameReader(Infinity)
-      .read(Buffer.concat(frames))
-      .map((message) => lineOf({ result: jsonOf(response, response.decode(message)) }));
+    const message = Array.isArray(reply) ? Buffer.concat(reply as readonly Buffer[]) : response.encode(reply);
+    return [lineOf({ result: jsonOf(response, response.decode(message)) })];
   }
 
   write(parts: readonly Buffer[], onSent?: () => void): void {
