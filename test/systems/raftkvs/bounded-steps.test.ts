@@ -209,7 +209,8 @@ describe('the state machine', () => {
       .filter(([, call = '', , body = '']) => [' ', '('].some((before) => body.includes(before + call)))
       .map(([, , name]) => name);
     const byNesting = ['weightOf', 'decided', 'costOf', 'faultOf', 'mayGrow', 'revisionsIn', 'keysPutBy'];
-    expect(new Set(recursive)).toEqual(new Set([...byNesting, 'bearable']));
+    const ofResults = ['movedResults', 'revisionsOfResults'];
+    expect(new Set(recursive)).toEqual(new Set([...byNesting, ...ofResults, 'bearable']));
   });
 
   it('gives a lean watch no old pairs', () => {
