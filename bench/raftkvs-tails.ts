@@ -9,7 +9,7 @@ import { startEtcd } from './raftkvs/etcd.ts';
 import { grpcClient, leaderAmong } from './raftkvs/grpc-client.ts';
 import { separately } from './raftkvs/load.ts';
 import type { StoreClient } from './raftkvs/load.ts';
-import { positive } from './raftkvs/measure.ts';
+import { median, positive } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { memoryMegabytes, requireProgram, waitUntil } from './raftkvs/processes.ts';
 import { peerLine } from './raftkvs/report.ts';
@@ -23,6 +23,7 @@ const usage = `Measures the latency of steady writes to a large store, and its r
   --pairs 300000   pairs of 115 bytes, stored first
   --duration 20    seconds of steady writes, after a tenth of that as a warm-up
   --rate 1200      writes per second
+  --runs 3         runs of each store, in turns. Each figure is their median.
 
 A run without options, or with only --pairs 1000000, also updates docs/reference/performance.md.`;
 
@@ -31,12 +32,14 @@ const { values } = parseArgs({
     pairs: { type: 'string', default: '300000' },
     duration: { type: 'string', default: '20' },
     rate: { type: 'string', default: '1200' },
+    runs: { type: 'string', default: '3' },
     help: { type: 'boolean', default: false },
   },
 });
 const pairs = Math.ceil(positive('pairs', values.pairs));
 const seconds = positive('duration', values.duration);
 const rate = positive('rate', values.rate);
+const runs = Math.ceil(positive('runs', values.runs));
 const connections = 8;
 
 /** Multiplication by this odd number scatters the keys, and keeps them distinct. */
@@ -133,7 +136,14 @@ async function measureEtcd(directory: string): Promise<Figures> {
   }
 }
 
-async function measureOurs(): Promise<{ figures: Figures; note: string }> {
+interface OurRun {
+  readonly figures: Figures;
+  /** These describe the time of the overwrites. */
+  readonly hadSnapshot: boolean;
+  readonly hadElection: boolean;
+}
+
+async function measureOurs(): Promise<OurRun> {
   const cluster = await startRaftkvs(1, { hasEtcdTimeouts: true });
   const { servers } = cluster;
   try {
@@ -151,11 +161,10 @@ async function measureOurs(): Promise<{ figures: Figures; note: string }> {
       isServerUp: (id) => servers.isReady(id),
       isClusterUp: () => servers.leader(60_000).then(() => reads(cluster.guest(), 30_000)),
     });
-    const snapshot = after.snapshotIndex > before.snapshotIndex ? 'a snapshot' : 'no snapshot';
-    const election = after.term > before.term ? 'an election' : 'no election';
     return {
       figures: { ...writes, ...times },
-      note: `During the overwrites, raftkvs had ${snapshot} and ${election}.`,
+      hadSnapshot: after.snapshotIndex > before.snapshotIndex,
+      hadElection: after.term > before.term,
     };
   } finally {
     await cluster.stop();
@@ -167,11 +176,19 @@ if (values.help) {
   process.exit(0);
 }
 const version = requireProgram('etcd', 'etcd-server');
-const scratch = mkdtempSync(join(tmpdir(), 'bench-'));
-const peer = await measureEtcd(scratch).finally(() => rmSync(scratch, { recursive: true, force: true }));
-const { figures, note } = await measureOurs();
-const rows = Object.entries(figures).map(([name, ours]) => {
-  const etcd = peer[name] ?? NaN;
+const etcdRuns: Figures[] = [];
+const ourRuns: OurRun[] = [];
+for (let run = 0; run < runs; run += 1) {
+  const scratch = mkdtempSync(join(tmpdir(), 'bench-'));
+  etcdRuns.push(await measureEtcd(scratch).finally(() => rmSync(scratch, { recursive: true, force: true })));
+  ourRuns.push(await measureOurs());
+}
+const snapshots = ourRuns.filter(({ hadSnapshot }) => hadSnapshot).length;
+const elections = ourRuns.filter(({ hadElection }) => hadElection).length;
+const note = `Runs: ${runs}. During the overwrites, raftkvs had a snapshot in ${snapshots} of them, and an election in ${elections}.`;
+const rows = Object.keys(ourRuns[0]?.figures ?? {}).map((name) => {
+  const ours = median(ourRuns.map(({ figures }) => figures[name] ?? NaN));
+  const etcd = median(etcdRuns.map((figures) => figures[name] ?? NaN));
   const cells = [ours, etcd].map((figure) => figure.toLocaleString('en', { maximumSignificantDigits: 3 }));
   return tableRow([name, ...cells, (ours / etcd).toFixed(2)]);
 });
