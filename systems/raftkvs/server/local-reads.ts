@@ -1,7 +1,7 @@
 /** Reads from a server's own state, which need no majority. The spec's compiled operators do all the work. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { asSet, asTuple, domain, fieldOf, fromValue, toValue } from 'mpcal-ts/runtime';
-import type { Plain, Value } from 'mpcal-ts/runtime';
+import type { DurableStore, Plain, Value } from 'mpcal-ts/runtime';
 import { withConstants } from 'mpcal-ts/runtime/generated';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -20,6 +20,7 @@ interface Parts {
   readonly constants: Constants;
   readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
   readonly quota: Quota;
+  readonly store: DurableStore;
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
   readonly logger: Logger;
@@ -76,6 +77,8 @@ export class LocalReads {
     const lost = this.lostGround();
     const machine =
       lost === undefined ? this.parts.variables.sm.value : await (lost.machine ??= this.replay(lost.index));
+    // A leader counts its own copy of an entry before that is synced, so a crash could still undo the state.
+    await new Promise<void>((resolve, reject) => this.parts.store.release(resolve, reject));
     return this.parts.spec.withRevisions(this.iface, machine);
   }
 

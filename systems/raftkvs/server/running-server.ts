@@ -267,6 +267,7 @@ export class Server implements RunningServer {
       constants: constantsOf(this.config, this.contacts.ids),
       variables: this.variables,
       quota: this.quota,
+      store: this.parts.storage.store,
       directory: this.parts.storage.directory,
       logger: this.parts.logger,
     });

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
+import { LevelStorage } from '../../../runtime/resources/durable/level-storage.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until, watchedLogger } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
@@ -152,6 +153,28 @@ it('shows no entry that was never committed, after a restart either', async (con
   await cluster.stopServer(id);
   await cluster.startServer(id);
   expect(await valueAt((await serveEtcdDuring(context, cluster, id)).client, 'a')).toBe('committed');
+});
+
+it('shows no entry that a lone server has applied before its disk has it', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  const { client } = await serveEtcdDuring(context, cluster);
+  await client.call('Put', { key: 'a', value: 'old' });
+  let resume = (): void => undefined;
+  const paused = new Promise<void>((resolve) => (resume = resolve));
+  const write = vi.spyOn(LevelStorage.prototype, 'write');
+  write.mockImplementation(async function (this: LevelStorage, ...batch) {
+    await paused;
+    write.mockRestore();
+    await this.write(...batch);
+  });
+  const put = client.call('Put', { key: 'a', value: 'new' });
+  await until('the new revision', () => cluster.statusOf(1).revision === 3);
+  const read = valueAt(client, 'a');
+  const early = await Promise.race([read, new Promise((resolve) => setTimeout(resolve, 500, 'waiting'))]);
+  resume();
+  await put;
+  expect(early).toBe('waiting');
+  expect(await read).toBe('new');
 });
 
 it('asks the leader, and warns, if its module lacks an operator', async (context) => {
