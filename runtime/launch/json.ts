@@ -90,10 +90,8 @@ export class JsonReader {
    * @param what Begins the message.
    */
   value(json: unknown, what: string, schema?: Schema<unknown>, evidence: Evidence = {}): Value {
-    const read = (valueOf: TextReading): Value => {
-      const plain = plainOf(json, [], valueOf, this.standIns);
-      return schema === undefined ? toValue(plain as Plain, what) : schema.toValue(plain, what);
-    };
+    const read = (valueOf: TextReading): Value =>
+      typed(plainOf(json, [], valueOf, this.standIns), what, schema);
     if (schema === undefined) return read((text, fields) => this.untyped(text, fields, evidence, what));
     const withMarkers: TextReading = (text) =>
       this.ids.has(text) || this.markers.has(text) ? modelValue(text) : text;
@@ -233,6 +231,19 @@ function partAt(value: Value, [field, ...inner]: readonly string[]): Value | und
   if (field === undefined || !isRecord(value)) return value;
   const part = value.get(field);
   return part === undefined ? undefined : partAt(part, inner);
+}
+
+/** A function on `1..n` is printed as an array, which its schema would not take. */
+function typed(plain: unknown, what: string, schema: Schema<unknown> | undefined): Value {
+  if (schema === undefined) return toValue(plain as Plain, what);
+  try {
+    return schema.toValue(plain, what);
+  } catch (error) {
+    // The refusal of toValue is dropped, since its remedy knows nothing of the type.
+    const value = unlessRefused(() => toValue(plain as Plain));
+    if (value === undefined || !schema.accepts(value)) throw error;
+    return value;
+  }
 }
 
 function unlessRefused(read: () => Value): Value | undefined {

@@ -156,20 +156,7 @@ export class FunctionType<T> extends CheckedType<T> {
 
   protected override convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
     const entries = entriesOf(input, allowsJson);
-    const value =
-      entries === undefined ? this.mismatch(input) : this.#convertEntries(entries, depth, allowsJson);
-    if (!(value instanceof Mismatch) || !allowsJson || !Array.isArray(input)) return value;
-    // A function on `1..n` is a sequence, and is printed as an array.
-    const numbered = Array.from(input, (result: unknown, position) => [position + 1, result] as const);
-    const sequence = this.#convertEntries(numbered, depth, allowsJson);
-    return sequence instanceof Mismatch ? value : sequence;
-  }
-
-  #convertEntries(
-    entries: Iterable<readonly [unknown, unknown]>,
-    depth: number,
-    allowsJson: boolean,
-  ): Value | Mismatch {
+    if (entries === undefined) return this.mismatch(input);
     const value = convertEntries(
       entries,
       this.#key.converter(allowsJson),
@@ -177,6 +164,15 @@ export class FunctionType<T> extends CheckedType<T> {
       depth,
     );
     return value instanceof Mismatch ? value : (this.#checkDomain(value as TlaFunctionLike) ?? value);
+  }
+
+  /** A function on `1..n` is printed as an array, so a line may give its markers in that form. */
+  protected override convertByParts(input: object, depth: number, allowsJson: boolean): Value | Mismatch {
+    const value = this.convert(input, depth, allowsJson);
+    if (!(value instanceof Mismatch) || !Array.isArray(input)) return value;
+    const numbered = input.map((result: unknown, position) => [position + 1, result]);
+    const sequence = this.convert(numbered, depth, allowsJson);
+    return sequence instanceof Mismatch ? value : sequence;
   }
 
   #checkDomain(table: TlaFunctionLike): Mismatch | undefined {

@@ -11,7 +11,7 @@ export interface Schema<T> {
   };
   /**
    * Checks unknown data, and returns a copy. As JSON has no sets and maps, an array may stand for a Set, and an array of
-   * pairs for a Map. Any other array stands for a Map on `1..n`.
+   * pairs for a Map.
    * @throws TlaValueError with the path of the wrong part and the expected type.
    */
   parse(input: unknown): T;

@@ -15,6 +15,7 @@ import {
   record,
   sequence,
   string,
+  subset,
   tuple,
   union,
 } from '../../runtime/schema/builders.ts';
@@ -381,6 +382,12 @@ describe('a line that needs one marker', () => {
     [['Put', 'Nil'], map(natural, union(put, nil)), '<<Put, Nil>>'],
   ])('is decided for each part of %j', (json, type, expected) => {
     expect(toTlaString(reader.value(json, 'the call', type as Schema))).toBe(expected);
+  });
+
+  it('leaves a set a set where a function on 1..n would fit too', () => {
+    const type = record({ op: put, val: union(map(natural, natural), subset(natural)) });
+    const value = reader.value({ op: 'Put', val: [7, 8] }, 'the call', type);
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> {7, 8}]');
   });
 
   it('gets a second one where the type needs that', () => {
