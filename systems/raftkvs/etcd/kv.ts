@@ -44,7 +44,14 @@ export function kvService(backend: Backend): Service {
   const reader = (serializable: boolean): Backend =>
     serializable ? new SerializableBackend(backend, compacted) : backend;
   return {
-    Range: { role: 'read', unary: (request, call) => readRange(reader(request.serializable), request, call) },
+    Range: {
+      role: 'read',
+      unary: (request, call) => {
+        if (!request.serializable) return readRange(backend, request, call);
+        const local = new SerializableBackend(backend, compacted);
+        return local.during(call, () => readRange(local, request, call));
+      },
+    },
     Put: {
       role: 'write',
       unary: async (request, call) => {

@@ -10,7 +10,7 @@ import type { Operation, Result } from '../protocol/operations.ts';
 import { revisionOf } from '../protocol/server-variables.ts';
 import type { LocalReads } from '../server/local-reads.ts';
 import type { TxnRequest } from './messages.ts';
-import type { Backend } from './service.ts';
+import type { Backend, Call } from './service.ts';
 
 /** True if a transaction has ranges, all of them serializable, and no other operations. */
 export function isSerializable({ success, failure }: TxnRequest): boolean {
@@ -18,7 +18,7 @@ export function isSerializable({ success, failure }: TxnRequest): boolean {
   return operations.length > 0 && operations.every(({ requestRange }) => requestRange?.serializable === true);
 }
 
-/** The backend of one serializable call. All its operations go to the same state machine, or all to the leader. */
+/** The backend of one serializable call. Its operations go to one state machine until the call waits, or to the leader. */
 export class SerializableBackend implements Backend {
   readonly server: Backend['server'];
   readonly gateway: Backend['gateway'];
@@ -44,6 +44,19 @@ export class SerializableBackend implements Backend {
 
   header(revision: number): ReturnType<Backend['header']> {
     return this.cluster.header(revision);
+  }
+
+  /**
+   * Runs a read of several operations. An old state machine keeps all data alive that were overwritten since. So the call
+   * gives it up when it waits for room, and reads its further pages from the history.
+   */
+  async during<T>({ claim }: Call, read: () => Promise<T>): Promise<T> {
+    claim.onWait = () => (this.machine = undefined);
+    try {
+      return await read();
+    } finally {
+      claim.onWait = undefined;
+    }
   }
 
   async execute(operation: Operation): Promise<Result> {

@@ -16,6 +16,8 @@ export class Claim implements Ticket {
   roomBytes = 0;
   /** The part of the room that was reserved, and is not used yet. */
   spareBytes = 0;
+  /** Called when the call begins to wait, so that it can free memory that the line does not count. */
+  onWait: (() => void) | undefined = undefined;
   private readonly line: WaitingLine;
   /** Counts the memory that is not room. */
   private readonly share: Share;
@@ -54,6 +56,7 @@ export class Claim implements Ticket {
     if (this.tryTake(need)) return proceed();
     // Otherwise, calls that wait behind a stalled client could use up the places of the server.
     this.stopRunning();
+    this.onWait?.();
     const onTurn = (): void => {
       this.wait = undefined;
       this.onGrant(need);

@@ -87,7 +87,7 @@ function portOf(
     await settle();
     return opened;
   };
-  return { view, codes, service, line, dispatcher, call, open, connection: usual };
+  return { view, codes, backend, service, line, dispatcher, call, open, connection: usual };
 }
 
 function newConnection() {
@@ -124,6 +124,25 @@ describe('a call of the etcd API', () => {
     expect(codes).toEqual(['OK', 'OK']);
     second.receiver.onClose();
     expect(line.isIdle).toBe(true);
+  });
+
+  it('holds no old state of the store while it waits with a serializable range', async () => {
+    const { call, line, view, backend } = portOf();
+    view.leader = null;
+    let present = 1;
+    const reads = {
+      missingOperators: [],
+      latest: () => Promise.resolve(present),
+      execute: (_: Operation, state: number) => Promise.resolve(page(state, false, 'x'.repeat(200_000))),
+    };
+    Object.assign(backend.server, { localReads: () => reads });
+    const free = fillRoom(line);
+    const { written } = await call('Range', [{ key: 'a', serializable: true }]);
+    present = 2;
+    free();
+    await settle();
+    const response = methods.Range.response.decode(Buffer.concat(written).subarray(prefixBytes));
+    expect(response.header?.revision).toBe(2);
   });
 
   it('leaves the line when it is cancelled', async () => {
