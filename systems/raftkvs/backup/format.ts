@@ -12,7 +12,7 @@ import { isRulesName } from '../protocol/rules-names.ts';
  * A backup is a file of JSON lines: a header, one line for each lease, one for each pair, and the SHA-256 of all earlier
  * lines. A pair is `[key, value, created, modified, version]`, followed by its lease if it has one.
  *
- *     {"format":"raftkvs-backup","version":2,"cluster":"9f2c...","index":7,"keys":2,"revision":4,"leases":1}
+ *     {"format":"raftkvs-backup","version":2,"cluster":"9f2c...","index":7,"keys":2,"revision":4,"leases":1,"level":7}
  *     {"lease":"00000000000000ab","ttl":60}
  *     ["colour","blue",2,3,2]
  *     ["lock",{"base64":"/w=="},4,4,1,"00000000000000ab"]
@@ -38,6 +38,7 @@ const revisedHeader = plainHeader.extend({
     .min(1)
     .max(2 ** 51),
   leases: count,
+  level: count.optional(),
 });
 
 /** The name of the cluster, the log index of the state, the number of its pairs, and its rules if they are edited. */
@@ -45,6 +46,8 @@ export type BackupHeader = z.infer<typeof plainHeader> & {
   /** Both are absent if the store has no revisions. */
   readonly revision?: number | undefined;
   readonly leases?: number | undefined;
+  /** The cluster's level of features. Releases up to 0.3.0 leave it out. */
+  readonly level?: number | undefined;
 };
 
 export const leaseSchema = z.object({ lease: z.string(), ttl: z.int() });
@@ -59,10 +62,10 @@ export class BackupEncoder {
   private readonly hash = createHash('sha256');
   private hasRevisions = false;
 
-  header({ cluster, index, keys, revision, leases, rules }: BackupHeader): Buffer {
+  header({ cluster, index, keys, revision, leases, level, rules }: BackupHeader): Buffer {
     this.hasRevisions = revision !== undefined;
     const version = this.hasRevisions ? latestVersion : 1;
-    return this.lines([{ format, version, cluster, index, keys, revision, leases, rules }]);
+    return this.lines([{ format, version, cluster, index, keys, revision, leases, level, rules }]);
   }
 
   rows(rows: readonly BackupRow[]): Buffer {

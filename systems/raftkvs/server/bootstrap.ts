@@ -23,6 +23,7 @@ import { startFailure } from '../start-failure.ts';
 import { checkHistory } from './history-room.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
+import { renumberingFeatures } from './remembered.ts';
 import { requireStoredRules, rulesFeatures, serverRules } from './rules-guard.ts';
 import { Server } from './running-server.ts';
 import type { RunningServer } from './running-server.ts';
@@ -142,6 +143,7 @@ export async function startServer(
         currentFeature,
         revisionsFeature,
         recoveryFeature,
+        ...renumberingFeatures(spec),
         ...rulesFeatures(rules),
       ],
     },

@@ -95,13 +95,14 @@ async function read(
     const {
       keys,
       revision = 1,
+      level,
       rules,
     } = await decodeBackup(chunks, (item) => {
       if ('ttl' in item) bytes += bytesOfLeases(1, 0);
       else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
       if (bytes <= limitBytes) state.add(item);
     });
-    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now()), keys, rules };
+    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now(), level), keys, rules };
   } catch (error) {
     if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);
     const cause = codeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read: ${messageOf(error)}`;
