@@ -55,7 +55,10 @@ export class SerializableBackend implements Backend {
       if (result !== undefined) return result;
     }
     this.machine ??= await this.reads.latest();
-    return await this.reads.execute(operation, this.machine);
+    if (this.machine !== undefined) return await this.reads.execute(operation, this.machine);
+    // The leader answers once the recovery has given out the new revisions.
+    this.hasLeaderAnswered = true;
+    return await this.cluster.execute(operation);
   }
 
   /** The leader also serves the distant past, because it keeps its index of the history from one write to the next. */

@@ -1,6 +1,6 @@
 /** Reads from a server's own state, which need no majority. The spec's compiled operators do all the work. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { asSet, asTuple, domain, fieldOf, fromValue, toValue } from 'mpcal-ts/runtime';
+import { asFunction, asSet, asTuple, domain, fieldOf, fromValue, toValue } from 'mpcal-ts/runtime';
 import type { Plain, Value } from 'mpcal-ts/runtime';
 import { withConstants } from 'mpcal-ts/runtime/generated';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
@@ -71,11 +71,17 @@ export class LocalReads {
     return this.lostGround() === undefined ? this.parts.variables.sm.value : undefined;
   }
 
-  /** The latest state machine that this server has had. After a restart, the first call applies the log to a copy. */
-  async latest(): Promise<Value> {
+  /**
+   * The latest state machine that this server has had. After a restart, the first call applies the log to a copy.
+   * Undefined if it has revisions that a recovery is about to replace.
+   */
+  async latest(): Promise<Value | undefined> {
+    const { log, sm, commitIndex } = this.parts.variables;
     const lost = this.lostGround();
-    const machine =
-      lost === undefined ? this.parts.variables.sm.value : await (lost.machine ??= this.replay(lost.index));
+    const copy = lost === undefined ? undefined : await (lost.machine ??= this.replay(lost.index));
+    const index = Math.max(commitIndex.value as number, lost?.index ?? 0);
+    const machine = copy === undefined || index === commitIndex.value ? sm.value : copy;
+    if (hasDoubtfulRevisions(machine, log.value, index)) return undefined;
     return this.parts.spec.withRevisions(this.iface, machine);
   }
 
@@ -183,4 +189,17 @@ export class LocalReads {
     }
     return machine;
   }
+}
+
+/** True if a Skip will renumber writes of a state machine that has applied the log up to `index`. See RaftSkips.tla. */
+function hasDoubtfulRevisions(machine: Value, log: Value, index: number): boolean {
+  // A server that continues alone has applied its whole log before it logs the Skip.
+  if (asFunction(machine).get('sure') !== undefined) return true;
+  const revision = revisionOf(machine) ?? 1;
+  const entries = asTuple(fieldOf(log, 'entries'));
+  for (let position = index - (fieldOf(log, 'index') as number); position < entries.length; position += 1) {
+    const sure = asFunction(fieldOf(entries.valueAt(position), 'cmd')).get('sure');
+    if (sure !== undefined && revision > (sure as number)) return true;
+  }
+  return false;
 }

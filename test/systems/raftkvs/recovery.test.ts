@@ -10,6 +10,7 @@ import { itInBulk, sized } from '../../bulk.ts';
 import { campaign } from '../../simulation/hosts.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
+import { serveEtcdDuring } from './etcd-api.ts';
 import { loadFifthVersion } from './second-version.ts';
 
 useVirtualTime();
@@ -224,15 +225,19 @@ const doubtful = {
   ],
 };
 
+async function startAlone(cluster: TestCluster, survivor: number): Promise<void> {
+  rmSync(join(cluster.directoryOf(survivor), 'ANCHOR'));
+  await cluster.startServer(survivor);
+  const { incarnation } = cluster.statusOf(survivor);
+  await cluster.stopServer(survivor);
+  await cluster.startServer(survivor, { trustData: incarnation });
+}
+
 async function expectRenumbered(context: TestContext, isAlone: boolean): Promise<void> {
   const cluster = await TestCluster.during(context);
   const { survivor, others, given } = await diverge(cluster);
   if (isAlone) {
-    rmSync(join(cluster.directoryOf(survivor), 'ANCHOR'));
-    await cluster.startServer(survivor);
-    const { incarnation } = cluster.statusOf(survivor);
-    await cluster.stopServer(survivor);
-    await cluster.startServer(survivor, { trustData: incarnation });
+    await startAlone(cluster, survivor);
     await until('a leader', () => cluster.statusOf(survivor).leader === survivor);
   } else await start(cluster, 'own', survivor);
   await start(cluster, 'empty', ...others);
@@ -261,6 +266,16 @@ async function expectRenumbered(context: TestContext, isAlone: boolean): Promise
 it('a write that was never committed gets a new revision in a recovery, and no other does', (context) =>
   expectRenumbered(context, false));
 itInBulk('it does so too on a server that continues alone', (context) => expectRenumbered(context, true));
+
+it('no serializable read shows a revision that a recovery is about to replace', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const { survivor, given } = await diverge(cluster);
+  await startAlone(cluster, survivor);
+  const { client } = await serveEtcdDuring(context, cluster, survivor);
+  await until('the write in doubt', () => (cluster.statusOf(survivor).revision ?? 0) >= given);
+  const { kvs } = await client.call('Range', { key: 'new', serializable: true });
+  expect(kvs[0]?.modified).toBeGreaterThan(given);
+});
 
 itInBulk('backups from before and after a jump of 0.3.0 never lead to a lower revision', async (context) => {
   const released = loadFifthVersion();
