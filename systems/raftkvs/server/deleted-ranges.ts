@@ -4,7 +4,7 @@ import { endOf, isBefore, laterEnd, shortened } from '../client/feed-index.ts';
 import { firstPosition } from '../protocol/key-order.ts';
 import type { KeyRange } from '../protocol/operations.ts';
 
-const mostDeletedRanges = 2_048;
+export const mostDeletedRanges = 2_048;
 
 /** The crowd of two neighbours has this many further ranges on each side. */
 const crowdRadius = 8;

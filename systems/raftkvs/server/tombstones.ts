@@ -4,11 +4,12 @@
  *
  * Each server follows its own state machine. That has only committed entries, so no election makes a tombstone wrong.
  */
-import { asFunction, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, compare, fieldOf } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { firstPosition } from '../protocol/key-order.ts';
+import { keyBehind } from '../protocol/listing.ts';
 import { revisionOf } from '../protocol/server-variables.ts';
-import { deletedRange, withDeletes } from './deleted-ranges.ts';
+import { deletedRange, mostDeletedRanges, withDeletes } from './deleted-ranges.ts';
 import type { DeletedRange, DeletedRanges } from './deleted-ranges.ts';
 import { sweptDeletes } from './swept-deletes.ts';
 import type { Applied } from './swept-deletes.ts';
@@ -71,7 +72,9 @@ export class Tombstones {
     const room = numberIn(history, 'room');
     if (size - this.offset > dueAge * room) {
       const rows = new Rows(history);
-      deletes = rows.addDeletes(deletes, rows.revisionBefore(size - leftAge * room));
+      // The step that applies a very large delete is long already, so its changes wait for the next one.
+      const latest = this.last === undefined ? Infinity : this.revision;
+      deletes = rows.addDeletes(deletes, Math.min(rows.revisionBefore(size - leftAge * room), latest));
       this.offset = rows.offsetAfter(deletes.through);
     }
     this.deletes = deletes;
@@ -133,16 +136,33 @@ class Rows {
   addDeletes(deletes: Deletes, through: number): Deletes {
     if (through <= deletes.through) return deletes;
     const added: DeletedRange[] = [];
-    const end = this.positionOf('revision', through + 1);
-    for (let position = this.positionOf('revision', deletes.through + 1); position < end; position++) {
+    for (let start = this.positionOf('revision', deletes.through + 1); start < this.count;) {
+      const revision = numberIn(this.at(start), 'revision');
+      if (revision > through) break;
+      let end = start + 1;
+      while (end < this.count && numberIn(this.at(end), 'revision') === revision) end++;
+      added.push(...this.deletesOf(revision, start, end));
+      start = end;
+    }
+    return { from: deletes.from, through, ranges: withDeletes(deletes.ranges, added) };
+  }
+
+  /** The deletes among the changes of one revision. More than the summary could hold become one range. */
+  private deletesOf(revision: number, start: number, end: number): readonly DeletedRange[] {
+    const found: { readonly key: string; readonly hidesPut: boolean }[] = [];
+    for (let position = start; position < end; position++) {
       const row = this.at(position);
-      const revision = numberIn(row, 'revision');
       // Nested transactions may put a key and then delete it, and no pair shows that put.
       const hidesPut = numberIn(row, 'oldRevision') === revision;
       if (hidesPut || numberIn(row, 'version') === 0)
-        added.push(deletedRange({ key: fieldOf(row, 'key') as string, end: [] }, revision, !hidesPut));
+        found.push({ key: fieldOf(row, 'key') as string, hidesPut });
     }
-    return { from: deletes.from, through, ranges: withDeletes(deletes.ranges, added) };
+    if (found.length <= mostDeletedRanges)
+      return found.map(({ key, hidesPut }) => deletedRange({ key, end: [] }, revision, !hidesPut));
+    const keys = found.map(({ key }) => key);
+    const least = keys.reduce((a, b) => (compare(a, b) <= 0 ? a : b));
+    const greatest = keys.reduce((a, b) => (compare(a, b) >= 0 ? a : b));
+    return [deletedRange({ key: least, end: [keyBehind(greatest)] }, revision, false)];
   }
 
   /** The revision of the last change that begins before an offset, or 0. */

@@ -127,6 +127,18 @@ it('a delete that outweighs the history ends only the resumed watches of its key
   expect(await store.watched({ key: 'p', rangeEnd: '\0', startRevision })).toEqual([]);
 });
 
+it('a delete of very many keys is remembered as one range', async (context) => {
+  const store = await storeDuring(context);
+  for (let group = 10; group < 31; group++)
+    await store.transact(Array.from({ length: 100 }, (_, count) => putOf(`m/${group}/${100 + count}`, '')));
+  const startRevision = await store.put('other');
+  await store.remove('m/', 'm0');
+  await store.turnHistoryOver();
+  for (const key of ['m/10/100', 'm/20/150', 'm/30/199', 'm/10/100/absent'])
+    expect(await store.watched({ key, startRevision }), key).toBe('compacted');
+  for (const key of ['m/10/0', 'm/31']) expect(await store.watched({ key, startRevision }), key).toEqual([]);
+});
+
 it('a watch from before the history gets all its events, or ends as compacted', async (context) => {
   const seed = Number(process.env['SEED'] ?? 1);
   const random = seededRandom(seed);
