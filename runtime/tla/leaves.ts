@@ -45,7 +45,8 @@ export function withParts(value: TlaObject, replace: Replacement, replaceKey: Re
   return isSame ? value : makeFunctionFromEntries(replaced);
 }
 
-function entriesOf(value: Value): [key: Value, value: Value][] {
+/** None for a value that is no finite function. */
+export function entriesOf(value: Value): [key: Value, value: Value][] {
   if (!isFunctionLike(value) || !isListable(value)) return [];
   return Array.from({ length: value.size }, (_, position) => [
     value.keyAt(position),

@@ -85,6 +85,15 @@ for (const [state, isFilled] of [
     expect(error.includes('it starts with contents')).toBe(isFilled);
   });
 
+itInBulk('a claimed channel whose only message is an empty tuple is refused', async () => {
+  const files = specOf(`${own}
+    archetype A(ref box) variables m; { a: m := box }
+    variables queue = << <<>> >>;
+    process (P = 1) == instance A(ref queue) mapping @1 via Own;`);
+  const { error } = await start(files, 'macros: { Own: Channel }', 's.tla').ends(1);
+  expect(error).toContain('it starts with contents');
+});
+
 itInBulk("a parameter's options replace only the same options of its claim", async () => {
   const files = specOf(`${own}
     archetype A(ref box, ref out) { a: out := box }

@@ -3,8 +3,9 @@
  * claim stands a macro of the user's, whose variable has some other form. Options then give the same facts.
  */
 import type { BindableModel, Mapping } from '../../../catalogue/resource-models.ts';
-import { isFunctionLike, isRecord, isSet, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
+import { isRecord, isSet, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { entriesOf } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -77,23 +78,21 @@ const queues: readonly BindableModel[] = [
 /** True if a claimed queue, mailbox or log starts with entries in the spec, which a new resource would lack. */
 export function startsFilled(model: BindableModel, initial: Value, arity: number): boolean {
   if (!queues.includes(model)) return false;
-  if (arity === 0) return hasEntries(initial);
+  if (arity === 0) return hasEntries(initial, model === 'TcpMailbox' || model === 'RelaxedMailbox');
   return resultsOf(initial).some((element) => startsFilled(model, element, arity - 1));
 }
 
 /**
- * The entries may be in a sequence, a set or a bag. That may be a field, as in `[queue |-> <<>>, enabled |-> TRUE]`, or one of
- * several queues, as in `[sender \in Nodes |-> <<>>]`.
+ * The entries may be in a sequence, a set or a bag. That may be a field, as in `[queue |-> <<>>, enabled |-> TRUE]`.
+ * @param maySplit The state may have a queue for each sender, as in `[sender \in Nodes |-> <<>>]`.
  */
-function hasEntries(state: Value): boolean {
+function hasEntries(state: Value, maySplit: boolean): boolean {
   if (isSet(state)) return !isListable(state) || state.size > 0;
-  if (isRecord(state)) return resultsOf(state).some(hasEntries);
-  const isQueue = (part: Value): boolean => isSet(part) || isTuple(part);
-  return resultsOf(state).some((part) => !isQueue(part) || hasEntries(part));
+  if (isRecord(state)) return resultsOf(state).some((field) => hasEntries(field, maySplit));
+  const isQueue = (part: Value): boolean => maySplit && (isSet(part) || isTuple(part));
+  return resultsOf(state).some((part) => !isQueue(part) || hasEntries(part, false));
 }
 
-/** None for a value that is no finite function. */
 function resultsOf(value: Value): readonly Value[] {
-  if (!isFunctionLike(value) || !isListable(value)) return [];
-  return Array.from({ length: value.size }, (_, position) => value.valueAt(position));
+  return entriesOf(value).map(([, result]) => result);
 }
