@@ -67,6 +67,6 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly standIns?: readonly string[];
   /** The spec's records in which a field has the name of one of those, each as its list of fields, such as `from,s1`. */
   readonly standInRecords?: readonly string[];
-  /** A line is refused if a text in it may as well be the marker of that name. By default it is the marker, with a warning. */
+  /** A text that may be a string or the marker of that name is the string if its type allows that, and else refused. By default it is the marker, with a warning. */
   readonly refuseAmbiguousTexts?: boolean;
 }

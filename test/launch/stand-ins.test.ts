@@ -347,13 +347,23 @@ describe('a line that needs one marker', () => {
     expect(toTlaString(value)).toBe(`[op |-> Put, val |-> "${val}"]`);
   });
 
-  it('keeps a text as a string where the type takes both, and warns', () => {
+  it('keeps a text as a string where the type takes both', () => {
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(union(string, nil)));
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> "Nil"]');
+  });
+
+  it.each([
+    ['names the marker', union(string, nil), '[op |-> Put, val |-> "v"]', 'Nil'],
+    ['takes anything, and the model has the marker', anyValue, '[op |-> Put, val |-> Nil]', 'Nil'],
+    ['takes anything, and the model lacks the marker', anyValue, '[op |-> Put, val |-> "v"]', '"Nil"'],
+  ])('warns a program of release 0.3.0 whose type %s', (_, val, example, expected) => {
     const warnings: string[] = [];
-    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(union(string, nil)), {
+    const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(val as Schema), {
+      examples: [parseTlaValue(example)],
       warn: (text) => warnings.push(text),
     });
-    expect(toTlaString(value)).toBe('[op |-> Put, val |-> "Nil"]');
-    expect(warnings).toEqual([expect.stringMatching(/the text "Nil".* is read as a string/)]);
+    expect(toTlaString(value)).toBe(`[op |-> Put, val |-> ${expected}]`);
+    expect(warnings).toEqual([expect.stringContaining('the text "Nil"')]);
   });
 
   it('takes the alternative that needs the fewest markers', () => {
@@ -475,7 +485,7 @@ itInBulk(
   },
 );
 
-itInBulk('keepModelValues reads a text as the marker where the type takes both', async () => {
+itInBulk('a client of 0.3.0 can still send a marker as a text where the type takes both', async () => {
   const files = {
     ...specOf(
       `\\* @reads A.api: Calls(STRING \\cup {Nil})
@@ -486,9 +496,9 @@ itInBulk('keepModelValues reads a text as the marker where the type takes both',
     's.cfg': 'CONSTANT Nil = Nil',
   };
   const { values, error } = await start(files, '', 's.tla').ends(0, '{"call":"Nil"}');
-  expect([values, error]).toEqual([[false], expect.stringContaining('keepModelValues: true')]);
-  const restored = await start(files, 'keepModelValues: true').ends(0, '{"call":"Nil"}');
-  expect(restored.values).toEqual([true]);
+  expect([values, error]).toEqual([[true], expect.stringContaining('refuseAmbiguousTexts: true')]);
+  const strict = await start(files, 'refuseAmbiguousTexts: true').ends(0, '{"call":"Nil"}');
+  expect([strict.values, strict.error]).toEqual([[false], expect.not.stringContaining('warning')]);
 });
 
 describe('a text with the name of a marker', () => {
@@ -520,7 +530,7 @@ describe('a text with the name of a marker', () => {
   });
 
   it.each([
-    ['a type that takes both', anyValue, []],
+    ['a type that takes anything', anyValue, ['ann']],
     ['inputs of the model that are integers', undefined, [1, 2]],
   ])('is a string, with a warning, under %s', (_, schema, examples) => {
     const warnings: string[] = [];
