@@ -2,6 +2,7 @@ import { errorAt } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
 import { checkDeployment } from './check-deployment.ts';
 import type { Config } from './config/index.ts';
+import { endlessTimeNotes } from './endless-time.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { endsWithin, startSampler } from './host.ts';
@@ -19,7 +20,7 @@ import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { noted, notesOfKind } from './report/notes.ts';
-import type { Noted, NoteKind } from './report/notes.ts';
+import type { Note, Noted, NoteKind } from './report/notes.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import { profileOf } from './report/profile.ts';
 import { withProgramCaveats } from './report/program-report.ts';
@@ -175,9 +176,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
-  const ofProgram = hasPassed(shown)
-    ? await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, exploring)
-    : weakenedNotes(model);
+  const ofProgram = hasPassed(shown) ? await notesOnProgram(model, outcome, exploring) : weakenedNotes(model);
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
@@ -199,6 +198,17 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     seconds: (performance.now() - begin) / 1000,
   };
   return { report: withRestarts(model, { ...report, explanation: explain(prepared, report) }), graph };
+}
+
+/** The notes for a check that has passed, on what its model has for free and a program lacks. */
+async function notesOnProgram(
+  model: PreparedModel['model'],
+  outcome: SearchOutcome,
+  options: ExploreOptions,
+): Promise<readonly Note[]> {
+  const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
+  const needsSearch = outcome.verdict.kind === 'ok' && !notes.some(({ kind }) => kind === 'race');
+  return needsSearch ? [...notes, ...(await endlessTimeNotes(model, options))] : notes;
 }
 
 function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {

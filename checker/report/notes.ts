@@ -28,7 +28,7 @@ const doubts = {
   majority: 'a replicated variable may lose its majority',
   'output-order': 'the outputs of several processes may come in another order',
   'late-start': 'a process may start later than in the model',
-  race: 'a task may always miss its deadline',
+  race: 'an attempt may always miss its deadline',
   'clock-skew': 'the clocks of the nodes may differ',
   'late-decision': 'a step may take effect long after it has read the time',
   'call-id': 'real calls have other ids',

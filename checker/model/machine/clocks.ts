@@ -15,7 +15,7 @@ export function clocksOf({ references }: RunnerProcess): readonly MappedReferenc
     .filter((each) => each.builtIn === 'Clock');
 }
 
-interface Times {
+export interface Times {
   readonly now: number;
   readonly end: number;
 }
@@ -29,6 +29,12 @@ export function asClock(value: Value): Times | undefined {
 function entriesOf(value: Value): readonly (readonly [key: Value, value: Value])[] {
   if (!isFunctionLike(value)) return [];
   return Array.from({ length: value.size }, (_, at) => [value.keyAt(at), value.valueAt(at)]);
+}
+
+/** The times of all clocks in a variable. */
+export function timesIn(value: Value): readonly Times[] {
+  const clock = asClock(value);
+  return clock === undefined ? entriesOf(value).flatMap(([, part]) => timesIn(part)) : [clock];
 }
 
 /** The values of a variable after one of its clocks has moved on. */
@@ -51,7 +57,7 @@ export function pastEnd(value: Value, delay: number): Value {
   return withClocks(value, (clock, { end }) => except(except(clock, 'now', end + delay), 'end', end + delay));
 }
 
-function withClocks(value: Value, change: (clock: Value, times: Times) => Value): Value {
+export function withClocks(value: Value, change: (clock: Value, times: Times) => Value): Value {
   const times = asClock(value);
   return times === undefined ? withResults(value, (part) => withClocks(part, change)) : change(value, times);
 }

@@ -64,6 +64,12 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
+/** The slots of the variables that a program replaces with a clock. */
+export function clockSlotsOf(model: BuiltModel): readonly number[] {
+  const names = (programOf(model)?.parametersWith('Clock') ?? []).map(({ variable }) => variable.name);
+  return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+}
+
 /** The notes for a counterexample, which may use a behaviour that the spec does not list. */
 export function weakenedNotes(model: BuiltModel): readonly Note[] {
   const program = programOf(model);

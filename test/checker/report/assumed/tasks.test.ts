@@ -135,9 +135,9 @@ describe('a deadline on the clock', () => {
   });
 
   it.each([
-    ['if (reply # n) { goto wait }', 1],
-    ['skip', 0],
-  ])('is doubted for a request only if late replies are dropped: %s', async (onReply, count) => {
+    ['if (reply # n) { goto wait }', 'an attempt beats the deadline'],
+    ['skip', 'not tested, because n then keeps growing'],
+  ])('is doubted for a numbered request: %s', async (onReply, reason) => {
     const algorithm = tla`archetype Client(ref net[_], ref clock) variables n = 0, due = 0; {
         ask: n := n + 1; net[2] := n; due := clock + 1;
         wait: either { with (reply = net[self]) { ${onReply} } } or { await clock >= due; goto ask };
@@ -146,9 +146,9 @@ describe('a deadline on the clock', () => {
       variables network = NewMailboxes(1..2);
       fair process (C = 1) == instance Client(ref network[_], NewClock(2)) mapping @1[_] via TcpMailbox mapping @2 via Clock;
       fair process (S = 2) == instance Server(ref network[_]) mapping @1[_] via TcpMailbox;`;
-    expect(
-      await notesOf('race', { algorithm, options: { properties: ['<>(pc[1] = "Done")'] } }),
-    ).toHaveLength(count);
+    expect(await notesOf('race', { algorithm, options: { properties: ['<>(pc[1] = "Done")'] } })).toEqual([
+      expect.stringContaining(reason),
+    ]);
   });
 
   it.each([

@@ -1,0 +1,117 @@
+/**
+ * A model whose time never ends, and whose states can still repeat.
+ *
+ * A program cares how far apart its times are, and seldom how large they are. So when a clock reaches its end, this model
+ * subtracts the same amount from the clocks and from every stored time, and goes on. With `NewClock(2)`:
+ *
+ *     now = 23002, deadline = 23003    becomes    now = 23000, deadline = 23001
+ *
+ * Nothing in a state marks a number as a time. So at its first end, a clock leaps to `EPOCH`, and from then on the times
+ * are the numbers near it. Times from before the leap lie long in the past.
+ */
+import { except, sameValue } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import type { ExecutableModel } from './executable-model.ts';
+import { timesIn, withClocks } from './machine/clocks.ts';
+import type { Times } from './machine/clocks.ts';
+import { withParts } from './machine/parts-of-values.ts';
+import type { Branches } from './branches.ts';
+import type { Model, SlotValues, State, SuccessorSink, TemporalProperty } from './model.ts';
+
+/** No model that can be checked has numbers of its own near this one. */
+const EPOCH = 23_000;
+/** A number counts as a time if it is at most this far from `EPOCH`. */
+const FARTHEST = 1000;
+/** Replaces each time that is older than a clock can count. Without it, an old time would differ in each round. */
+const LONG_AGO = 11_000;
+
+export class EndlessClock {
+  private readonly model: ExecutableModel;
+  private readonly clockSlots: readonly number[];
+
+  /** @param clockSlots The slots of the variables that hold clocks. */
+  constructor(model: ExecutableModel, clockSlots: readonly number[]) {
+    this.model = model;
+    this.clockSlots = clockSlots;
+  }
+
+  /** The model, with these properties as its only claims. An invariant may speak of the times as numbers. */
+  modelWith(properties: readonly TemporalProperty[]): Model {
+    const { model } = this;
+    const changes: Partial<Model> = {
+      invariants: [],
+      possible: [],
+      checksDeadlock: false,
+      properties,
+      successors: (state, sink) =>
+        this.take(state, sink, (start, collect) => model.successors(start, collect)),
+      successorsOf: (state, step, sink) =>
+        this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect)),
+      alternativesOf: (before, step) => model.alternativesOf(this.withTimeLeft(before), step),
+      // A collection would free the states of the search before this one, which its caller may still hold.
+      newCollector: () => (slice) => slice(),
+    };
+    return Object.assign(Object.create(model) as Model, changes);
+  }
+
+  /** True if a clock has reached its end, so that the next step begins by making room. */
+  isAtEnd(state: State): boolean {
+    return this.clocksIn(this.model.valuesOf(state)).some(({ now, end }) => now === end);
+  }
+
+  /**
+   * A step may only let the time pass, as a process does that waits. That counts as a step for its fairness, and could now
+   * go on for ever. So it is left out unless the process can do nothing else.
+   */
+  private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
+    const start = this.withTimeLeft(state);
+    const before = this.model.valuesOf(start).slice();
+    const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
+    const progressing = new Set<number>();
+    run(start, (next, step, branches) => {
+      if (this.differsOnlyInClocks(before, next)) {
+        waits.push({ next: next.slice(), step, branches });
+      } else {
+        progressing.add(step);
+        sink(next, step, branches);
+      }
+    });
+    for (const { next, step, branches } of waits) if (!progressing.has(step)) sink(next, step, branches);
+  }
+
+  private differsOnlyInClocks(before: SlotValues, after: State): boolean {
+    return this.model
+      .valuesOf(after)
+      .every((value, slot) => this.clockSlots.includes(slot) || sameValue(value, before[slot] as Value));
+  }
+
+  private withTimeLeft(state: State): State {
+    if (!this.isAtEnd(state)) return state;
+    const values = this.model.valuesOf(state);
+    const clocks = this.clocksIn(values);
+    const hasLeapt = clocks.some(({ end }) => end >= EPOCH);
+    const lengthOf = (end: number): number => (hasLeapt ? end - EPOCH : end);
+    const shift = Math.max(...clocks.map(({ now, end }) => (now === end ? lengthOf(end) : 0)));
+    const oldest = EPOCH - Math.max(...clocks.map(({ end }) => lengthOf(end)));
+
+    const shifted = (value: Value): Value => {
+      if (typeof value !== 'number') return withParts(value, shifted);
+      if (Math.abs(value - EPOCH) > FARTHEST) return value;
+      return value - shift < oldest ? LONG_AGO : value - shift;
+    };
+    const withRoom = (value: Value): Value =>
+      withClocks(value, (clock, { now, end }) => {
+        const later = except(clock, 'end', EPOCH + lengthOf(end));
+        return except(later, 'now', Math.max(EPOCH, now - shift));
+      });
+    const changed = values.map((value, slot) => {
+      if (this.clockSlots.includes(slot)) return withRoom(value);
+      return hasLeapt ? shifted(value) : value;
+    });
+    return this.model.stateOf(changed).slice();
+  }
+
+  private clocksIn(values: SlotValues): readonly Times[] {
+    return this.clockSlots.flatMap((slot) => timesIn(values[slot] as Value));
+  }
+}

@@ -1,0 +1,88 @@
+/** A property must not hold only because the clock of the model ends. */
+import { describe, expect, it } from 'vitest';
+import { notesOf, reportOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+describe('one process that sets a deadline in a loop', () => {
+  const looping = (code: string, property = 'Termination'): Case => ({
+    algorithm: tla`archetype A(ref clock) variables start = 0, limit = 0, tries = 0, isLate = TRUE; { ${code} }
+      variables time = NewClock(2);
+      fair process (P = 1) == instance A(ref time) mapping @1 via Clock;`,
+    options: { properties: [property] },
+  });
+  const attempt = 'start := clock; look: isLate := clock - start >= 1';
+
+  it.each([
+    `try: while (isLate) { ${attempt} }`,
+    'try: start := clock + 1; look: if (clock >= start) { goto try }',
+    'try: start := clock + 1; look: either { await clock < start } or { await clock >= start; goto try }',
+    'try: while (tries < 2) { start := clock; look: if (clock - start < 1) { tries := tries + 1 } }',
+    'try: while (isLate) { if (clock >= start + 1 \\/ tries = 0) { start := clock; tries := 1 } else { isLate := FALSE } }',
+  ])('is doubted if it may always be late: %s', async (code) => {
+    expect(await notesOf('race', looping(code))).toEqual([
+      expect.stringMatching(/Termination holds.* late for ever: .*A\.try/),
+    ]);
+  });
+
+  it('fails a check that requires coverage', async () => {
+    const given = looping(`try: while (isLate) { ${attempt} }`);
+    const { result } = await reportOf({ ...given, options: { ...given.options, requireCoverage: true } });
+    expect(result).toBe('incomplete');
+  });
+
+  it.each([
+    `try: while (isLate /\\ tries < 3) { tries := tries + 1; ${attempt} }`,
+    `first: limit := clock + 2; try: while (isLate /\\ clock < limit) { ${attempt} }`,
+    `try: ${attempt}; again: if (isLate /\\ clock < 2) { goto try }`,
+    `try: ${attempt}`,
+  ])('needs no note if the attempts end: %s', async (code) => {
+    const { noteDetails } = await reportOf(looping(code));
+    expect(noteDetails.filter(({ text }) => text.startsWith('Assumed'))).toEqual([]);
+  });
+
+  it('needs no note if the property excuses the end of the clock', async () => {
+    const given = looping(`try: while (isLate) { ${attempt} }`, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
+    expect(await notesOf('race', given)).toEqual([]);
+  });
+
+  it('is doubted if it counts its attempts without a limit', async () => {
+    const given = looping(`try: while (isLate) { tries := tries + 1; ${attempt} }`);
+    expect(await notesOf('race', given)).toEqual([expect.stringContaining('tries then keeps growing')]);
+  });
+});
+
+describe('a lease', () => {
+  const leasing = (afterExpiry: string): Case => ({
+    algorithm: tla`archetype Keeper(ref net[_], ref clock) variables until = 0, isHeld = FALSE; {
+        serve: while (TRUE) {
+          \* @fair
+          either {
+            with (m = net[self]) {
+              if (m = "acquire") { isHeld := TRUE; until := clock + 1; net[2] := TRUE }
+              else { net[2] := isHeld \/ ${afterExpiry}; isHeld := FALSE }
+            }
+          } or { await isHeld /\ clock >= until; isHeld := FALSE }
+        }
+      }
+      archetype Client(ref net[_]) {
+        acquire: net[1] := "acquire";
+        commit: await net[self]; net[1] := "commit";
+        finish: if (~net[self]) { goto acquire };
+      }
+      variables network = NewMailboxes(1..2);
+      fair process (K = 1) == instance Keeper(ref network[_], NewClock(2)) mapping @1[_] via TcpMailbox mapping @2 via Clock;
+      fair process (C = 2) == instance Client(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>(pc[2] = "Done")'] },
+  });
+
+  it('is doubted if its holder must start again after each expiry', async () => {
+    expect(await notesOf('race', leasing('FALSE'))).toEqual([expect.stringContaining('Keeper.serve')]);
+  });
+
+  it('needs no note if a late result counts', async () => {
+    const { noteDetails } = await reportOf(leasing('TRUE'));
+    expect(noteDetails.filter(({ text }) => text.startsWith('Assumed'))).toEqual([]);
+  });
+});
