@@ -8,7 +8,8 @@ import { loadFifthVersion } from './second-version.ts';
 
 useVirtualTime();
 
-const megabyte = 2 ** 20;
+/** A compacted directory has about 10 MB, and one of 0.3.0 up to 55 MB. */
+const swollenBytes = 25 * 2 ** 20;
 
 /** It does not compress. */
 function valueOf(count: number, bytes: number): string {
@@ -58,14 +59,12 @@ describe('a cluster of 0.3.0', () => {
     };
 
     await write(160, 200_000);
+    const bytesOf = (id: number): Promise<number> => directoryBytes(cluster.directoryOf(id));
+    // LevelDB compacts by itself now and then, so one of the directories may be small by chance.
+    expect(Math.max(...(await Promise.all([1, 2, 3].map(bytesOf))))).toBeGreaterThan(swollenBytes);
     for (const id of [1, 2, 3]) {
-      const swollenBytes = await directoryBytes(cluster.directoryOf(id));
-      expect(swollenBytes).toBeGreaterThan(25 * megabyte);
       await restart(id, () => cluster.startServer(id));
-      await until(
-        'a compaction',
-        async () => (await directoryBytes(cluster.directoryOf(id))) < swollenBytes - 10 * megabyte,
-      );
+      await until('a compaction', async () => (await bytesOf(id)) < swollenBytes);
     }
     for (const id of [1, 2, 3]) await restart(id, startOld);
     for (const server of cluster.servers.values()) {
