@@ -25,11 +25,21 @@ export function at<Result>(place: string, compute: () => Result, remedy = ''): R
   }
 }
 
-/** @param what Such as `archetype of pay`. */
-export function requireAmong(name: string, names: readonly string[], what: string, place: string): void {
+/**
+ * @param what Such as `archetype of pay`.
+ * @param options With `mayRemove`, the name may be left over from an earlier spec, and needs no replacement.
+ */
+export function requireAmong(
+  name: string,
+  names: readonly string[],
+  what: string,
+  place: string,
+  { mayRemove = false } = {},
+): void {
   if (names.includes(name)) return;
   const near = nearestWord(name, names);
-  const choice = names.length === 0 ? 'Remove it.' : `Use ${listed(names)}.`;
+  const choice =
+    names.length === 0 ? 'Remove it.' : `${mayRemove ? 'Remove it, or use' : 'Use'} ${listed(names)}.`;
   throw new Refusal(
     `${place}: ${name} is no ${what}. ${near === undefined ? choice : `Did you mean ${near}?`}`,
   );

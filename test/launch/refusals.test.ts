@@ -52,14 +52,14 @@ const cases: readonly [
     timed,
     'macros: { Timer: Dummy }',
     '',
-    /s.yaml:1: Timer is no macro of your own, and no variable/,
+    /s.yaml:1: Timer is no macro of your own that an instance uses, and no variable/,
   ],
   [
     'a claim for a parameter with a built-in macro',
     timed,
     'macros: { A.t: Dummy }',
     '',
-    /s.yaml:1: A.t is no macro of your own, and no variable/,
+    /s.yaml:1: A.t is no macro of your own that an instance uses, and no variable/,
   ],
   [
     'two variables in one directory',

@@ -224,6 +224,25 @@ itInBulk('a list in the settings is a set or a sequence as in the model, at any 
   expect((await settled.ends()).error).not.toContain('warning');
 });
 
+itInBulk('a setting gets a warning for the name of a marker where the model has strings', async () => {
+  const files = {
+    ...specOf(
+      `archetype A(ref out) { a: out := "Nil" \\in Users }
+      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+      'CONSTANTS Users, Nil',
+    ),
+    's.cfg': 'CONSTANTS Users = {"a"} Nil = Nil',
+  };
+  const doubtful = 'constants: { Users: [ann, Nil] }';
+  const doubt = 'Users has the text "Nil", which gives the model value';
+  expect((await start(files, doubtful, 's.tla').ends()).error).toContain(`warning: ${doubt}`);
+  expect((await start(files, `${doubtful}\nrefuseAmbiguousTexts: true`, 's.tla').ends(1)).error).toContain(
+    doubt,
+  );
+  const { values, error } = await start(files, `constants: { Users: [ann, !tla '"Nil"'] }`).ends();
+  expect([values, error]).toEqual([[true], expect.not.stringContaining(doubt)]);
+});
+
 for (const [what, statement, yaml, warnings] of [
   ['no id', 'work := 1', '', 0],
   ['an id inside the input of a task', 'work := [by |-> {self}]', '', 1],

@@ -47,7 +47,7 @@ function causeOf({ file, line }: Difference, explanation: Explanation): string |
       `The real mailbox has lost messages in a crash. ${sending.logged.context.name} sent ` +
       `${shortened(loggedText(message.value))} to ${accessName(message)} (${placeText(sending.logged.place)}), ` +
       `${restart.logged.context.name} restarted, and the message was never received. ${lack} ` +
-      'Map the variable via the built-in TcpMailbox, whose model has these losses. ' +
+      'Map the variable via the built-in TcpMailbox, whose model has these losses, and remove its claim from the settings. ' +
       'Then check the spec with --restarts 1, and validate again.'
     );
   }

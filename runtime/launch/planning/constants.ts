@@ -6,6 +6,7 @@ import { abbreviate } from '../../tla/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { emptySet, isFunctionLike, isSet, isTuple, toValue } from '../../tla/index.ts';
 import type { Plain, TlaFunctionLike, Value } from '../../tla/index.ts';
+import { modelValueNamesIn, stringsIn } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
 import { JsonReader } from '../json.ts';
 import { at, Refusal, requireAmong } from '../refusal.ts';
@@ -40,9 +41,8 @@ export function constantsOf(
   const { constantNames, constantOperatorNames } = module;
   const model = { ...computed, ...given };
   const values = valuesAmong(model);
-  const reader = new JsonReader(Object.values(values), {
-    kept: keptAmong(values, archetype, keepsModelValues),
-  });
+  const kept = keptAmong(values, archetype, keepsModelValues);
+  const reader = new JsonReader(Object.values(values), { kept });
   const own: Record<string, Value | PlainOperator> = {};
   for (const [name, { value, place, folder }] of settings.entries('constants')) {
     requireAmong(name, [...constantNames, ...constantOperatorNames], `constant of ${module.name}`, place);
@@ -60,6 +60,11 @@ export function constantsOf(
       if (schema !== undefined) return reader.setting(value, name, schema);
       const json = withSetsAsIn(values[name] ?? emptySet, value);
       const read = reader.setting(json, name);
+      const doubt = doubtOfMarker(name, values[name], read, new JsonReader([], { kept }).setting(json, name));
+      if (doubt !== undefined) {
+        if (settings.get('refuseAmbiguousTexts')?.value === true) throw new Refusal(`${place}: ${doubt}`);
+        warn?.(`${place}: warning: ${doubt}`);
+      }
       // Release 0.3.0 knew only the given values, and made no set of an inner list.
       const earlier =
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;
@@ -71,6 +76,26 @@ export function constantsOf(
     });
   }
   return own;
+}
+
+/**
+ * In the settings, a text with the name of a marker is that marker. That may be a mistake if the model has strings there and
+ * not the marker, as with `Users: [ann, Nil]` for `Users = {"a", "b"}`.
+ * @param asTexts The same setting, read without markers.
+ */
+function doubtOfMarker(
+  name: string,
+  example: Value | undefined,
+  read: Value,
+  asTexts: Value,
+): string | undefined {
+  if (example === undefined || stringsIn(example).length === 0) return undefined;
+  const markers = modelValueNamesIn(read).filter((marker) => !modelValueNamesIn(example).includes(marker));
+  const text = stringsIn(asTexts).find((one) => markers.includes(one));
+  return (
+    text &&
+    `${name} has the text "${text}", which gives the model value of that name, although the model has strings there. Write !tla '${text}' for the model value, or !tla '"${text}"' for the text.`
+  );
 }
 
 /** JSON has no sets. So a list becomes one wherever the model's value has a set, as in `{{a1, a2}}` for `[[a, b]]`. */

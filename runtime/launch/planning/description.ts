@@ -27,8 +27,8 @@ export function claimsIn(settings: Settings): readonly ClaimWithOptions[] {
 
 /** Throws a Refusal for the first claim whose subject is none of `claimable`. */
 export function requireClaimable(claims: readonly Claim[], claimable: readonly string[]): void {
-  const what = 'macro of your own, and no variable or parameter without a built-in one';
-  for (const { subject, place } of claims) requireAmong(subject, claimable, what, place);
+  const what = 'macro of your own that an instance uses, and no variable or parameter without a built-in one';
+  for (const { subject, place } of claims) requireAmong(subject, claimable, what, place, { mayRemove: true });
 }
 
 /** Throws a Refusal if an archetype's setting `durable` has an unknown key. */

@@ -64,7 +64,7 @@ export function select({ nodes: all, hasMonitors, settings }: Deployment, flags:
     existsSync(folder) && at('--record', () => readdirSync(folder)).length > 0;
   if (record !== undefined && (record === '' || (hasLogs(record) && node === undefined)))
     throw new Refusal(
-      `--record: "${record}" is no new or empty folder. Name another, so that two runs do not mix.`,
+      `--record: "${record}" is no new or empty folder. Name another, so that two runs do not mix. If this run resumes the last one, give both folders to trace validate.`,
     );
   // Other machines need this replica, also after its archetypes have finished.
   const hasReplica = nodes[0]?.processes.some(({ references }) =>

@@ -91,7 +91,7 @@ export function compareStoredIds(deployment: Deployment): readonly string[] {
   const problem = [
     `${relative('', path)}: the configuration has other model values than when these data were written: ${[...changes].join('; ')}.`,
     '  A stored model value equals no string. CHOOSE and ToString may give other results too, for example another server for a key.',
-    '  Restore the configuration, and check other ids with --const or in a second file.',
+    '  Restore the configuration and any --const of the run. To check other ids, give --const to check, or use a second file.',
     `  If the data do not depend on that, set this key in the file of --settings: standIns: ${JSON.stringify(acceptanceOf(deployment))}`,
   ].join('\n');
   if (storedFormOfIds(deployment.folder) === 'model values') return [`warning: ${problem}`];

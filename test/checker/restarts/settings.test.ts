@@ -153,7 +153,10 @@ describe('the settings', () => {
     ['leaveOut: [Servr]', 'Servr is no name of a process declaration'],
     ['constants: { N: 3 }', 'N is no constant of Spec'],
     ['macros: { loded: Persistent }', 'Did you mean loaded?'],
-    ['macros: { Persistent: Dummy }', 'Persistent is no macro of your own, and no variable'],
+    [
+      'macros: { Persistent: Dummy }',
+      'Persistent is no macro of your own that an instance uses, and no variable',
+    ],
     ['archetypes: { ALoader: { durable: { versions: 2 } } }', 'versions is no key of durable'],
     ['macros: { loaded: Persistant }', 'Did you mean Persistent?'],
     ['nodes: { a: { processes: [1] }, b: { processes: [Loader] } }', 'ALoader(1) is on the nodes a and b'],
