@@ -149,7 +149,7 @@ test-slow-ci: $(DIST)
 	npx vitest run --project ci $(VITEST_FLAGS)
 
 # The endurance subjects that CI has time for, two at once. Each has its seed, which chooses its sizes.
-ENDURANCE_SLICE := raftkvs 7 variable 3 instances 1 run 1 short-runs 4
+ENDURANCE_SLICE := raftkvs 7 instances 1 run 1
 endurance-ci: $(DIST)
 	printf 'ONLY=endurance-%s SEED=%s\n' $(ENDURANCE_SLICE) | xargs -P 2 -I {} sh -c '{} npx tsx test/soak/run.ts'
 

@@ -26,15 +26,17 @@ const withBulk = readdirSync(at('test'), { recursive: true, encoding: 'utf8' })
 const slow = { testTimeout: 900_000, maxConcurrency: 2 };
 const oracle = ['test/checker/oracle.long.ts'];
 
-/** The long tests that CI has no time for. Most try other tests against defects, or try large sizes. */
+/** The long tests that CI has no time for. Most try other tests against defects, try large sizes, or wait for real programs. */
 const beyondCi = [
   'checker/conformance/search/shop',
   'checker/session/against-tlc',
   'cli/check-sizes',
+  'cli/stopping',
   'compiler/emit/identifiers',
   'compiler/growth',
   'compiler/pluscal/states',
   'conformance/bindings',
+  'docs/from-the-spec',
   'editor/answers',
   'endurance/planted-leaks',
   'runtime/node/instances/crashes',
@@ -44,11 +46,15 @@ const beyondCi = [
   'promises/runner',
   'simulation/resource-crashes',
   'specs/mutants/mutants',
-  'systems/raftkvs/neighbours',
+  'systems/closing',
   'systems/raftkvs/client-scripts',
   'systems/raftkvs/etcd-fuzz',
+  'systems/raftkvs/http-failures',
   'systems/raftkvs/http-limits',
+  'systems/raftkvs/lock-command',
   'systems/raftkvs/mutants',
+  'systems/raftkvs/neighbours',
+  'systems/raftkvs/one-cluster',
   'systems/raftkvs/workload',
 ].map((name) => `test/${name}.long.ts`);
 

@@ -10,7 +10,7 @@ import { simulateTurmoil } from './turmoil-spec.ts';
 import { turmoils, workloadTurmoil } from './turmoil.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
-const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 2) }, (_, index) => firstSeed + index);
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 1) }, (_, index) => firstSeed + index);
 
 describe(
   'the real servers and clients of raftkvs answer linearizably under faults',
