@@ -62,7 +62,7 @@ export async function endlessTimeNotes(model: BuiltModel, options: ExploreOption
     const text = `Assumed: deadlines do not pass for ever. That was not tested, because ${counter.name} then keeps growing. ${remedy}`;
     return [note('race', text)];
   }
-  const text = `Assumed: deadlines do not pass for ever. Only ${grouped(outcome.statistics.distinct)} states were searched for such a livelock`;
+  const text = `Assumed: deadlines do not pass for ever. Only ${grouped(outcome.statistics.distinct)} states were searched for such a loop`;
   return [note('scope', text)];
 }
 

@@ -116,8 +116,9 @@ export class JsonReader {
     const earlier = texts.length === 0 ? undefined : withAllMarkers();
     if (earlier === undefined || sameValue(earlier, value)) return value;
     const isNamedByType = (marker: string): boolean =>
-      unlessRefused(() => read((text) => (text === marker ? unnamedMarker : withMarkers(text)))) ===
-      undefined;
+      unlessRefused(() =>
+        read((text, fields) => (text === marker ? unnamedMarker : withMarkers(text, fields))),
+      ) === undefined;
     const mayBeModelInput = (marker: string): boolean =>
       examples.length === 0 || examples.flatMap(modelValueNamesIn).includes(marker);
     const meant = [...new Set(texts)].find((text) => isNamedByType(text) || mayBeModelInput(text));
