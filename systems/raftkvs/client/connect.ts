@@ -44,6 +44,7 @@ import { changeServer } from './server-changes.ts';
 import { storeOf } from './store.ts';
 import type { RaftkvsStore } from './store.ts';
 import { UpgradeGate } from './upgrade-gate.ts';
+import { WriteWindow } from './write-window.ts';
 
 /** One connection can announce 4,096 mailboxes. */
 const mostGuests = 4_000;
@@ -141,6 +142,8 @@ export interface InnerOptions extends ConnectOptions {
   readonly loadedSpec?: CompiledSpec | undefined;
   /** Multiplies the size of a pack. */
   readonly packScale?: number;
+  /** Makes large writes take turns. Their time limit then counts only while the cluster answers none of them. */
+  readonly hasWriteWindow?: boolean;
   /** Replaces the transport, for a client inside a server. */
   readonly reroute?: (transport: TlsTransport | undefined) => Transport | undefined;
 }
@@ -196,10 +199,13 @@ export async function openConnection(
     { ...poolOptions, isUrgent: isRenewal, isUnwanted },
     own === undefined ? newLane : undefined,
   );
+  const sendNow = (request: Request, sinceMilliseconds?: number): Promise<Answer | Failure> =>
+    pool.submit(request, undefined, sinceMilliseconds);
+  const writes = options.hasWriteWindow ? new WriteWindow(environment.clock, sendNow) : undefined;
   const packer = new Packer({
     scale: options.packScale,
     environment,
-    send: (request, sinceMilliseconds) => pool.submit(request, undefined, sinceMilliseconds),
+    send: writes === undefined ? sendNow : writes.submit.bind(writes),
     // In an edited spec, a command and the operation of the same name may differ.
     hasRevisions: () => spec === shippedSpec && lanes.servers.hasRevisions,
   });

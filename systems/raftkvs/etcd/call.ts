@@ -6,11 +6,8 @@ import type { Exchange, Receiver } from './exchange.ts';
 import type { Call } from './service.ts';
 import { Status, statusOf } from './statuses.ts';
 
-/** The time that a client gets to send the request of a unary call, and to take the end of any call. */
+/** The time that a client gets to send the request of a unary call, and to take each slice of a response. */
 export const patienceMilliseconds = 60_000;
-
-/** It gets a second more for each mebibyte of a response. */
-const bytesPerMillisecond = (1024 * 1024) / 1_000;
 
 /** The period of `review`. */
 export const reviewMilliseconds = 1_000;
@@ -123,7 +120,7 @@ export abstract class ServerCall implements Call, Caller, Receiver {
   protected finish(status: Status | undefined): void {
     const now = performance.now();
     this.isOver = true;
-    this.resetMilliseconds = now + patienceMilliseconds + this.claim.bytes / bytesPerMillisecond;
+    this.resetMilliseconds = now + patienceMilliseconds;
     this.claim.abandon();
     clearTimeout(this.timer);
     this.host.onStatus(this, status, now - this.startMilliseconds);

@@ -1,4 +1,5 @@
 /** The ways in which a call can appear on an exchange: gRPC, or JSON. */
+import type { Fields } from './exchange.ts';
 import type { Message } from './protobuf.ts';
 import type { Handler, Reply } from './service.ts';
 import type { Status } from './statuses.ts';
@@ -8,6 +9,16 @@ export interface Route {
   readonly request: Message<unknown>;
   readonly response: Message<unknown>;
   readonly handler: Handler<unknown, unknown>;
+}
+
+/** A unary call, as its dialect sees it. */
+export interface Responder {
+  /** True if the response holds room that other calls may need. It must then go through `deliver`. */
+  readonly hasRoom: boolean;
+  /** Counts a response that had to be encoded. It may throw, so call it before anything is sent. */
+  hold(bytes: number): void;
+  /** Sends a body as fast as the client reads, and ends the exchange. The headers must come first. */
+  deliver(chunks: Iterable<Buffer>, trailers?: Fields): void;
 }
 
 /** Each call has its own. The methods that read throw a Status for a client's mistake. */
@@ -33,8 +44,8 @@ export interface Dialect {
   encode(reply: Reply<unknown>): readonly Buffer[];
   /** In JSON, the parts of one write are one message. */
   write(parts: readonly Buffer[], onSent?: () => void): void;
-  /** Ends a unary call. `hold` learns the size of what has to be encoded, and may throw before anything is sent. */
-  answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void;
+  /** Ends a unary call. */
+  answer(reply: Reply<unknown>, call: Responder): void;
   /** Ends any other call. Undefined means OK. */
   end(status: Status | undefined): void;
 }

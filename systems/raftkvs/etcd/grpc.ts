@@ -1,6 +1,6 @@
 /** A call in gRPC's protocol. */
 import { messageOf } from '../../shared/text.ts';
-import type { Dialect, Route } from './dialect.ts';
+import type { Dialect, Responder, Route } from './dialect.ts';
 import { headerLimitBytes } from './exchange.ts';
 import type { Exchange, Fields } from './exchange.ts';
 import { FrameReader, framesOf, lengthOf, messageLimitBytes, prefixBytes } from './frames.ts';
@@ -101,10 +101,11 @@ export class GrpcDialect implements Dialect {
     this.exchange.write(parts, onSent);
   }
 
-  answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void {
+  answer(reply: Reply<unknown>, call: Responder): void {
     const parts = this.encode(reply);
-    if (!Array.isArray(reply)) holder.hold(lengthOf(parts));
+    if (!Array.isArray(reply)) call.hold(lengthOf(parts));
     this.begin();
+    if (call.hasRoom) return call.deliver(parts, success);
     this.exchange.write(parts);
     this.end(undefined);
   }

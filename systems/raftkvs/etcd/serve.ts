@@ -49,7 +49,8 @@ export async function serveEtcd(
     );
   const gateway = openGateway(config, server, options);
   const backend = backendOf(server, gateway);
-  const dispatcher = new Dispatcher(servicesOf(backend, options), backend, lineOf(server), options);
+  const line = lineOf(config, server, logger);
+  const dispatcher = new Dispatcher(servicesOf(backend, options), backend, line, options);
   const port = new EtcdPort(server.security, (exchange) => dispatcher.accept(exchange));
   await listen(port.listener, { flag: 'etcd', title: 'etcd' }, server, gateway, options);
   const reviews = setInterval(() => dispatcher.review(), reviewMilliseconds);

@@ -1,13 +1,15 @@
 /** A call with one request and one response. It waits in the server's line: to send a large request, and to run. */
 import { uncountedBytes } from '../gateway/claim.ts';
 import { patienceMilliseconds, ServerCall } from './call.ts';
+import type { Responder } from './dialect.ts';
 import { firstWindowBytes } from './exchange.ts';
+import type { Fields } from './exchange.ts';
 import type { Reply, UnaryHandler } from './service.ts';
 import { ownError } from './statuses.ts';
 import type { Status } from './statuses.ts';
 import { Throttle } from './throttle.ts';
 
-export class UnaryCall extends ServerCall {
+export class UnaryCall extends ServerCall implements Responder {
   private readonly throttle = Throttle.of(this.exchange.connection);
   /** A request that exceeds its first window is `held` until it has room, and is then `invited`. */
   private upload: 'starting' | 'held' | 'invited' | 'ended' = 'starting';
@@ -17,6 +19,10 @@ export class UnaryCall extends ServerCall {
 
   override get awaitsClient(): boolean {
     return this.upload === 'invited' || this.isOver;
+  }
+
+  get hasRoom(): boolean {
+    return this.claim.roomBytes > 0;
   }
 
   override start(): void {
@@ -57,6 +63,21 @@ export class UnaryCall extends ServerCall {
         'the request has taken effect, but this server has no room for the response',
       );
     claim.keepOnly(bytes);
+  }
+
+  deliver(chunks: Iterable<Buffer>, trailers?: Fields): void {
+    const { exchange } = this;
+    this.claim.deliver(chunks, {
+      get isClosed() {
+        return exchange.isClosed;
+      },
+      write: (slice, onSent) => {
+        this.resetMilliseconds = performance.now() + patienceMilliseconds;
+        exchange.write([slice], onSent);
+      },
+      end: () => exchange.end(trailers),
+      reset: () => exchange.reset(),
+    });
   }
 
   protected override finish(status: Status | undefined): void {

@@ -1,5 +1,7 @@
 import type { Socket } from '../server/security.ts';
 import type { Share } from './budget.ts';
+import { Delivery } from './delivery.ts';
+import type { Outlet } from './delivery.ts';
 import { Problem } from './problems.ts';
 import type { Account, Caller, PlaceKind, Ticket, Wait, WaitingLine } from './waiting-line.ts';
 
@@ -25,6 +27,7 @@ export class Claim implements Ticket {
   private place: PlaceKind | undefined = undefined;
   private isRunning = false;
   private wait: (Wait & { readonly cancel: (() => void) | undefined }) | undefined = undefined;
+  private delivery: Delivery | undefined = undefined;
   private state: 'open' | 'abandoned' | 'closed' = 'open';
 
   constructor(line: WaitingLine, socket: Socket, caller: Caller, budget: 'requests' | 'streams') {
@@ -132,6 +135,17 @@ export class Claim implements Ticket {
     this.adjust(bytes - this.bytes);
   }
 
+  /** Sends the call's response as fast as its client reads. The line can then take back its room without ending the call. */
+  deliver(chunks: Iterable<Buffer>, outlet: Outlet): void {
+    this.delivery = new Delivery(chunks, outlet, this.line.spool);
+    this.delivery.send();
+  }
+
+  spill(): boolean {
+    this.delivery?.spill(this.bytes, () => this.keepOnly(0));
+    return this.delivery?.isSpilling === true;
+  }
+
   releaseSpare(): void {
     if (this.spareBytes === 0) return;
     this.adjust(-this.spareBytes);
@@ -156,6 +170,7 @@ export class Claim implements Ticket {
   close(): void {
     this.abandon();
     this.stopRunning();
+    this.delivery?.close();
     this.keepOnly(0);
     this.state = 'closed';
     if (this.place !== undefined) this.account.places[this.place] -= 1;

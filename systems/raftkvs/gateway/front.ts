@@ -1,6 +1,7 @@
 /** The parts that the HTTP API and the etcd API share. */
 import { once } from 'node:events';
 import type { Server } from 'node:http';
+import { tmpdir } from 'node:os';
 import type { Address } from 'mpcal-ts/runtime';
 import { parseAddress } from '../../shared/address.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -10,6 +11,7 @@ import { memoryBudget } from '../server/memory.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { startFailure } from '../start-failure.ts';
 import { Gateway } from './gateway.ts';
+import { Spool } from './spool.ts';
 import { WaitingLine } from './waiting-line.ts';
 
 export interface ApiOptions {
@@ -34,8 +36,17 @@ const leastRoomBytes = 20 * 1024 * 1024;
 const lines = new WeakMap<RunningServer, WaitingLine>();
 
 /** The APIs of a server share one heap, and so one waiting line. */
-export function lineOf(server: RunningServer): WaitingLine {
-  const line = lines.get(server) ?? new WaitingLine(Math.max(leastRoomBytes, memoryBudget().mailboxBytes));
+export function lineOf(config: RaftkvsConfig, server: RunningServer, logger: Logger): WaitingLine {
+  const known = lines.get(server);
+  if (known !== undefined) return known;
+  const directory = config.persist ? config.dataDir : tmpdir();
+  const spool = new Spool(directory, (error) =>
+    logger.warn(
+      { event: 'spool-failed' },
+      `cannot keep the response to a slow client in ${directory}: ${messageOf(error)}`,
+    ),
+  );
+  const line = new WaitingLine(Math.max(leastRoomBytes, memoryBudget().mailboxBytes), spool);
   lines.set(server, line);
   return line;
 }
@@ -45,6 +56,7 @@ export function openGateway(config: RaftkvsConfig, server: RunningServer, option
     ...server.security.clientOptions,
     // On the leader, a gateway shares the server's thread, so smaller packs could not overlap.
     packScale: 4,
+    hasWriteWindow: true,
     loadedSpec: server.spec,
     requestTimeoutMilliseconds: options.timeoutMilliseconds,
   });

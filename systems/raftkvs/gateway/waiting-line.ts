@@ -5,11 +5,13 @@
  * Invariant: the room that calls were granted fits the limit, apart from that of one call, which has the *pass*. That call
  * never waits in the line again, and a call that has room never waits for a place. So calls that each hold a part of their
  * memory cannot deadlock, and a call of any size gets through. Connections take turns, so each call gets the pass in the
- * end, unless its bytes fit earlier.
+ * end, unless its bytes fit earlier. No client decides how long that takes by reading slowly: a response that is in the
+ * way moves to the *spool* on disk.
  */
 import type { Socket } from '../server/security.ts';
 import { Share } from './budget.ts';
 import type { Budget } from './budget.ts';
+import type { Spool } from './spool.ts';
 
 /** The calls that run at once on a server. */
 export const mostRunningCalls = 3_072;
@@ -21,8 +23,8 @@ const mostConnectionRoomBytes = 8 * 1024 * 1024;
 const allowanceBytes = 32 * 1024;
 
 /** A client has stalled if its connection carries less than `leastTrafficBytes` during so many checks. */
-const stalledChecks = 10;
-const checkMilliseconds = 1_000;
+const stalledChecks = 40;
+const checkMilliseconds = 250;
 const leastTrafficBytes = 64 * 1024;
 
 export type PlaceKind = keyof typeof mostPlaces;
@@ -43,6 +45,8 @@ export interface Ticket {
   readonly caller: Caller;
   /** Only the line changes this. */
   roomBytes: number;
+  /** Starts to move the call's response to the spool, if it can. Returns true while that is being written. */
+  spill(): boolean;
 }
 
 export interface Wait {
@@ -75,6 +79,7 @@ export class WaitingLine {
   readonly requests: Budget;
   /** The same for the messages of streams. Locks depend on renewals, so no flood of other calls may end those. */
   readonly streams: Budget;
+  readonly spool: Spool;
   runningCalls = 0;
   /** A call gets no room while the others of its connection have this much. Their writes would delay everybody's. */
   private readonly connectionRoomBytes: number;
@@ -87,17 +92,19 @@ export class WaitingLine {
   private isScheduled = false;
   private checks: NodeJS.Timeout | undefined = undefined;
 
-  constructor(limitBytes: number) {
+  constructor(limitBytes: number, spool: Spool) {
+    this.spool = spool;
     this.connectionRoomBytes = Math.min(limitBytes / 4, mostConnectionRoomBytes);
     this.room = { limitBytes, allowanceBytes: 0, usedBytes: 0 };
     this.requests = { limitBytes: 2 * limitBytes, allowanceBytes, usedBytes: 0 };
     this.streams = { limitBytes, allowanceBytes, usedBytes: 0 };
   }
 
-  /** True if no call runs, waits or holds memory. */
+  /** True if no call runs, waits or holds memory or a file. */
   get isIdle(): boolean {
     const bytes = this.room.usedBytes + this.requests.usedBytes + this.streams.usedBytes;
-    return bytes === 0 && this.runningCalls + this.holders.size + this.queues.size === 0;
+    const calls = this.runningCalls + this.holders.size + this.queues.size;
+    return bytes === 0 && calls === 0 && this.spool.isEmpty;
   }
 
   accountOf(socket: Socket): Account {
@@ -126,7 +133,7 @@ export class WaitingLine {
     const queue = queueOf(wait);
     this.queues.add(queue.add(wait));
     if (typeof wait.need === 'number')
-      this.checks ??= setInterval(() => this.resetStalled(), checkMilliseconds).unref();
+      this.checks ??= setInterval(() => this.reclaimRoom(), checkMilliseconds).unref();
     this.review();
   }
 
@@ -193,14 +200,18 @@ export class WaitingLine {
     return true;
   }
 
-  /** Takes the room from clients that have stopped reading or sending, if another connection waits for room. */
-  private resetStalled(): void {
+  /**
+   * Takes back the room that waits for a client, if another connection needs some. A response moves to the spool. An upload,
+   * or a response for which the spool has no space, is broken off if its client has stalled.
+   */
+  private reclaimRoom(): void {
     const waiting = [...this.queues].filter((queue) => typeof firstOf(queue)?.need === 'number');
-    for (const [{ account, caller }, progress] of this.holders) {
+    for (const [ticket, progress] of this.holders) {
+      const { account, caller } = ticket;
       const { bytesRead, bytesWritten, writableLength } = account.socket;
       const trafficBytes = bytesRead + bytesWritten - writableLength;
       const isInTheWay = caller.awaitsClient && waiting.some((queue) => queue !== account.queues.room);
-      if (!isInTheWay || trafficBytes - progress.trafficBytes >= leastTrafficBytes) {
+      if (!isInTheWay || ticket.spill() || trafficBytes - progress.trafficBytes >= leastTrafficBytes) {
         progress.trafficBytes = trafficBytes;
         progress.checks = 0;
       } else if ((progress.checks += 1) >= stalledChecks) caller.reset();

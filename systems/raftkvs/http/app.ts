@@ -89,10 +89,11 @@ async function answer(route: Route, bindings: HttpBindings, parts: AppParts & Ba
     const tag = revision === undefined ? {} : { etag: tagOf(revision) };
     status = text === '' ? 304 : 200;
     // The adapter would call a 304 without a type plain text.
-    response =
-      text === ''
-        ? new Response(null, { status, headers: { ...jsonHeaders, ...tag } })
-        : jsonResponse(status, text, tag);
+    if (text === '') response = new Response(null, { status, headers: { ...jsonHeaders, ...tag } });
+    else if (visit.claim.roomBytes > 0 && bindings.incoming.method !== 'HEAD') {
+      visit.deliver({ ...jsonHeaders, ...tag }, Buffer.from(`${text}\n`));
+      response = RESPONSE_ALREADY_SENT;
+    } else response = jsonResponse(status, text, tag);
   } catch (error) {
     visit.onHandled(0);
     const problem = problemOf(error);

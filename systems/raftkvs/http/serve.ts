@@ -28,7 +28,7 @@ export async function serveApi(
 ): Promise<Api> {
   const { address, timeoutMilliseconds, logger } = options;
   const gateway = openGateway(config, server, options);
-  const line = lineOf(server);
+  const line = lineOf(config, server, logger);
   const app = newApp({ server, line, logger, withStore: (request) => gateway.run(request) });
   const handle = getRequestListener(app.fetch, { hostname: 'localhost', errorHandler: malformedUrl });
   const latest = new WeakMap<Duplex, ServerResponse>();

@@ -48,6 +48,20 @@ export class Visit implements Caller {
     if (this.isClosed) this.claim.close();
   }
 
+  /** Sends a body as fast as the client reads. The line can then take back its room without ending the request. */
+  deliver(headers: Readonly<Record<string, string>>, body: Buffer): void {
+    const { response } = this;
+    response.writeHead(200, { ...headers, 'content-length': body.length });
+    this.claim.deliver([body], {
+      get isClosed() {
+        return response.req.socket.destroyed;
+      },
+      write: (slice, onSent) => response.write(slice, () => setImmediate(onSent)),
+      end: () => response.end(),
+      reset: () => this.reset(),
+    });
+  }
+
   onClose(): void {
     this.isClosed = true;
     if (this.isHandled) this.claim.close();

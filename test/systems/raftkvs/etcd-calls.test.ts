@@ -12,12 +12,12 @@ import type { MethodName } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Backend } from '../../../systems/raftkvs/etcd/service.ts';
 import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import { watchService } from '../../../systems/raftkvs/etcd/watch.ts';
-import { mostRunningCalls, WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
+import { mostRunningCalls } from '../../../systems/raftkvs/gateway/waiting-line.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { settle, stopTheClock } from '../../waiting.ts';
 import { silentLogger } from './cluster.ts';
-import { fillRoom, otherClaim } from './full-line.ts';
+import { fillRoom, newLine, otherClaim } from './full-line.ts';
 
 function portOf(
   answer: (operation: Operation) => unknown = () => new Promise(() => undefined),
@@ -42,13 +42,13 @@ function portOf(
     ...watchService(backend),
     ...clusterService(backend),
   };
-  const line = new WaitingLine(limitBytes);
+  const line = newLine(limitBytes);
   const dispatcher = new Dispatcher(service, backend, line, {
     logger: silentLogger(),
     timeoutMilliseconds: 7_000,
   });
   const usual = newConnection();
-  /** The exchange stays open, like that of a client that does not read. */
+  /** The exchange takes all that is written unless it is stalled, but stays open. */
   const open = (
     name: MethodName,
     requests: readonly object[],
@@ -56,7 +56,8 @@ function portOf(
     connection: Connection = usual,
   ) => {
     const written: Buffer[] = [];
-    const stream = { destroyed: false, allowedBytes: 0 };
+    const stream = { destroyed: false, allowedBytes: 0, isStalled: false };
+    const unsent: (() => void)[] = [];
     const grpc = {
       ':method': 'POST',
       ':scheme': 'http',
@@ -73,14 +74,19 @@ function portOf(
       },
       ...{ respond: () => undefined, end: () => undefined },
       allow: (bytes) => (stream.allowedBytes = bytes),
-      write: (parts) => written.push(...parts),
+      write: (parts, onSent) => {
+        written.push(...parts);
+        if (onSent === undefined) return;
+        if (stream.isStalled) unsent.push(onSent);
+        else queueMicrotask(onSent);
+      },
       reset: () => (stream.destroyed = true),
     });
     for (const request of requests)
       receiver.onData(withPrefix(methods[name].request.encode(request, prefixBytes)));
     const responses = () =>
       written.map((frame) => methods[name].response.decode(frame.subarray(prefixBytes)));
-    return { stream, receiver, written, responses };
+    return { stream, receiver, written, unsent, responses };
   };
   const call = async (...parts: Parameters<typeof open>) => {
     const opened = open(...parts);
@@ -270,6 +276,23 @@ describe('a call of the etcd API', () => {
     };
     expect(resetAfter(59_999)).not.toContain(true);
     expect(resetAfter(2)).toEqual([true, true, false, false]);
+  });
+
+  it('is not reset while its client keeps reading, however slowly', async () => {
+    const advance = stopTheClock();
+    const { open, dispatcher } = portOf(() => page(1, false, 'x'.repeat(1_000_000)));
+    const { stream, unsent } = open('Range', [{ key: 'a' }]);
+    stream.isStalled = true;
+    await settle();
+    for (let slices = 0; slices < 4; slices += 1) {
+      advance(59_000);
+      dispatcher.review();
+      unsent.pop()?.();
+    }
+    expect(stream.destroyed).toBe(false);
+    advance(61_000);
+    dispatcher.review();
+    expect(stream.destroyed).toBe(true);
   });
 
   it('may open a stream that requires a leader while its server starts', async () => {

@@ -3,13 +3,13 @@ import { expect, it } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { MethodName, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft, Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient } from './etcd-api.ts';
 import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
+import { lineOfLeader } from './full-line.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const count = Number(process.env['COUNT'] ?? 2_000);
@@ -195,7 +195,7 @@ it(
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     const { address, client } = await serveEtcdDuring(context, cluster);
     let revision = await empty(client);
-    const line = lineOf(await cluster.leader());
+    const line = await lineOfLeader(cluster);
 
     const random = seededRandom(firstSeed);
     const answered = new Set<MethodName>();

@@ -7,11 +7,11 @@ import { ObjectReader } from '../../../systems/raftkvs/etcd/json/reader.ts';
 import { methods } from '../../../systems/raftkvs/etcd/messages.ts';
 import { Message } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import type { Kind } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { serveEtcdDuring } from './etcd-api.ts';
 import { base64, open, post, spellings } from './etcd-json.ts';
+import { lineOfLeader } from './full-line.ts';
 
 useVirtualTime();
 
@@ -161,6 +161,6 @@ it('streams events until the client leaves or the server stops, and then returns
   await api.close();
   expect(await next()).toMatchObject({ error: { grpc_code: 14, http_code: 503 } });
   expect((await post(address, '/health', '', { method: 'GET' }))[0]).toBe(503);
-  const line = lineOf(await cluster.leader());
+  const line = await lineOfLeader(cluster);
   await until('all memory to return', () => line.isIdle);
 });

@@ -4,13 +4,12 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
-import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
 import type { EtcdClient, TestEtcd } from './etcd-api.ts';
-import { fillRoom } from './full-line.ts';
+import { fillRoom, lineOfLeader } from './full-line.ts';
 import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
 
 useVirtualTime();
@@ -87,7 +86,7 @@ describe('the etcd API of one server', () => {
 
   it('answers small calls, renews leases and creates watches while a large call waits for room', async (context) => {
     await client.call('Put', { key: 'large', value: 'x'.repeat(200_000) });
-    const line = lineOf(await cluster.leader());
+    const line = await lineOfLeader(cluster);
     await until('an idle line', () => line.room.usedBytes === 0);
     const free = fillRoom(line);
     context.onTestFinished(free);

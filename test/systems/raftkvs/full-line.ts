@@ -1,6 +1,22 @@
+import { tmpdir } from 'node:os';
 import { Claim } from '../../../systems/raftkvs/gateway/claim.ts';
-import type { WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
+import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
+import { Spool } from '../../../systems/raftkvs/gateway/spool.ts';
+import { WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
+import { silentLogger } from './cluster.ts';
+import type { TestCluster } from './cluster.ts';
+
+export function newLine(limitBytes: number): WaitingLine {
+  const spool = new Spool(tmpdir(), (error) => {
+    throw error;
+  });
+  return new WaitingLine(limitBytes, spool);
+}
+
+export async function lineOfLeader(cluster: TestCluster): Promise<WaitingLine> {
+  return lineOf(cluster.config, await cluster.leader(), silentLogger());
+}
 
 /** A call on a connection of its own, which the server is working on. */
 export function otherClaim(line: WaitingLine): Claim {

@@ -1,12 +1,11 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, vi } from 'vitest';
-import { lineOf } from '../../../systems/raftkvs/gateway/front.ts';
 import { problemOf } from '../../../systems/raftkvs/gateway/problems.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
-import { fillRoom, otherClaim } from './full-line.ts';
+import { fillRoom, lineOfLeader, otherClaim } from './full-line.ts';
 import { refusal, send, TestApi } from './http-api.ts';
 
 useVirtualTime();
@@ -19,7 +18,7 @@ describe('the HTTP API', () => {
     const api = await TestApi.start(cluster, 1);
     context.onTestFinished(api.close);
     await api.send('PUT /v1/keys/large', { value });
-    const line = lineOf(await cluster.leader());
+    const line = await lineOfLeader(cluster);
     await until('an idle line', () => line.isIdle);
     const free = fillRoom(line);
     const join = vi.spyOn(line, 'join');
@@ -46,7 +45,7 @@ describe('the HTTP API', () => {
     const api = await TestApi.start(cluster, 1);
     context.onTestFinished(api.close);
     await api.send('PUT /v1/keys/large', { value });
-    const line = lineOf(await cluster.leader());
+    const line = await lineOfLeader(cluster);
     await until('an idle line', () => line.isIdle);
     const free = fillRoom(line);
     const join = vi.spyOn(line, 'join');
@@ -68,7 +67,7 @@ describe('the HTTP API', () => {
     const cluster = await TestCluster.during(context, { servers: 1 });
     const api = await TestApi.start(cluster, 1);
     context.onTestFinished(api.close);
-    const line = lineOf(await cluster.leader());
+    const line = await lineOfLeader(cluster);
     otherClaim(line).adjust(line.requests.limitBytes);
     expect(await api.send('PUT /v1/keys/a', { value })).toMatchObject(refusal(503, 'BUSY'));
     expect(await api.send('PUT /v1/keys/a', { value: '1' })).toMatchObject({ status: 200 });

@@ -1,10 +1,11 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Claim } from '../../../systems/raftkvs/gateway/claim.ts';
-import { mostRunningCalls, WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
+import { mostRunningCalls } from '../../../systems/raftkvs/gateway/waiting-line.ts';
+import type { WaitingLine } from '../../../systems/raftkvs/gateway/waiting-line.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { settle } from '../../waiting.ts';
-import { fillRoom } from './full-line.ts';
+import { fillRoom, newLine } from './full-line.ts';
 
 const megabyte = 1_000_000;
 const limitBytes = 20 * megabyte;
@@ -24,7 +25,7 @@ describe('the waiting line', () => {
     'finishes all calls that grow in steps, and only one exceeds the limit (seed %i)',
     async (seed) => {
       const random = seededRandom(seed);
-      const line = new WaitingLine(limitBytes);
+      const line = newLine(limitBytes);
       const sockets = Array.from({ length: 5 }, newSocket);
       const claims = Array.from({ length: 60 }, (_, n) => callIn(line, sockets[n % sockets.length]).claim);
       let [finished, mostBytes] = [0, 0];
@@ -50,7 +51,7 @@ describe('the waiting line', () => {
   );
 
   it('lets the call with the pass overtake the waiting calls of its own connection', () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const { claim, socket } = callIn(line);
     claim.tryTake(limitBytes);
     const [other, own] = [vi.fn(), vi.fn()];
@@ -60,7 +61,7 @@ describe('the waiting line', () => {
   });
 
   it('gives the pass to the connections in turns, and not to a newcomer', async () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const first = callIn(line).claim;
     first.tryTake(limitBytes);
     const order: string[] = [];
@@ -81,14 +82,14 @@ describe('the waiting line', () => {
   });
 
   it('keeps room for others, however much one connection asks for', () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const heavy = newSocket();
     while (callIn(line, heavy).claim.tryTake(megabyte));
     expect(callIn(line).claim.tryTake(6 * megabyte)).toBe(true);
   });
 
   it('runs small calls while large ones hold all the room, and more wait than the server has places', async () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     fillRoom(line);
     for (let count = 0; count < mostRunningCalls; count += 1) {
       const { claim } = callIn(line);
@@ -101,7 +102,7 @@ describe('the waiting line', () => {
   });
 
   it('gives no room to a response that must follow another, until that has left', async () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const first = callIn(line);
     const second = callIn(line, first.socket);
     second.caller.isBehind = true;
@@ -116,7 +117,7 @@ describe('the waiting line', () => {
   });
 
   it('refuses floods, but not the requests of a light connection, nor the messages of any stream', () => {
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const floods = Array.from({ length: 20 }, () => callIn(line));
     for (const { claim } of floods) while (claim.tryReceive(10_000));
     expect(line.requests.usedBytes).toBeLessThan(2 * limitBytes + megabyte);
@@ -128,7 +129,7 @@ describe('the waiting line', () => {
   it('resets only a client that has stalled for ten seconds while another connection waits', () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
-    const line = new WaitingLine(limitBytes);
+    const line = newLine(limitBytes);
     const [stalled, slow, running] = [callIn(line), callIn(line), callIn(line)];
     running.caller.awaitsClient = false;
     for (const { claim } of [stalled, slow, running])

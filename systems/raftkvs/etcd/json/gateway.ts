@@ -1,7 +1,7 @@
 /** A call in the protocol of etcd's JSON gateway. */
 import { STATUS_CODES } from 'node:http';
 import { showValue } from '../../../shared/text.ts';
-import type { Dialect, Route } from '../dialect.ts';
+import type { Dialect, Responder, Route } from '../dialect.ts';
 import { headerLimitBytes } from '../exchange.ts';
 import type { Exchange, Fields } from '../exchange.ts';
 import { messageLimitBytes, requireSize } from '../frames.ts';
@@ -138,12 +138,18 @@ export class JsonDialect implements Dialect {
     this.exchange.write(parts, onSent);
   }
 
-  answer(reply: Reply<unknown>, holder: { hold(bytes: number): void }): void {
+  answer(reply: Reply<unknown>, call: Responder): void {
     const { response } = this.found as Route;
-    if (Array.isArray(reply)) return this.pour(textsOf(response, reply as readonly Buffer[]));
+    if (Array.isArray(reply)) {
+      this.exchange.respond(responseHeaders);
+      this.hasResponded = true;
+      return call.deliver(buffersOf(textsOf(response, reply as readonly Buffer[])));
+    }
     const body = Buffer.from(JSON.stringify(jsonOf(response, reply)));
-    holder.hold(body.length);
-    this.endWith(body);
+    call.hold(body.length);
+    if (!call.hasRoom) return this.endWith(body);
+    this.exchange.respond({ ...responseHeaders, 'content-length': String(body.length) });
+    call.deliver([body]);
   }
 
   end(status: Status | undefined): void {
@@ -165,13 +171,6 @@ export class JsonDialect implements Dialect {
     throw ownError('UNIMPLEMENTED', `${showValue(path)} ${remedy}`);
   }
 
-  /** Translates a long response only as fast as its client reads. */
-  private pour(texts: Iterator<string, undefined>): void {
-    const text = this.exchange.isClosed ? undefined : texts.next().value;
-    if (text === undefined) this.exchange.end();
-    else this.write([Buffer.from(text)], () => this.pour(texts));
-  }
-
   protected endWith(body: Buffer, headers?: Fields): void {
     const { exchange } = this;
     if (!this.hasResponded)
@@ -179,6 +178,11 @@ export class JsonDialect implements Dialect {
     if (exchange.headers.get(':method') !== 'HEAD') exchange.write([body]);
     exchange.end();
   }
+}
+
+/** A long response is translated only as far as it is needed. */
+function* buffersOf(texts: Iterable<string>): Generator<Buffer> {
+  for (const text of texts) yield Buffer.from(text);
 }
 
 function lineOf(json: object): Buffer {
