@@ -142,8 +142,8 @@ export interface InnerOptions extends ConnectOptions {
   readonly loadedSpec?: CompiledSpec | undefined;
   /** Multiplies the size of a pack. */
   readonly packScale?: number;
-  /** Makes large writes take turns. Their time limit then counts only while the cluster answers none of them. */
-  readonly hasWriteWindow?: boolean;
+  /** Large writes take turns, and a request does not time out while the cluster is answering earlier ones. */
+  readonly isPatient?: boolean;
   /** Replaces the transport, for a client inside a server. */
   readonly reroute?: (transport: TlsTransport | undefined) => Transport | undefined;
 }
@@ -196,14 +196,15 @@ export async function openConnection(
   };
   const pool = new RequestPool<Request, Answer | Failure>(
     own === undefined ? [] : lanes.start(own.identities),
-    { ...poolOptions, isUrgent: isRenewal, isUnwanted },
+    { ...poolOptions, isUrgent: isRenewal, isUnwanted, isPatient: options.isPatient },
     own === undefined ? newLane : undefined,
   );
   const sendNow = (request: Request, sinceMilliseconds?: number): Promise<Answer | Failure> =>
     pool.submit(request, undefined, sinceMilliseconds);
-  const writes = options.hasWriteWindow ? new WriteWindow(environment.clock, sendNow) : undefined;
+  const writes = options.isPatient ? new WriteWindow(environment.clock, sendNow) : undefined;
   const packer = new Packer({
     scale: options.packScale,
+    isPatient: options.isPatient,
     environment,
     send: writes === undefined ? sendNow : writes.submit.bind(writes),
     // In an edited spec, a command and the operation of the same name may differ.

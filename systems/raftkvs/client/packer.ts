@@ -22,6 +22,8 @@ export interface PackerOptions {
   readonly environment: Environment;
   /** Multiplies the size of a pack, and the writes under way. */
   readonly scale?: number | undefined;
+  /** If a pack is answered in part, the time limit of the rest begins again. */
+  readonly isPatient?: boolean | undefined;
   /** @param sinceMilliseconds When the request was first sent, if this is a repeat. */
   readonly send: (request: Request, sinceMilliseconds?: number) => Promise<Answer | Failure>;
   /** A batch would start the cluster's revisions, which ends its option to roll back. */
@@ -207,7 +209,14 @@ export class Packer {
         (answer) => {
           this.unanswered -= callers.length;
           // The operations without a result were not executed.
-          if (!('failure' in answer)) this.send(type, answered(callers, answer.results), sinceMilliseconds);
+          if (!('failure' in answer)) {
+            const { isPatient, environment } = this.options;
+            const since =
+              isPatient && answer.results.length > 0
+                ? environment.clock.nowMilliseconds()
+                : sinceMilliseconds;
+            this.send(type, answered(callers, answer.results), since);
+          }
           // A refusal may be due to another caller's operation, as in a full store.
           else if (type === 'query' || !answer.isInDoubt) this.sendEach(callers, sinceMilliseconds);
           else for (const { resolve } of callers) resolve(answer);

@@ -13,6 +13,8 @@ export interface RequestPoolOptions<Request = unknown> {
   readonly environment: Environment;
   /** Unanswered requests are abandoned after this time. By default they wait indefinitely. */
   readonly requestTimeoutMilliseconds?: number | undefined;
+  /** The time limit of a request under way begins again with each answer to an earlier one. */
+  readonly isPatient?: boolean | undefined;
   /** True if the request changes nothing. By default any request may. */
   readonly isRead?: (request: Request) => boolean;
   /** True if the request must overtake the queue, however long that is. */
@@ -34,6 +36,10 @@ interface Waiting<Request, Answer> {
   readonly request: Request;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: unknown) => void;
+  /** Counts the requests in the order of their arrival. */
+  readonly number: number;
+  /** When the cluster last answered an earlier request, if that was after the timer was set. */
+  progressMilliseconds: number | undefined;
   timer: Timer | undefined;
   /** Undefined while the request is in the queue. */
   lane: Lane<Request, Answer> | undefined;
@@ -46,6 +52,7 @@ export class RequestPool<Request, Answer> {
   private readonly newLane: NewLane<Request, Answer>;
   private queue: Waiting<Request, Answer>[] = [];
   private queueHead = 0;
+  private arrivals = 0;
   private readonly urgent = new Set<Waiting<Request, Answer>>();
   private readonly underWay = new Map<Lane<Request, Answer>, Waiting<Request, Answer> | undefined>();
   private readonly options: RequestPoolOptions<Request>;
@@ -75,7 +82,17 @@ export class RequestPool<Request, Answer> {
         reject(this.closedBy);
         return;
       }
-      const waiting = { request, resolve, reject, timer: undefined, lane: undefined, settled: false };
+      this.arrivals += 1;
+      const waiting = {
+        request,
+        resolve,
+        reject,
+        number: this.arrivals,
+        progressMilliseconds: undefined,
+        timer: undefined,
+        lane: undefined,
+        settled: false,
+      };
       if (this.dropIfUnwanted(waiting)) return;
       const lane = this.free.pop() ?? this.newLane();
       const isUrgent = lane === undefined && this.options.isUrgent?.(request) === true;
@@ -128,6 +145,9 @@ export class RequestPool<Request, Answer> {
     const { clock } = this.options.environment;
     const spent = sinceMilliseconds === undefined ? 0 : clock.nowMilliseconds() - sinceMilliseconds;
     waiting.timer = clock.setTimer(Math.max(0, limit - spent), () => {
+      const { progressMilliseconds } = waiting;
+      waiting.progressMilliseconds = undefined;
+      if (progressMilliseconds !== undefined) return this.setTimer(waiting, progressMilliseconds);
       const doubt = this.options.isRead?.(waiting.request) ? '' : ' (a change may still take effect)';
       const outcome =
         waiting.lane === undefined ? ' (it was not sent, because all clients were busy)' : doubt;
@@ -149,6 +169,7 @@ export class RequestPool<Request, Answer> {
           waiting.settled = true;
           waiting.timer?.cancel();
           waiting.resolve(answer);
+          if (this.options.isPatient) this.noteProgress(waiting);
         }
         this.serveNext(lane);
       },
@@ -157,6 +178,12 @@ export class RequestPool<Request, Answer> {
         this.fail(waiting, error);
       },
     );
+  }
+
+  private noteProgress(answered: Waiting<Request, Answer>): void {
+    const now = this.options.environment.clock.nowMilliseconds();
+    for (const other of this.underWay.values())
+      if (other !== undefined && other.number > answered.number) other.progressMilliseconds = now;
   }
 
   private serveNext(lane: Lane<Request, Answer>): void {

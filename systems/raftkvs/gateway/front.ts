@@ -56,7 +56,7 @@ export function openGateway(config: RaftkvsConfig, server: RunningServer, option
     ...server.security.clientOptions,
     // On the leader, a gateway shares the server's thread, so smaller packs could not overlap.
     packScale: 4,
-    hasWriteWindow: true,
+    isPatient: true,
     loadedSpec: server.spec,
     requestTimeoutMilliseconds: options.timeoutMilliseconds,
   });

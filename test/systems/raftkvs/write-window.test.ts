@@ -19,7 +19,7 @@ function setUp() {
       ),
     abandon: () => undefined,
   };
-  const options = { environment, requestTimeoutMilliseconds: 7_000 };
+  const options = { environment, requestTimeoutMilliseconds: 7_000, isPatient: true };
   const pool = new RequestPool<Request, Answer | Failure>([], options, () => ({ ...lane }));
   const writes = new WriteWindow(clock, (request, since) => pool.submit(request, undefined, since));
   const outcomes: unknown[] = [];
@@ -47,6 +47,17 @@ describe('the window of large writes', () => {
       await settle();
     }
     expect(outcomes).toEqual(Array(11).fill('ok'));
+  });
+
+  it('gives a request under way more time after the answer to an earlier one, but not to a later one', async () => {
+    const { received, outcomes, put, advance } = setUp();
+    for (const key of ['lost', 'first', 'second']) put(key, 'x');
+    for (const request of received.slice(1)) {
+      await advance(6_000);
+      request.answer();
+      await settle();
+    }
+    expect(outcomes).toEqual(['ok', 'RAFTKVS_NO_ANSWER', 'ok']);
   });
 
   it('fails all of them after one time limit if the cluster answers none', async () => {
