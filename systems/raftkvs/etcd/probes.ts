@@ -70,21 +70,22 @@ async function report(backend: Backend, checks: [string, Check][], query: URLSea
   return { status: 200, contentType: plainText, body: `${query.has('verbose') ? lines : ''}ok\n` };
 }
 
+/**
+ * 0.3.0 has this page, and deployed probes rely on it. So it passes whenever it did there, with the same body: also at the
+ * quota, and without a read that could time out.
+ */
 async function health(backend: Backend, query: URLSearchParams): Promise<Page> {
   const reason = await illness(backend, query);
-  const body = JSON.stringify({ health: String(reason === ''), reason });
-  return reason === '' ? { status: 200, contentType: plainText, body } : errorPage(503, body);
+  if (reason !== undefined) return errorPage(503, JSON.stringify({ health: 'false', reason }));
+  return { status: 200, contentType: 'application/json', body: JSON.stringify({ health: 'true' }) };
 }
 
-/** Empty if the server is healthy. */
-async function illness(backend: Backend, query: URLSearchParams): Promise<string> {
+async function illness(backend: Backend, query: URLSearchParams): Promise<string | undefined> {
   const { server } = backend;
-  if (!query.getAll('exclude').includes('NOSPACE')) {
-    const { usedBytes, quotaBytes } = server.status();
-    if (usedBytes >= quotaBytes) return 'ALARM NOSPACE';
-  }
-  const isSerializable = query.get('serializable') === 'true';
-  if (!isSerializable && server.glance().leader === null) return 'RAFT NO LEADER';
-  const cause = await (isSerializable ? serializableRead : linearizableRead)(backend);
-  return cause === undefined ? '' : `RANGE ERROR:${cause}`;
+  const { cause } = server.health();
+  if (cause === null) return undefined;
+  if (query.get('serializable') !== 'true')
+    return server.glance().leader === null ? 'RAFT NO LEADER' : ownError('UNAVAILABLE', cause).message;
+  const failure = await serializableRead(backend);
+  return failure === undefined ? undefined : `RANGE ERROR:${failure}`;
 }

@@ -13,7 +13,7 @@ import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
 
 useVirtualTime();
 
-const healthy = '200 {"health":"true","reason":""}';
+const healthy = '200 {"health":"true"}';
 
 async function page(address: string, path: string, method = 'GET'): Promise<string> {
   const response = await open(address, path, '', { method, agent: false });
@@ -57,22 +57,22 @@ it('reads through the leader for a probe, unless that would start the revisions'
   const silence = new RaftkvsError('RAFTKVS_NO_ANSWER', 'no answer');
   const read = vi.spyOn(Gateway.prototype, 'execute').mockRejectedValue(silence);
   onTestFinished(() => read.mockRestore());
-  expect(await page(address, '/health')).toMatch(/^503 .*"RANGE ERROR:etcdserver: request timed out"/u);
-  vi.spyOn(await cluster.leader(), 'historyExtent').mockReturnValue(undefined);
+  expect(await page(address, '/readyz')).toMatch(/^503 .*failed: etcdserver: request timed out/su);
   expect(await page(address, '/health')).toBe(healthy);
+  vi.spyOn(await cluster.leader(), 'historyExtent').mockReturnValue(undefined);
+  expect(await page(address, '/readyz')).toBe('200 ok\n');
 });
 
-it('is unhealthy at the quota, unless the probe excludes that alarm', async (context) => {
+it('stays healthy at the quota, as 0.3.0 does', async (context) => {
   const cluster = await TestCluster.during(context, {
     servers: 1,
     settings: `${quickSettings}\nquota: 1MiB`,
   });
   const { address, client } = await serveEtcdDuring(context, cluster);
   await client.call('Put', { key: 'a', value: 'x'.repeat(1_100_000) });
-  expect(await page(address, '/health?serializable=true')).toBe(
-    '503 {"health":"false","reason":"ALARM NOSPACE"}\n',
-  );
-  expect(await page(address, '/health?exclude=NOSPACE')).toBe(healthy);
+  await expect(client.call('Put', { key: 'b' })).rejects.toThrow('database space exceeded');
+  for (const path of ['/health', '/health?serializable=true', '/health?exclude=NOSPACE'])
+    expect(await page(address, path), path).toBe(healthy);
   expect(await page(address, '/readyz')).toBe('200 ok\n');
 });
 
@@ -87,6 +87,7 @@ it('names a learner as the cause', async (context) => {
   expect(await page(address, '/readyz/non_learner')).toBe(
     '503 [-]non_learner failed: not supported for learner\n\n',
   );
+  expect(await page(address, '/health')).toMatch(/^503 /u);
 });
 
 it("takes etcd's methods, targets and headers, also from a client that closes its sending half", async (context) => {
