@@ -43,6 +43,12 @@ export function loggedLevel(stateMachine: Value): number {
   return session === undefined ? firstLevel : (fieldOf(session, 'idx') as number);
 }
 
+/** The level of a state machine once it has applied these entries. */
+export function levelAfter(stateMachine: Value, entries: readonly Value[]): number {
+  const last = entries.findLast((entry) => fieldOf(entry, 'client') === clusterClient);
+  return last === undefined ? loggedLevel(stateMachine) : (fieldOf(fieldOf(last, 'cmd'), 'idx') as number);
+}
+
 type Peers = Pick<Mailboxes, 'connect' | 'featuresOf' | 'onFeaturesChange'>;
 
 const askIntervalMilliseconds = 100;

@@ -1,7 +1,7 @@
 /** Reads from a server's own state, which need no majority. The spec's compiled operators do all the work. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { asFunction, asSet, asTuple, domain, fieldOf, fromValue, toValue } from 'mpcal-ts/runtime';
-import type { DurableStore, Plain, Value } from 'mpcal-ts/runtime';
+import type { DurableStore, PersistentValue, Plain, Value } from 'mpcal-ts/runtime';
 import { withConstants } from 'mpcal-ts/runtime/generated';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -9,7 +9,7 @@ import { readingOperators } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { maxApply } from '../protocol/constants.ts';
 import type { Operation, Result } from '../protocol/operations.ts';
-import { lastIndexOf, revisionOf } from '../protocol/server-variables.ts';
+import { lastIndexOf, lastTermOf, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { AppliedMark } from './applied-mark.ts';
 import type { Applied } from './applied-mark.ts';
@@ -19,6 +19,7 @@ interface Parts {
   readonly spec: CompiledSpec;
   readonly constants: Constants;
   readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
+  readonly currentTerm: PersistentValue;
   readonly quota: Quota;
   readonly store: DurableStore;
   /** Undefined if persistence is off. */
@@ -44,6 +45,8 @@ export class LocalReads {
   /** The spec's `past` for each state machine whose history a read has indexed. */
   private readonly pasts = new WeakMap<object, Value>();
   private regained: Regained | undefined = undefined;
+  /** No Skip that is missing from the log can renumber an uncommitted write up to this index. */
+  private clearedIndex: number;
   private lastTurn: Promise<void> = Promise.resolve();
 
   constructor(parts: Parts) {
@@ -58,13 +61,15 @@ export class LocalReads {
       .map(([name]) => name);
     const hasMark = directory !== undefined && this.missingOperators.length === 0;
     this.mark = hasMark ? new AppliedMark(directory, logger, () => this.applied()) : undefined;
-    this.mark?.update();
+    // The mark never advances to an entry that may await a Skip.
+    this.clearedIndex = Math.min(this.mark?.found?.index ?? 0, parts.variables.commitIndex.value as number);
+    this.onChange();
   }
 
   /** The server calls this while it commits a section, so the listeners run afterwards. */
   onChange(): void {
     this.mark?.update();
-    if (this.listeners.size > 0 || this.regained !== undefined) queueMicrotask(() => this.notify());
+    queueMicrotask(() => this.notify());
   }
 
   /** The state machine that the protocol has. Undefined while that is behind the one from before the restart. */
@@ -74,7 +79,7 @@ export class LocalReads {
 
   /**
    * The latest state machine that this server has had. After a restart, the first call applies the log to a copy.
-   * Undefined if it has revisions that a recovery is about to replace.
+   * Undefined if it has revisions that a recovery may be about to replace.
    */
   async latest(): Promise<Value | undefined> {
     const { log, sm, commitIndex } = this.parts.variables;
@@ -82,7 +87,7 @@ export class LocalReads {
     const copy = lost === undefined ? undefined : await (lost.machine ??= this.replay(lost.index));
     const index = Math.max(commitIndex.value as number, lost?.index ?? 0);
     const machine = copy === undefined || index === commitIndex.value ? sm.value : copy;
-    if (hasDoubtfulRevisions(machine, log.value, index)) return undefined;
+    if (this.mayAwaitSkip() || hasDoubtfulRevisions(machine, log.value, index)) return undefined;
     // A leader counts its own copy of an entry before that is synced, so a crash could still undo the state.
     await new Promise<void>((resolve, reject) => this.parts.store.release(resolve, reject));
     return this.parts.spec.withRevisions(this.iface, machine);
@@ -131,9 +136,23 @@ export class LocalReads {
   }
 
   private notify(): void {
+    if (this.hasEntryOfTerm()) this.clearedIndex = this.parts.variables.commitIndex.value as number;
     // This frees the copy once the protocol has caught up.
-    this.lostGround();
+    if (this.regained !== undefined) this.lostGround();
     for (const listener of this.listeners) listener();
+  }
+
+  private hasEntryOfTerm(): boolean {
+    return lastTermOf(this.parts.variables.log.value) === this.parts.currentTerm.value;
+  }
+
+  /**
+   * A Skip is the first entry of its term. A follower that catches up may apply the writes before it, or get them in a
+   * snapshot, and learn only afterwards that they were in doubt.
+   */
+  private mayAwaitSkip(): boolean {
+    const index = this.parts.variables.commitIndex.value as number;
+    return index > this.clearedIndex && !this.hasEntryOfTerm() && this.lostGround() === undefined;
   }
 
   /** Long steps run one in each turn of the event loop, however many callers wait, so that messages get through. */
@@ -153,7 +172,7 @@ export class LocalReads {
 
   private applied(): Applied | undefined {
     const { log, sm, commitIndex } = this.parts.variables;
-    if (this.lostGround() !== undefined) return undefined;
+    if (this.lostGround() !== undefined || this.mayAwaitSkip()) return undefined;
     const index = commitIndex.value as number;
     const term = this.parts.spec.termAt(this.iface, log.value, index) as number;
     return { index, term, revision: revisionOf(sm.value) ?? 1 };

@@ -19,8 +19,9 @@ import { noLease } from '../protocol/operations.ts';
 import { rulesOf } from '../protocol/rules-names.ts';
 import { startFailure } from '../start-failure.ts';
 import { memoryBudget } from './memory.ts';
-import { notePath } from './note-files.ts';
+import { notePath, realNoteFiles } from './note-files.ts';
 import { bytesOfLeases, bytesOfPair } from './quota.ts';
+import { hasJumped, shortScaleLevel } from './scale-note.ts';
 import { dataDirectory, openServerNode } from './storage.ts';
 
 export interface Restored {
@@ -45,7 +46,7 @@ export async function restoreBackup(
   const directory = dataDirectory(config, id);
   try {
     requireNewCluster(config, id, directory);
-    const { saved, keys, rules: savedRules } = await read(config, path);
+    const { saved, keys, rules: savedRules } = await read(config, path, hasJumped(realNoteFiles, directory));
     // A backup has no entries to apply, so a module that the operator names may have any rules.
     const rules = options.module === undefined ? savedRules : rulesOf(spec);
     const cluster = randomBytes(8).toString('hex');
@@ -78,13 +79,19 @@ function requireNewCluster(config: RaftkvsConfig, id: number, directory: string)
     ...(existsSync(directory) && readdirSync(directory).length > 0 ? [directory] : []),
     ...[notePath(directory, 'last'), notePath(directory, 'members')].filter((note) => existsSync(note)),
   ];
-  if (traces.length > 0)
-    throw refusal(`${traces[0]} belongs to another cluster. Move ${config.dataDir} away on every server`);
+  if (traces.length === 0) return;
+  const exception = hasJumped(realNoteFiles, directory)
+    ? `, but put ${notePath(directory, 'scale')} back, so that revisions keep their 15 digits`
+    : '';
+  throw refusal(
+    `${traces[0]} belongs to another cluster. Move ${config.dataDir} away on every server${exception}`,
+  );
 }
 
 async function read(
   config: RaftkvsConfig,
   path: string,
+  needsLongScale: boolean,
 ): Promise<{ readonly saved: Value; readonly keys: number; readonly rules: string | undefined }> {
   // The data may exceed the quota, but the server must be able to hold them twice.
   const limitBytes = 2 * Math.max(memoryBudget().quotaBytes, config.quota ?? 0);
@@ -95,13 +102,16 @@ async function read(
     const {
       keys,
       revision = 1,
-      level,
+      level: savedLevel,
       rules,
     } = await decodeBackup(chunks, (item) => {
       if ('ttl' in item) bytes += bytesOfLeases(1, 0);
       else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
       if (bytes <= limitBytes) state.add(item);
     });
+    // The first leader chooses the scale by this level, and raises the level afterwards.
+    const level =
+      needsLongScale && savedLevel !== undefined ? Math.min(savedLevel, shortScaleLevel - 1) : savedLevel;
     if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now(), level), keys, rules };
   } catch (error) {
     if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);

@@ -267,6 +267,7 @@ export class Server implements RunningServer {
       constants: constantsOf(this.config, this.contacts.ids),
       variables: this.variables,
       quota: this.quota,
+      currentTerm: this.parts.storage.currentTerm,
       store: this.parts.storage.store,
       directory: this.parts.storage.directory,
       logger: this.parts.logger,
@@ -460,7 +461,7 @@ export class Server implements RunningServer {
 
   private noteScale(stateMachine: Value): void {
     try {
-      this.parts.storage.remembered.noteScale(stateMachine);
+      this.parts.storage.scaleNote?.observe(stateMachine);
     } catch (error) {
       this.log.noteFailed(error);
     }

@@ -34,6 +34,7 @@ import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
 import { Remembered } from './remembered.ts';
 import { marks, RevisionsMark } from './revisions-mark.ts';
+import { ScaleNote } from './scale-note.ts';
 import { StoredRules } from './stored-rules.ts';
 
 /** The durable state from which a server recovers after a crash. */
@@ -58,6 +59,7 @@ export interface ServerStorage {
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
+  readonly scaleNote: ScaleNote | undefined;
   readonly remembered: Remembered;
   readonly revisionsMark: RevisionsMark;
   readonly rules: StoredRules;
@@ -100,11 +102,23 @@ export async function openServerNode(
       allowsPages: (value) => allowPages(value, revisionsMark),
     });
     const recovered = await recover(disk, exchanges, store, snapshot);
-    const remembered = await Remembered.read(store, notes, directory);
+    const scaleNote =
+      directory === undefined ? undefined : new ScaleNote(notes, directory, recovered.incarnation);
+    const machine = fieldOf(recovered.snapshot.value, 'sm');
+    scaleNote?.reconcile(machine, recovered.recovered, memberNote?.hasLastLine === true);
+    const remembered = await Remembered.read(store, scaleNote?.isShort === true);
     const loadingMilliseconds = environment.clock.nowMilliseconds() - begin;
     return {
       node,
-      storage: { directory, memberNote, remembered, revisionsMark, loadingMilliseconds, ...recovered },
+      storage: {
+        directory,
+        memberNote,
+        scaleNote,
+        remembered,
+        revisionsMark,
+        loadingMilliseconds,
+        ...recovered,
+      },
     };
   } catch (error) {
     await node?.close();
@@ -135,7 +149,10 @@ async function recover(
   store: DurableStore,
   openingSnapshot: Promise<PersistentStructure>,
 ): Promise<
-  Omit<ServerStorage, 'directory' | 'memberNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'>
+  Omit<
+    ServerStorage,
+    'directory' | 'memberNote' | 'scaleNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'
+  >
 > {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;

@@ -62,8 +62,8 @@ describe('a learner', () => {
       contactsOf({ note, isLearner }).remember(founderAlone);
       return note.read('');
     };
-    for (const text of [secondServer, undefined])
-      expect([noteAfter(text, true), noteAfter(text, false)]).toEqual([text, '']);
+    for (const text of [`${secondServer}\n`, undefined])
+      expect([noteAfter(text, true), noteAfter(text, false)]).toEqual([text, '\n']);
   });
 });
 

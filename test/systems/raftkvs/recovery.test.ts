@@ -2,10 +2,12 @@
 import { cpSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { asTuple, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
+import { expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsStore } from '../../../systems/raftkvs/index.ts';
+import { RulesGuard } from '../../../systems/raftkvs/server/rules-guard.ts';
 import { itInBulk, sized } from '../../bulk.ts';
 import { campaign } from '../../simulation/hosts.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
@@ -276,6 +278,83 @@ it('no serializable read shows a revision that a recovery is about to replace', 
   const { kvs } = await client.call('Range', { key: 'new', serializable: true });
   expect(kvs[0]?.modified).toBeGreaterThan(given);
 });
+
+it('nor does a follower that has the writes in doubt before the Skip, also after a restart', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const { survivor, others, given } = await diverge(cluster);
+  const follower = others[0] as number;
+  await startAlone(cluster, survivor);
+  await until('the jump', () => (cluster.statusOf(survivor).revision ?? 0) > given);
+  // The network loses every message that carries the Skip.
+  const accept = vi.spyOn(RulesGuard.prototype, 'check').mockImplementation((message) => {
+    const entries = asTuple(message.get('mentries') ?? emptyTuple).toArray();
+    if (entries.some((entry) => fieldOf(fieldOf(entry, 'cmd'), 'type') === 'skip')) throw new Error('lost');
+  });
+  context.onTestFinished(() => accept.mockRestore());
+  for (const data of ['empty', 'own'] as const) {
+    await start(cluster, data, follower);
+    const { client, close } = await serveEtcdDuring(context, cluster, follower);
+    await until('the write in doubt', () => cluster.statusOf(follower).revision === given);
+    const { kvs } = await client.call('Range', { key: 'new', serializable: true });
+    expect(kvs[0]?.modified, data).toBeGreaterThan(given);
+    await close();
+    await cluster.stopServer(follower);
+  }
+});
+
+it('a server that has had 15 digits keeps them after a short backup, and refuses a short copy', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  const { store } = await cluster.open();
+  await write(store, 'short');
+  await store.backup(beside(cluster, 'backup'));
+  await cluster.stopServers();
+  cpSync(cluster.directoryOf(1), beside(cluster, 1), { recursive: true });
+  rmSync(join(cluster.config.dataDir, '.server-1.scale'));
+  await start(cluster, 'empty', 1);
+  let last = await write((await cluster.open()).store, 'long');
+  expect(last).toBeGreaterThan(fifteenDigits);
+  await cluster.stopServers();
+
+  for (const attempt of ['first', 'second']) {
+    await expect(start(cluster, 'copy', 1), attempt).rejects.toThrow('revisions of 15 digits');
+    await expect(start(cluster, 'own', 1), attempt).rejects.toThrow('revisions of 15 digits');
+    cluster.replaceDisk(1);
+    await restoreBackup(cluster.config, 1, beside(cluster, 'backup'));
+    await start(cluster, 'own', 1);
+    const revision = await write((await cluster.open()).store, attempt);
+    expect(revision).toBeGreaterThan(last + 1);
+    last = revision;
+    await cluster.stopServers();
+  }
+});
+
+itInBulk(
+  'a jump during a rollback to 0.3.0 counts, also for a server that kept its directory',
+  async (context) => {
+    const released = loadFifthVersion();
+    const cluster = await TestCluster.during(context);
+    await write((await cluster.open()).store, 'short');
+    await cluster.settled();
+    await cluster.stopServers();
+    for (const id of [2, 3]) rmSync(cluster.directoryOf(id), { recursive: true });
+    for (const id of [1, 2, 3])
+      cluster.servers.set(id, await released.startServer(cluster.config, id, { logger: silentLogger() }));
+    const last = await write((await cluster.open()).store, 'long');
+    expect(last).toBeGreaterThan(fifteenDigits);
+    await cluster.stopServers();
+
+    // The first start must not make the note look current. Only server 1 stands for election.
+    await start(cluster, 'empty', 1);
+    await cluster.stopServer(1);
+    await start(cluster, 'own', 1);
+    for (const id of [2, 3]) {
+      rmSync(cluster.directoryOf(id), { recursive: true });
+      const leaderElection = { timeout: 3_600_000, timeoutOffset: 1 };
+      await cluster.startServer(id, {}, { ...cluster.config, leaderElection });
+    }
+    expect(await write((await cluster.open()).store, 'new')).toBeGreaterThan(last + 1);
+  },
+);
 
 itInBulk('backups from before and after a jump of 0.3.0 never lead to a lower revision', async (context) => {
   const released = loadFifthVersion();
