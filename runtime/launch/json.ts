@@ -108,26 +108,14 @@ export class JsonReader {
       unlessRefused(() => read(withIds)) ??
       unlessRefused(() => read((text) => text)) ??
       withNeededMarkers();
-    const { warn, examples = [] } = evidence;
-    if (warn === undefined || this.markers.size === 0) return value;
+    if (evidence.warn === undefined || this.markers.size === 0) return value;
 
     // Release 0.3.0 read the markers if all of them fitted.
-    const texts = stringsIn(value).filter((text) => this.markers.has(text));
-    const earlier = texts.length === 0 ? undefined : withAllMarkers();
-    if (earlier === undefined || sameValue(earlier, value)) return value;
-    const isNamedByType = (marker: string): boolean =>
-      unlessRefused(() =>
-        read((text, fields) => (text === marker ? unnamedMarker : withMarkers(text, fields))),
-      ) === undefined;
-    const mayBeModelInput = (marker: string): boolean =>
-      examples.length === 0 || examples.flatMap(modelValueNamesIn).includes(marker);
-    const meant = [...new Set(texts)].find((text) => isNamedByType(text) || mayBeModelInput(text));
-    if (meant === undefined) {
-      warn(warningOfString(what, texts[0] as string, ''));
-      return value;
-    }
-    warn(
-      `${namesake(what, meant)} The type allows both, and it is read as the model value. ${explicitForms(meant)}. With the setting refuseAmbiguousTexts: true, it is the string.`,
+    const text = stringsIn(value).find((one) => this.markers.has(one));
+    const earlier = text === undefined ? undefined : withAllMarkers();
+    if (text === undefined || earlier === undefined || sameValue(earlier, value)) return value;
+    evidence.warn(
+      `${namesake(what, text)} The type allows both, and it is read as the model value. ${explicitForms(text)}. With the setting refuseAmbiguousTexts: true, it is the string.`,
     );
     return earlier;
   }
@@ -179,24 +167,21 @@ export class JsonReader {
     // A model often has an integer where the program has a name.
     const hasData = [...parts, ...leaves].some((part) => typeof part !== 'object');
     if (hasMarker && !hasData) return modelValue(text);
-    if (hasData && !hasMarker) {
-      warn?.(warningOfString(what, text, ', or give the parameter a type with @reads'));
-      return text;
-    }
     const doubt = namesake(what, text);
     const remedy = `${explicitForms(text)}, or give the parameter a type with @reads.`;
+    if (hasData && !hasMarker) {
+      warn?.(
+        `${doubt} It is read as a string, since no input of the model has that model value there. ${remedy} ${earlierReading}`,
+      );
+      return text;
+    }
     if (warn === undefined) throw new TypeError(`${doubt} ${remedy}`);
     warn(`${doubt} It is read as the model value. ${remedy}`);
     return modelValue(text);
   }
 }
 
-/** No spec can name this model value. A type that takes it in some place takes any there. */
-const unnamedMarker = modelValue('any model value');
-
-function warningOfString(what: string, text: string, furtherRemedy: string): string {
-  return `${namesake(what, text)} It is read as a string, since no input of the model has that model value there. ${explicitForms(text)}${furtherRemedy}. Release 0.3.0 read the model value, and so does the setting keepModelValues: true.`;
-}
+const earlierReading = 'Release 0.3.0 read the model value, and so does the setting keepModelValues: true.';
 
 /** Merges two readings of the same JSON, which differ only in some texts. Returns the first if there is no difference. */
 function ambiguousWhereUnequal(strings: unknown, markers: unknown): unknown {

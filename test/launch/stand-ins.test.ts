@@ -372,16 +372,14 @@ describe('a line that needs one marker', () => {
   });
 
   it.each([
-    ['names the marker', union(string, nil), '[op |-> Put, val |-> "v"]', 'Nil'],
-    ['takes anything, and the model has the marker', anyValue, '[op |-> Put, val |-> Nil]', 'Nil'],
-    ['takes anything, and the model lacks the marker', anyValue, '[op |-> Put, val |-> "v"]', '"Nil"'],
-  ])('warns a program of release 0.3.0 whose type %s', (_, val, example, expected) => {
+    ['names the marker', union(string, nil)],
+    ['takes anything', anyValue],
+  ])('keeps the marker for a program of release 0.3.0 whose type %s, and warns', (_, val) => {
     const warnings: string[] = [];
     const value = reader.value({ op: 'Put', val: 'Nil' }, 'the call', requests(val as Schema), {
-      examples: [parseTlaValue(example)],
       warn: (text) => warnings.push(text),
     });
-    expect(toTlaString(value)).toBe(`[op |-> Put, val |-> ${expected}]`);
+    expect(toTlaString(value)).toBe('[op |-> Put, val |-> Nil]');
     expect(warnings).toEqual([expect.stringContaining('the text "Nil"')]);
   });
 
@@ -548,13 +546,10 @@ describe('a text with the name of a marker', () => {
     ]);
   });
 
-  it.each([
-    ['a type that takes anything', anyValue, ['ann']],
-    ['inputs of the model that are integers', undefined, [1, 2]],
-  ])('is a string, with a warning, under %s', (_, schema, examples) => {
+  it('is a string, with a warning, under inputs of the model that are integers', () => {
     const warnings: string[] = [];
-    const value = reader.value('Nobody', 'the call', schema, {
-      examples,
+    const value = reader.value('Nobody', 'the call', undefined, {
+      examples: [1, 2],
       warn: (text) => warnings.push(text),
     });
     expect([value, warnings]).toEqual(['Nobody', [expect.stringContaining('is read as a string')]]);

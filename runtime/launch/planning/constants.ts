@@ -90,7 +90,8 @@ function doubtOfMarker(
   asTexts: Value,
 ): string | undefined {
   if (example === undefined || stringsIn(example).length === 0) return undefined;
-  const markers = modelValueNamesIn(read).filter((marker) => !modelValueNamesIn(example).includes(marker));
+  const expected = [example, asTexts].flatMap(modelValueNamesIn);
+  const markers = modelValueNamesIn(read).filter((marker) => !expected.includes(marker));
   const text = stringsIn(asTexts).find((one) => markers.includes(one));
   return (
     text &&
