@@ -208,7 +208,7 @@ async function notesOnProgram(
 ): Promise<readonly Note[]> {
   const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
   const needsSearch = outcome.verdict.kind === 'ok' && !notes.some(({ kind }) => kind === 'race');
-  return needsSearch ? [...notes, ...(await endlessTimeNotes(model, options))] : notes;
+  return needsSearch ? [...notes, ...(await endlessTimeNotes(model, outcome, options))] : notes;
 }
 
 function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {

@@ -4,74 +4,125 @@
  *
  *     try: while (isLate) { start := clock; look: isLate := clock - start >= 1 }
  *
- * The temporal properties of a spec with a clock are therefore checked once more, on a model whose time goes on.
+ * The temporal properties of a spec with a clock are therefore checked once more, on a model whose time goes on. That model
+ * may be infinite, for example if each attempt writes an output. A search that does not get to its end leaves a doubt.
  */
 import { grouped } from '../compiler/internals.ts';
 import { supervisionOf } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
+import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import { leavesOf } from './model/index.ts';
 import type { BuiltModel, Model, ModelStep, TemporalProperty } from './model/index.ts';
 import { clockSlotsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
+import type { Finding } from './report/report.ts';
 import { Search, conjunctsOf, safetyChecksOf } from './search/index.ts';
+import type { SearchOutcome } from './search/index.ts';
 import { TemporalCheck } from './temporal-check.ts';
 import type { Path } from './trace/index.ts';
 
-/** The search may have no end, for example if each attempt leaves a message behind. It stops after generating so many states. */
-const MOST_GENERATED = 30_000;
+/** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
+const STATES_PER_STATE = 10;
+const FEWEST_STATES = 10_000;
+/** The same for its depth. A sequence that grows makes deep states costly. */
+const DEPTH_PER_DEPTH = 4;
+const LEAST_DEPTH = 50;
+/** The search lets a signal stop it after so many states. */
+const STATES_PER_SLICE = 200;
 
-const remedy = 'Limit the attempts, or use the late result in an either that is marked @fair';
-
-export async function endlessTimeNotes(model: BuiltModel, options: ExploreOptions): Promise<readonly Note[]> {
-  const properties = safetyChecksOf(model).temporal.flatMap(withoutExcusedParts);
+/** @param first The outcome of the search that has found no violation. */
+export async function endlessTimeNotes(
+  model: BuiltModel,
+  first: SearchOutcome,
+  options: ExploreOptions,
+): Promise<readonly Note[]> {
+  const { temporal } = safetyChecksOf(model);
   // For a spec with effects, the note `skipped` says that no such search runs.
-  if (properties.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
+  if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
   const clockSlots = clockSlotsOf(model);
   if (clockSlots.length === 0) return [];
 
+  const conjuncts = temporal.flatMap((property) =>
+    conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
+  );
+  const plain = conjuncts.filter(({ formula }) => withoutTimeIsUp(formula) === undefined);
+  const properties = [...plain, ...(await withoutNeedlessExcuses(model, conjuncts, first, options))];
+  if (properties.length === 0) return [];
+
   const clock = new EndlessClock(model, clockSlots);
   const endless = clock.modelWith(properties);
-  const search = new Search(endless, { recordGraph: true });
-  if (!inSilence(model, () => search.advance(Infinity, MOST_GENERATED))) search.stop();
-  const outcome = search.outcome();
-  const check = new TemporalCheck(endless, properties, supervisionOf(endless, options), options);
-  const { finding } = await check.conclude(outcome);
+  const outcome = await searchWithinLimits(model, endless, first, options);
+  const finding = await judge(endless, properties, outcome, options);
   if (finding.result === 'ok') return [];
+  if (finding.isLiveness && finding.path !== undefined)
+    return [violationNote(finding, timedLoopOf(endless, clock, finding.path))];
 
-  if (finding.isLiveness && finding.path !== undefined) {
-    const labels = timedLoopOf(endless, clock, finding.path);
-    const claim = `Assumed: the clock ends, and only therefore ${finding.violated} holds.`;
-    return labels.length === 0
-      ? [note('short-clock', `${claim} Raise that end to see the trace`)]
-      : [
-          note(
-            'race',
-            `${claim} With more time, these steps can be late for ever: ${labels.join(', ')}. ${remedy}`,
-          ),
-        ];
-  }
-
-  // No state repeats while a number counts the attempts, so the search could not have found their loop.
-  const counter = search.growing().find(({ by }) => by === 'integer');
-  if (counter !== undefined) {
-    const text = `Assumed: deadlines do not pass for ever. That was not tested, because ${counter.name} then keeps growing. ${remedy}`;
-    return [note('race', text)];
-  }
-  const text = `Assumed: deadlines do not pass for ever. Only ${grouped(outcome.statistics.distinct)} states were searched for such a loop`;
-  return [note('scope', text)];
+  const count = grouped(outcome.statistics.distinct);
+  const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
+  // A property with TimeIsUp says itself that it may need more time than the model has.
+  return plain.length === 0
+    ? [note('scope', text)]
+    : [note('race', `${text}. Look for such a loop yourself`)];
 }
 
-/** A conjunct with `TimeIsUp` says itself that it may need more time than the model has. liveness/excuses.ts judges it. */
-function withoutExcusedParts(property: TemporalProperty): readonly TemporalProperty[] {
-  const operands = conjunctsOf(property.formula).filter((conjunct) =>
-    leavesOf([conjunct], 'state').every(({ unexcused }) => unexcused === undefined),
+/** The properties that have `TimeIsUp` and also hold without it, in that stronger form. liveness/excuses.ts judges the others. */
+async function withoutNeedlessExcuses(
+  model: Model,
+  properties: readonly TemporalProperty[],
+  first: SearchOutcome,
+  options: ExploreOptions,
+): Promise<readonly TemporalProperty[]> {
+  const holding: TemporalProperty[] = [];
+  for (const property of properties) {
+    const formula = withoutTimeIsUp(property.formula);
+    if (formula === undefined || first.graph === undefined) continue;
+    const stronger = { ...property, formula };
+    if ((await judge(model, [stronger], first, options)).result === 'ok') holding.push(stronger);
+  }
+  return holding;
+}
+
+async function searchWithinLimits(
+  model: ExecutableModel,
+  endless: Model,
+  { statistics }: SearchOutcome,
+  options: ExploreOptions,
+): Promise<SearchOutcome> {
+  const mostStates = Math.max(FEWEST_STATES, STATES_PER_STATE * statistics.generated);
+  const maximumDepth = Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * statistics.depth);
+  const { spill } = options;
+  const search = new Search(endless, { recordGraph: true, maximumDepth, ...(spill && { spill }) });
+  const supervision = supervisionOf(endless, options);
+  while (!inSilence(model, () => search.advance(STATES_PER_SLICE))) {
+    await supervision.pause();
+    if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
+  }
+  return search.outcome();
+}
+
+async function judge(
+  model: Model,
+  properties: readonly TemporalProperty[],
+  outcome: SearchOutcome,
+  options: ExploreOptions,
+): Promise<Finding> {
+  const check = new TemporalCheck(model, properties, supervisionOf(model, options), options);
+  return (await check.conclude(outcome)).finding;
+}
+
+/** @param labels Those of the counterexample's loop, if time keeps passing in it. */
+function violationNote({ violated }: Finding, labels: readonly string[]): Note {
+  const claim = `Assumed: the clock ends. ${violated} holds only for that reason.`;
+  if (labels.length === 0)
+    return note('short-clock', `${claim} Give NewClock a later end, and the check shows how it fails`);
+  return note(
+    'race',
+    `${claim} With more time, these steps can be late again and again: ${labels.join(', ')}. Limit the attempts, or use the late result`,
   );
-  return operands.length === 0 ? [] : [{ ...property, formula: { kind: 'and', operands } }];
 }
 
 /** The labels that a counterexample repeats for ever. Empty unless time keeps passing in that loop. */

@@ -23,7 +23,7 @@ export function* excuseOf(emptiness: Emptiness, formula: Formula): Work<Excuse |
   const { table } = emptiness;
   const isViolated = (stricter: Formula): Work<boolean> =>
     emptiness.isSatisfiable(table.not(termOf(table, stricter)));
-  const strict = withLeaves(formula, ({ unexcused }) => unexcused);
+  const strict = withoutTimeIsUp(formula) ?? formula;
   try {
     const lacksGoal = strict !== formula && !(yield* comesTrue(emptiness, termOf(table, goalOf(strict))));
     if (lacksGoal && (yield* isViolated(strict))) return 'only';
@@ -37,6 +37,12 @@ export function* excuseOf(emptiness: Emptiness, formula: Formula): Work<Excuse |
     if (error instanceof LeafFailure) return undefined;
     throw error;
   }
+}
+
+/** The formula with FALSE for `TimeIsUp`. Undefined if it does not use that. */
+export function withoutTimeIsUp(formula: Formula): Formula | undefined {
+  const strict = withLeaves(formula, ({ unexcused }) => unexcused);
+  return strict === formula ? undefined : strict;
 }
 
 /** Returns the same object if no leaf is replaced. */

@@ -24,3 +24,4 @@ export type { Knowledge } from './emptiness.ts';
 export { RealSteps } from './real-steps.ts';
 export { safetyPartOf } from './term-of.ts';
 export type { Work } from './work.ts';
+export { withoutTimeIsUp } from './excuses.ts';

@@ -16,14 +16,14 @@ import { timesIn, withClocks } from './machine/clocks.ts';
 import type { Times } from './machine/clocks.ts';
 import { withParts } from './machine/parts-of-values.ts';
 import type { Branches } from './branches.ts';
-import type { Model, SlotValues, State, SuccessorSink, TemporalProperty } from './model.ts';
+import type { Model, SlotValues, State, StepAlternatives, SuccessorSink, TemporalProperty } from './model.ts';
 
-/** No model that can be checked has numbers of its own near this one. */
+/** Any value serves that is larger than the numbers of a small model, and small enough for `0..clock` to be listed. */
 const EPOCH = 23_000;
 /** A number counts as a time if it is at most this far from `EPOCH`. */
 const FARTHEST = 1000;
-/** Replaces each time that is older than a clock can count. Without it, an old time would differ in each round. */
-const LONG_AGO = 11_000;
+/** Replaces each time that is older than a clock can count, which would otherwise differ in each round. It never shifts again. */
+const LONG_AGO = EPOCH / 2;
 
 export class EndlessClock {
   private readonly model: ExecutableModel;
@@ -35,19 +35,25 @@ export class EndlessClock {
     this.clockSlots = clockSlots;
   }
 
-  /** The model, with these properties as its only claims. An invariant may speak of the times as numbers. */
+  /** The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers. */
   modelWith(properties: readonly TemporalProperty[]): Model {
     const { model } = this;
+    const isSettled = settledTestOf(properties);
     const changes: Partial<Model> = {
       invariants: [],
+      constraints: [],
+      actionConstraints: [],
       possible: [],
       checksDeadlock: false,
       properties,
-      successors: (state, sink) =>
-        this.take(state, sink, (start, collect) => model.successors(start, collect)),
-      successorsOf: (state, step, sink) =>
-        this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect)),
-      alternativesOf: (before, step) => model.alternativesOf(this.withTimeLeft(before), step),
+      successors: (state, sink) => {
+        if (!isSettled(state)) this.take(state, sink, (start, collect) => model.successors(start, collect));
+      },
+      successorsOf: (state, step, sink) => {
+        if (!isSettled(state))
+          this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect));
+      },
+      alternativesOf: (before, step) => this.alternativesOf(before, step),
       // A collection would free the states of the search before this one, which its caller may still hold.
       newCollector: () => (slice) => slice(),
     };
@@ -77,6 +83,21 @@ export class EndlessClock {
       }
     });
     for (const { next, step, branches } of waits) if (!progressing.has(step)) sink(next, step, branches);
+  }
+
+  /** A fair `either` owes no turn to a branch whose time was already over when the step read the clock. */
+  private alternativesOf(before: State, step: number): ((after: State) => StepAlternatives) | undefined {
+    const { model } = this;
+    const start = this.withTimeLeft(before);
+    if (model.alternativesOf(start, step) === undefined) return undefined;
+    return (after) => {
+      const later = model.valuesOf(after).slice();
+      const delayed = model
+        .valuesOf(start)
+        .map((value, slot) => (this.clockSlots.includes(slot) ? (later[slot] as Value) : value));
+      const among = model.alternativesOf(model.stateOf(delayed).slice(), step);
+      return (among as (state: State) => StepAlternatives)(after);
+    };
   }
 
   private differsOnlyInClocks(before: SlotValues, after: State): boolean {
@@ -114,4 +135,13 @@ export class EndlessClock {
   private clocksIn(values: SlotValues): readonly Times[] {
     return this.clockSlots.flatMap((slot) => timesIn(values[slot] as Value));
   }
+}
+
+/** If each property has the form `<>P`, nothing that follows a state with all those P can violate one. */
+function settledTestOf(properties: readonly TemporalProperty[]): (state: State) => boolean {
+  return (state) =>
+    properties.every(
+      ({ formula }) =>
+        formula.kind === 'eventually' && formula.operand.kind === 'state' && formula.operand.holds(state),
+    );
 }

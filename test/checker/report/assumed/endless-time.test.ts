@@ -18,11 +18,12 @@ describe('one process that sets a deadline in a loop', () => {
     `try: while (isLate) { ${attempt} }`,
     'try: start := clock + 1; look: if (clock >= start) { goto try }',
     'try: start := clock + 1; look: either { await clock < start } or { await clock >= start; goto try }',
+    'try: start := clock + 1; look: (* @fair *) either { await clock < start } or { await clock >= start; goto try }',
     'try: while (tries < 2) { start := clock; look: if (clock - start < 1) { tries := tries + 1 } }',
     'try: while (isLate) { if (clock >= start + 1 \\/ tries = 0) { start := clock; tries := 1 } else { isLate := FALSE } }',
   ])('is doubted if it may always be late: %s', async (code) => {
     expect(await notesOf('race', looping(code))).toEqual([
-      expect.stringMatching(/Termination holds.* late for ever: .*A\.try/),
+      expect.stringMatching(/Termination holds.* late again and again: .*A\.try/),
     ]);
   });
 
@@ -42,14 +43,32 @@ describe('one process that sets a deadline in a loop', () => {
     expect(noteDetails.filter(({ text }) => text.startsWith('Assumed'))).toEqual([]);
   });
 
-  it('needs no note if the property excuses the end of the clock', async () => {
+  it('is doubted although the property has an excuse that the model never needs', async () => {
     const given = looping(`try: while (isLate) { ${attempt} }`, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
-    expect(await notesOf('race', given)).toEqual([]);
+    expect(await notesOf('race', given)).toHaveLength(1);
   });
 
-  it('is doubted if it counts its attempts without a limit', async () => {
+  it('needs no note if the property excuses a wait for the clock', async () => {
+    const code =
+      'try: while (isLate) { start := clock + 1; wait: await clock >= start; either { skip } or { isLate := FALSE } }';
+    expect(await notesOf('race', looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))'))).toEqual([]);
+  });
+
+  it('is doubted although a constraint limits the time', async () => {
+    const given = looping(`try: while (isLate) { ${attempt} }`);
+    expect(
+      await notesOf('race', { ...given, units: 'Early == time.now <= 2', config: 'CONSTRAINT Early' }),
+    ).toHaveLength(1);
+  });
+
+  it('is doubted if each attempt leaves a trace, so that no state repeats', async () => {
     const given = looping(`try: while (isLate) { tries := tries + 1; ${attempt} }`);
-    expect(await notesOf('race', given)).toEqual([expect.stringContaining('tries then keeps growing')]);
+    expect(await notesOf('race', given)).toEqual([expect.stringContaining('stopped after')]);
+  });
+
+  it('needs no note for a count that grows only after the goal', async () => {
+    const code = 'tick: while (TRUE) { await clock >= start; start := clock + 1; tries := tries + 1 }';
+    expect(await notesOf('race', looping(code, '<>(tries > 0)'))).toEqual([]);
   });
 });
 

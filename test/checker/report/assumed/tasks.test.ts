@@ -136,7 +136,7 @@ describe('a deadline on the clock', () => {
 
   it.each([
     ['if (reply # n) { goto wait }', 'an attempt beats the deadline'],
-    ['skip', 'not tested, because n then keeps growing'],
+    ['skip', 'a search without that end stopped'],
   ])('is doubted for a numbered request: %s', async (onReply, reason) => {
     const algorithm = tla`archetype Client(ref net[_], ref clock) variables n = 0, due = 0; {
         ask: n := n + 1; net[2] := n; due := clock + 1;
