@@ -3,6 +3,7 @@ import {
   asTuple,
   domain,
   emptySet,
+  makeRecordFromObject,
   emptyTuple,
   fieldOf,
   interval,
@@ -61,6 +62,19 @@ export function lastTermOf(log: Value): number {
 /** Undefined until a state machine has revisions. */
 export function revisionOf(stateMachine: Value): number | undefined {
   return asFunction(stateMachine).get('revision') as number | undefined;
+}
+
+/**
+ * A state machine without its tables, for the spec's operators on its revision. An operator that the host calls
+ * first inspects its whole argument, which takes a second for a million pairs.
+ */
+export function withoutTables(stateMachine: Value): Value {
+  const fields: Record<string, Value> = {};
+  for (const name of ['revision', 'sure']) {
+    const value = asFunction(stateMachine).get(name);
+    if (value !== undefined) fields[name] = value;
+  }
+  return makeRecordFromObject(fields);
 }
 
 /** A history has all changes from `oldest` to `revision`. `size` is the weight that it has ever got, and `room` what it keeps. */

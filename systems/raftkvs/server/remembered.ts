@@ -3,7 +3,7 @@ import { makeRecordFromObject } from 'mpcal-ts/runtime';
 import type { DurableStore, Value } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
-import { revisionOf } from '../protocol/server-variables.ts';
+import { revisionOf, withoutTables } from '../protocol/server-variables.ts';
 
 const { SureRevision } = model().operators;
 
@@ -40,7 +40,7 @@ export class Remembered {
    */
   noteRevision(stateMachine: Value): void {
     if (revisionOf(stateMachine) === undefined) return;
-    const revision = SureRevision(stateMachine, this.value) as number;
+    const revision = SureRevision(withoutTables(stateMachine), this.value) as number;
     if (revision <= this.revision) return;
     this.revision = revision;
     this.store.markDirty({ collect: (batch) => batch.put(revisionKey, Buffer.from(String(revision))) });

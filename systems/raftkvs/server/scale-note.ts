@@ -4,12 +4,12 @@ import type { Value } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import { codeOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
-import { levelAfter } from '../protocol/peer-versions.ts';
+import { levelAfter, loggedLevel } from '../protocol/peer-versions.ts';
 import { revisionOf } from '../protocol/server-variables.ts';
 import { notePath } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
 
-const { HasShortScale, IsLongRevision, RevisionAt } = model().operators;
+const { IsLongRevision, RevisionAt } = model().operators;
 
 /** A recovery from data below this level jumps to 15 digits. */
 export const shortScaleLevel = 7;
@@ -77,8 +77,8 @@ export class ScaleNote {
   /** Call with each new state machine. Throws if the note cannot be written. */
   observe(stateMachine: Value): void {
     if (isLong(this.text) || revisionOf(stateMachine) === undefined) return;
-    if (HasShortScale(stateMachine) === true) this.write(short);
-    else this.write(hasLongRevision(stateMachine) ? this.long : unknown);
+    if (hasLongRevision(stateMachine)) this.write(this.long);
+    else this.write(loggedLevel(stateMachine) >= shortScaleLevel ? short : unknown);
   }
 
   private write(text: string): void {

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import * as spec from '../../../generated/raftkvs/raftkvs.ts';
 import { withConstants } from '../../../runtime/generated.ts';
 import { asTuple, fieldOf, fromValue, sameValue, toValue } from '../../../runtime/index.ts';
 import type { Plain, Value } from '../../../runtime/index.ts';
+import { TlaFunction } from '../../../runtime/tla/index.ts';
 import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
 import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
 import { shippedSpec } from '../../../systems/raftkvs/module/compiled-spec.ts';
@@ -54,6 +55,18 @@ function configWith(line: string): RaftkvsConfig {
   const server = '{ mailboxAddr: "127.0.0.1:1", monitorAddr: "127.0.0.1:2" }';
   return parseConfig(`numServers: 1\nservers: { 1: ${server} }\n${line}`, 'test.yaml');
 }
+
+it('visits few of its pairs for a put, or while it idles', async (context) => {
+  const pairs = 3000;
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  const client = await cluster.connect();
+  await Promise.all(times(pairs, (n) => client.put(`key ${n}`, 'value')));
+  const keyAt = vi.spyOn(TlaFunction.prototype, 'keyAt');
+  context.onTestFinished(() => keyAt.mockRestore());
+  await client.put('one more', 'value');
+  await new Promise((resolve) => setTimeout(resolve, 1500));
+  expect(keyAt.mock.calls.length).toBeLessThan(pairs);
+});
 
 describe('the history', () => {
   it('has the size that is set, but keeps a revision that is read in pages', async (context) => {
