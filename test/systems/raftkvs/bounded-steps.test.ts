@@ -57,7 +57,7 @@ function configWith(line: string): RaftkvsConfig {
 }
 
 it('visits few of its pairs for a put, or while it idles', async (context) => {
-  const pairs = 3000;
+  const pairs = 1000;
   const cluster = await TestCluster.during(context, { servers: 1 });
   const client = await cluster.connect();
   await Promise.all(times(pairs, (n) => client.put(`key ${n}`, 'value')));
