@@ -1,4 +1,4 @@
-import type { Environment, StorageOperation } from './environment.ts';
+import type { Environment, StorageOperation, Timer } from './environment.ts';
 
 /** Each step takes little time, and may give an operation. */
 export type Writing = Generator<StorageOperation | undefined, void>;
@@ -12,6 +12,16 @@ const roomPerChangedByte = 8;
 const operationBytes = 512;
 /** Within these bounds, a slice lasts as long as the process has done other things since the last one. */
 const [shortestSliceMilliseconds, longestSliceMilliseconds] = [1, 12];
+
+/**
+ * A job that used all idle time would take the cores from the process's peers, and from the threads that sync. So while
+ * sections write, it rests for this long after each of its shortest slices.
+ */
+const restMilliseconds = 6;
+/** Sections count as writing for this long after a batch with their changes. */
+const busyMilliseconds = 50;
+/** Once the sections have changed this much since the jobs began, those must catch up, and rest no more. */
+const mostBytesBehind = 1 << 22;
 
 function bytesOf(operation: StorageOperation): number {
   return operationBytes + (operation.kind === 'put' ? operation.value.length : 0);
@@ -39,6 +49,10 @@ export class BackgroundWrites {
   private isDue = false;
   private isStopped = false;
   private pausedAtMilliseconds = 0;
+  private changedAtMilliseconds = -Infinity;
+  /** The size of the sections' changes since there was last no job. */
+  private bytesBehind = 0;
+  private rest: Timer | undefined = undefined;
 
   constructor(environment: Environment, owner: Owner) {
     this.environment = environment;
@@ -55,6 +69,7 @@ export class BackgroundWrites {
 
   start(job: Writing): void {
     if (this.isStopped) return;
+    if (this.jobs.length === 0) this.bytesBehind = 0;
     this.jobs.push(job);
     this.pausedAtMilliseconds = this.environment.clock.nowMilliseconds();
     this.resume();
@@ -71,6 +86,8 @@ export class BackgroundWrites {
     const all = this.operations.concat(changes);
     const changedBytes = changes.reduce((sum, change) => sum + bytesOf(change), 0);
     this.roomBytes = Math.min(leastRoomBytes + roomPerChangedByte * changedBytes, mostRoomBytes);
+    this.bytesBehind += changedBytes;
+    if (changedBytes > 0) this.changedAtMilliseconds = this.environment.clock.nowMilliseconds();
     this.operations = [];
     this.bytes = 0;
     this.resume();
@@ -81,12 +98,19 @@ export class BackgroundWrites {
   stop(): void {
     this.isStopped = true;
     this.jobs.length = 0;
+    this.rest?.cancel();
   }
 
   private resume(): void {
     if (this.isDue || this.isFull || this.jobs.length === 0) return;
     this.isDue = true;
-    this.environment.defer(() => this.work());
+    if (this.isPaced()) this.rest = this.environment.clock.setTimer(restMilliseconds, () => this.work());
+    else this.environment.defer(() => this.work());
+  }
+
+  private isPaced(): boolean {
+    const quietMilliseconds = this.environment.clock.nowMilliseconds() - this.changedAtMilliseconds;
+    return quietMilliseconds < busyMilliseconds && this.bytesBehind < mostBytesBehind;
   }
 
   private work(): void {
@@ -94,7 +118,7 @@ export class BackgroundWrites {
     if (this.owner.isCollecting()) return;
     const { clock } = this.environment;
     const start = clock.nowMilliseconds();
-    const share = Math.min(start - this.pausedAtMilliseconds, longestSliceMilliseconds);
+    const share = this.isPaced() ? 0 : Math.min(start - this.pausedAtMilliseconds, longestSliceMilliseconds);
     const end = start + Math.max(share, shortestSliceMilliseconds);
     try {
       for (let job = this.jobs[0]; job !== undefined && !this.isFull; job = this.jobs[0]) {

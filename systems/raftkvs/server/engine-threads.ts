@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { opendirSync, readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
 /** Together, the four threads then weigh less than the main one. They still run on a busy machine. */
@@ -20,8 +20,11 @@ export function lowerEngineThreads(): void {
 }
 
 function engineThreads(): readonly number[] {
-  // Linux lists them in the order of their creation.
-  const all = readdirSync('/proc/self/task').map(Number);
+  // Linux lists them in the order of their creation. `readdirSync` would sort them as text, and put 1000 before 999.
+  const all: number[] = [];
+  const folder = opendirSync('/proc/self/task');
+  for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) all.push(Number(entry.name));
+  folder.closeSync();
   const named = all.filter((id) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8') === 'V8Worker\n');
   if (named.length > 0) return named;
   // Node 22 and earlier give them no name. They follow the main thread and that of V8's timers, unless a flag changes that.
