@@ -94,7 +94,8 @@ async function main(values: FlagValues): Promise<number> {
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
-  const [garbageLimit, inliningLimit] = [limitGarbage(), limitInlining()];
+  limitInlining();
+  const garbageLimit = limitGarbage();
   const server = await startServer(config, id, {
     logger,
     module,
@@ -107,7 +108,6 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   garbageLimit.loaded();
-  inliningLimit.loaded(() => server.description().progress?.keys ?? 0);
   tuneEngine();
   lowerEngineThreads();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });

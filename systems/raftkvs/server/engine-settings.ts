@@ -7,8 +7,6 @@ const loadingGrowthPercent = 80;
 /** Garbage may also fill a heap up to this size. */
 const smallHeapBytes = 200 * 1024 * 1024;
 const reviewMilliseconds = 250;
-const manyKeys = 100_000;
-const [fewInlinedBytes, defaultInlinedBytes] = [200, 920];
 const isTunable = process.versions.v8.startsWith('11.3.');
 
 /**
@@ -25,21 +23,9 @@ export function tuneEngine(): void {
   setFlagsFromString('--semi-space-growth-factor=16');
 }
 
-/**
- * V8 compiles much at a start, and again when the kind of load changes. Less inlining halves that work, but slows a small
- * store by up to a tenth. A large one waits mostly for memory, and has less time to spare.
- */
-export function limitInlining(): { loaded(countKeys: () => number): void } {
-  let wasLimited = false;
-  const limit = (isLimited: boolean): void => {
-    if (!isTunable || isLimited === wasLimited) return;
-    wasLimited = isLimited;
-    setFlagsFromString(
-      `--max-inlined-bytecode-size-cumulative=${isLimited ? fewInlinedBytes : defaultInlinedBytes}`,
-    );
-  };
-  limit(true);
-  return { loaded: (countKeys) => void setInterval(() => limit(countKeys() >= manyKeys), 1_000).unref() };
+/** V8 compiles much at a start, and again when the kind of load changes. Less inlining halves that work. */
+export function limitInlining(): void {
+  if (isTunable) setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
 }
 
 /** By default, V8 lets a heap grow to four times its live data. A server can afford that only while it has few. */
