@@ -5,7 +5,6 @@ import type { Level } from 'level';
 import { rule } from '../../option-faults.ts';
 import { checkResourceOptions } from '../options.ts';
 import { Compactor } from './compaction/compactor.ts';
-import { fallingKey } from './compaction/pieces.ts';
 import { openIterator } from './level-iterator.ts';
 import { DirectoryGuard } from './directory-guard.ts';
 import type { StoredEntry } from './durable-record.ts';
@@ -18,13 +17,10 @@ import { databaseFailure, readSteadily } from './level-errors.ts';
 import { dataPrefix, identify, setOwner } from './level-identity.ts';
 import type { Database } from './level-identity.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
-import { journalBytes } from './leveldb/journals.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 
 const operationsPerTurn = 1_000;
-/** MANIFEST and LOG may grow by this much. That takes several gigabytes of writes, so the pause for new ones is rare. */
-const mostJournalGrowthBytes = 32 * 2 ** 20;
 /** The library copies options that lack the encodings. */
 const synced = { sync: true, keyEncoding: 'utf8', valueEncoding: 'view' } as const;
 /** The library spreads each operation over a copy of these. That is five times as fast if it adds no field. */
@@ -70,10 +66,6 @@ export class LevelStorage implements IdentifiedStorage {
   /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
   private last: Promise<void> = Promise.resolve();
   private wanted: Gets | undefined = undefined;
-  /** The size of MANIFEST and LOG when they were new. */
-  private firstJournalBytes: number;
-  /** Reads wait for this. It never rejects. */
-  private reopening: Promise<unknown> | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 
   constructor(
@@ -91,13 +83,11 @@ export class LevelStorage implements IdentifiedStorage {
     this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.location = found.location;
-    this.firstJournalBytes = journalBytes(directory);
     this.syncMark = new SyncMarkWriter(directory);
     this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
     this.compactor = new Compactor(database, {
       deleteKeys: (keys) => this.enqueue(() => this.deleteSynced(keys)),
       scansEnded: () => Promise.allSettled(this.scans),
-      renewJournals: (flush) => this.renewJournals(flush),
       fail: (error) => void this.signal.fail(databaseFailure(directory, 'compacted', error)),
     });
   }
@@ -127,7 +117,7 @@ export class LevelStorage implements IdentifiedStorage {
       // Damage must fail only the keys that it affects.
       return await values.then(
         (all) => all[position],
-        () => this.read(this.gets, () => this.database.get(dataPrefix + key)),
+        () => whileIn(this.gets, this.database.get(dataPrefix + key)),
       );
     } catch (error) {
       throw databaseFailure(this.directory, 'read', error);
@@ -158,39 +148,13 @@ export class LevelStorage implements IdentifiedStorage {
     const keys: string[] = [];
     const values = new Promise((resolve) => process.nextTick(resolve)).then(() => {
       this.wanted = undefined;
-      return this.read(this.gets, () => this.database.getMany(keys));
+      return whileIn(this.gets, this.database.getMany(keys));
     });
     return { keys, values };
   }
 
   private scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
-    return this.read(this.scans, () => this.scanNow(prefix, values, range));
-  }
-
-  /** Starts a read once the database is open, and keeps it in `pending` until it ends. */
-  private read<T>(pending: Set<Promise<unknown>>, start: () => Promise<T>): Promise<T> {
-    if (this.reopening === undefined) return whileIn(pending, start());
-    return this.reopening.then(() => this.read(pending, start));
-  }
-
-  private async renewJournals(flush: () => Promise<void>): Promise<void> {
-    if (journalBytes(this.directory) < this.firstJournalBytes + mostJournalGrowthBytes) return;
-    await this.enqueue(() => {
-      const reopened = this.reopen(flush).finally(() => (this.reopening = undefined));
-      this.reopening = reopened.catch(() => undefined);
-      return reopened;
-    });
-  }
-
-  private async reopen(flush: () => Promise<void>): Promise<void> {
-    await Promise.allSettled([...this.scans, ...this.gets]);
-    // A flush must not end an empty log, and its failure shows only in the next write.
-    await this.deleteSynced([fallingKey(1)]);
-    await flush();
-    await this.deleteSynced([fallingKey(1)]);
-    await this.database.close();
-    await this.database.open({ createIfMissing: false });
-    this.firstJournalBytes = journalBytes(this.directory);
+    return whileIn(this.scans, this.scanNow(prefix, values, range));
   }
 
   private async scanNow(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {

@@ -112,7 +112,6 @@ export class Compactor {
     this.knowsAllEntries = true;
     if (hasCompacted) await this.ranges.flush();
     if (hasCompacted || this.writtenBytes > 0) await this.ranges.confirm();
-    await this.ranges.renewJournals();
   }
 
   /** Yields the pieces that have much garbage. It joins neighbours as far as that is needed to outrun the writers. */

@@ -24,8 +24,6 @@ export interface CompactedStorage {
   deleteKeys(keys: readonly Buffer[]): Promise<void>;
   /** Resolves when the scans that are now in progress have ended. */
   scansEnded(): Promise<unknown>;
-  /** Opens the database again if its MANIFEST and LOG have grown large. Before that, it calls `flush` with no write running. */
-  renewJournals(flush: () => Promise<void>): Promise<void>;
   fail(error: unknown): void;
 }
 
@@ -76,12 +74,6 @@ export class RangeCompactor {
   /** Turns the log into a table, and deletes the files that only finished scans have needed. */
   flush(): Promise<void> {
     return this.compactInTurn(emptyPiece, []);
-  }
-
-  /** Call between compactions. The log is flushed first, because LevelDB would replay a damaged one without an error. */
-  renewJournals(): Promise<void> {
-    const { start, end } = emptyPiece;
-    return this.storage.renewJournals(() => this.database.compactRange(start, end, binaryKeys));
   }
 
   /** @param unusedKeys The tables around these are rewritten even in the deepest level. */

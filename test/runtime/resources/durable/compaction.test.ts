@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -119,35 +119,6 @@ describe('the size of a LevelDB directory', () => {
     await storage.write(deletes(16, 16 * 24));
     await eventually(() => megabytesIn(directory) < 6);
     await expectRecords(storage, range(0, 16));
-  });
-
-  it('falls when MANIFEST and LOG have grown, while reads and writes go on', async () => {
-    const directory = temporaryFolder();
-    const storage = await opened(directory);
-    const manifest = (): string | undefined =>
-      readdirSync(directory).findLast((name) => /^MANIFEST/u.test(name));
-    const first = manifest();
-    await fill(storage, 20);
-    truncateSync(join(directory, 'LOG'), 33 * megabyte);
-    await storage.write(deletes(1, 16 * 20));
-    let written = 0;
-    const read = async (): Promise<void> => {
-      while (manifest() === first) {
-        expect(await storage.get(keyOf(0))).toHaveLength(recordBytes);
-        await expectRecords(storage, [0]);
-      }
-    };
-    const write = async (): Promise<void> => {
-      for (; manifest() === first; written += 1) await storage.write(puts(written, written + 1, 'late', 10));
-    };
-    await Promise.all([read(), read(), write()]);
-    await storage.write(puts(written, written + 1, 'late', 10));
-    expect(statSync(join(directory, 'LOG')).size).toBeLessThan(megabyte);
-    await storage.close();
-    const restarted = await opened(directory);
-    expect(restarted.incarnation).toBe(storage.incarnation);
-    expect(await restarted.keys('late:')).toHaveLength(written + 1);
-    await expectRecords(restarted, [0]);
   });
 
   it('falls when data from before a restart are deleted', async () => {
