@@ -31,7 +31,7 @@ export function clockEndNotes(program: CheckedProgram): readonly Note[] {
   );
   if (ends.length === 0) return [];
   const end = Math.max(...ends);
-  const times = timesFrom(program, clocks);
+  const times = timesFrom(program, clocks, { inAnyUnit: true });
   const sums = new DataFlow(program, { decide: (core) => operatorOf(core) === '+' || undefined });
   for (const node of program.expressions.filter(isOrdering)) {
     const change = timeOfChange(program, times, sums, node);
@@ -76,9 +76,23 @@ function timeOfChange(
   const hasHeadStart = nodesBehind(spec, [growing]).some(
     (node) => isExpression(node) && holding.includes(node.kind) && sums.carries(node),
   );
-  if (isScaled || hasHeadStart || difference === 0 || !hasTime(growing)) return undefined;
+  const unit = unitOf(program, growing);
+  if (isScaled || hasHeadStart || unit === undefined || difference === 0 || !hasTime(growing))
+    return undefined;
   const isLate = changingAfterEqual.includes(operatorOf(comparison)) === difference > 0;
-  return Math.abs(difference) + (isLate ? 1 : 0);
+  return unit * (Math.abs(difference) + (isLate ? 1 : 0));
+}
+
+/** The ticks of the clock that raise an expression by 1, such as 1000 for `clock \div 1000`. Undefined if that is not plain. */
+function unitOf({ model: { spec } }: CheckedProgram, core: Core): number | undefined {
+  const quotients = nodesBehind(spec, [core]).filter(
+    (node) => operatorOf(node) === '\\div' && isExpression(node) && constantOf(spec, node) === undefined,
+  );
+  const divisors = new Set(quotients.map((node) => constantOf(spec, operandsOf(node)[1] as Core)));
+  const hasOffset = nodesBehind(spec, quotients.flatMap(operandsOf)).some((node) => operatorOf(node) === '+');
+  if (quotients.length === 0) return 1;
+  const [divisor] = divisors;
+  return divisors.size === 1 && typeof divisor === 'number' && !hasOffset ? divisor : undefined;
 }
 
 function isSum(core: Core): boolean {

@@ -109,6 +109,8 @@ describe('the end of a clock', () => {
     'start + 2 < clock',
     'start + 3 > clock',
     'clock - 2 <= start',
+    '(clock \\div 3) - (start \\div 3) >= 1',
+    'LET Ticks(time) == (time - 0) \\div 1 IN Ticks([at |-> clock].at) - Ticks(start) > 2',
     'LET Since(time) == time - start IN Since(clock) > 1 + 1',
   ])('is doubted if it comes before %s changes', async (test) => {
     expect(await notesOf('short-clock', testing(test))).toEqual([
