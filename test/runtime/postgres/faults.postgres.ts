@@ -19,6 +19,8 @@ const seed = Number(process.env['SEED'] ?? 1);
 const faults = Number(process.env['FAULTS'] ?? process.env['COUNT'] ?? 5);
 const orders = Number(process.env['ORDERS'] ?? 60 * faults);
 
+const deadlockDetected = '40P01';
+
 /** An id in each shard. Starting one again needs an answer from its owner, and changes nothing. */
 const probes = [...new Map(Array.from({ length: 1000 }, (_, n) => [shardOf(`p${n}`), `p${n}`])).values()];
 
@@ -87,9 +89,15 @@ it(
         { length: accounts },
         (_, n) => `begin; select from accounts where number = ${n} for update; rollback;`,
       );
+      // While it waits for a row, it has a place in that row's queue. So PostgreSQL may end it to resolve a deadlock of others.
+      const touchAll = (): Promise<unknown> =>
+        sql(touches.join('')).catch((error: unknown) => {
+          if ((error as { code?: string }).code !== deadlockDetected) throw error;
+          return touchAll();
+        });
       const answers = Promise.all(probes.map((id) => send(newest, id)));
       const late = sleep(30_000, 'late', { ref: false });
-      if ((await Promise.race([answers.then(() => sql(touches.join(''))), late])) === 'late') {
+      if ((await Promise.race([answers.then(touchAll), late])) === 'late') {
         const sessions =
           await sql(`select pid, application_name, state, wait_event, pg_blocking_pids(pid), left(query, 60)
           from pg_stat_activity where state <> 'idle'`);
