@@ -55,6 +55,7 @@ const beyondCi = [
   'systems/raftkvs/mutants',
   'systems/raftkvs/neighbours',
   'systems/raftkvs/one-cluster',
+  'systems/raftkvs/small-limits',
   'systems/raftkvs/workload',
 ].map((name) => `test/${name}.long.ts`);
 

@@ -28,7 +28,11 @@ const named: readonly Campaign[] = [
   { name: 'mailbox-schedules', files: ['test/runtime/net/promise.test.ts'], count: 200 },
   {
     name: 'raftkvs-faults',
-    files: [`${raftkvs}/simulation.long.ts`, `${raftkvs}/workload.long.ts`],
+    files: [
+      `${raftkvs}/simulation.long.ts`,
+      `${raftkvs}/small-limits.long.ts`,
+      `${raftkvs}/workload.long.ts`,
+    ],
     count: 4,
   },
   { name: 'raftkvs-neighbours', files: [`${raftkvs}/neighbours.long.ts`], count: 1 },

@@ -1,13 +1,9 @@
 import { simulate } from 'mpcal-ts/testing';
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KnownServers } from '../../../systems/raftkvs/client/known-servers.ts';
 import { Contacts } from '../../../systems/raftkvs/server/contacts.ts';
 import { failureOf } from '../../simulation/hosts.ts';
-import { wholeSpec } from '../../specs/compiled-spec.ts';
 import { growingCluster, rollingRestart, steadyCluster } from './simulated-cluster.ts';
-import { installSmallBuild } from './small-build.ts';
-import { simulateTurmoil } from './turmoil-spec.ts';
-import { turmoils, workloadTurmoil } from './turmoil.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 1) }, (_, index) => firstSeed + index);
@@ -23,18 +19,6 @@ describe(
     ])('%s', (_, [options, scenario]) => simulate({ ...options, seeds }, scenario));
   },
 );
-
-describe('raftkvs with small limits keeps the invariants of Raft, and answers linearizably', () => {
-  const text = wholeSpec('raftkvs');
-  // The invariants make these runs slow.
-  const fewer = seeds.slice(0, Math.ceil(seeds.length / 50));
-  beforeAll(() => installSmallBuild(text), 300_000);
-
-  it.each(Object.entries(turmoils))('%s', { timeout: 600_000 + 60_000 * fewer.length }, (name, turmoil) =>
-    // The invariants would triple the time of the workload, so workload.long.ts checks them.
-    simulateTurmoil(text, turmoil, { seeds: fewer }, name === workloadTurmoil ? [] : undefined),
-  );
-});
 
 describe('the simulation finds', () => {
   const [options, scenario] = growingCluster;
