@@ -2,6 +2,7 @@
  * The initial value of a built-in macro tells the node how to create the resource, as `NewChannel(3)` does. Behind a
  * claim stands a macro of the user's, whose variable has some other form. Options then give the same facts.
  */
+import { isMailbox } from '../../../catalogue/resource-models.ts';
 import type { BindableModel, Mapping } from '../../../catalogue/resource-models.ts';
 import { isRecord, isSet, isTuple, makeRecordFromObject, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
@@ -78,7 +79,7 @@ const queues: readonly BindableModel[] = [
 /** True if a claimed queue, mailbox or log starts with entries in the spec, which a new resource would lack. */
 export function startsFilled(model: BindableModel, initial: Value, arity: number): boolean {
   if (!queues.includes(model)) return false;
-  if (arity === 0) return hasEntries(initial, model === 'TcpMailbox' || model === 'RelaxedMailbox');
+  if (arity === 0) return hasEntries(initial, isMailbox(model));
   return resultsOf(initial).some((element) => startsFilled(model, element, arity - 1));
 }
 
