@@ -8,7 +8,7 @@
  * may be infinite, for example if each attempt writes an output. A search that does not get to its end leaves a doubt.
  */
 import { grouped } from '../compiler/internals.ts';
-import { supervisionOf } from './explore.ts';
+import { checkOnGraph, supervisionOf } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
@@ -21,7 +21,6 @@ import { effectOf, inSilence } from './report/outside-search.ts';
 import type { Finding } from './report/report.ts';
 import { Search, conjunctsOf, safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { TemporalCheck } from './temporal-check.ts';
 import type { Path } from './trace/index.ts';
 
 /** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
@@ -56,7 +55,7 @@ export async function endlessTimeNotes(
   const clock = new EndlessClock(model, clockSlots);
   const endless = clock.modelWith(properties);
   const outcome = await searchWithinLimits(model, endless, first, options);
-  const finding = await judge(endless, properties, outcome, options);
+  const finding = await checkOnGraph(endless, properties, outcome, options);
   if (finding.result === 'ok') return [];
   if (finding.isLiveness && finding.path !== undefined)
     return [violationNote(finding, timedLoopOf(endless, clock, finding.path))];
@@ -81,7 +80,7 @@ async function withoutNeedlessExcuses(
     const formula = withoutTimeIsUp(property.formula);
     if (formula === undefined || first.graph === undefined) continue;
     const stronger = { ...property, formula };
-    if ((await judge(model, [stronger], first, options)).result === 'ok') holding.push(stronger);
+    if ((await checkOnGraph(model, [stronger], first, options)).result === 'ok') holding.push(stronger);
   }
   return holding;
 }
@@ -102,16 +101,6 @@ async function searchWithinLimits(
     if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
   }
   return search.outcome();
-}
-
-async function judge(
-  model: Model,
-  properties: readonly TemporalProperty[],
-  outcome: SearchOutcome,
-  options: ExploreOptions,
-): Promise<Finding> {
-  const check = new TemporalCheck(model, properties, supervisionOf(model, options), options);
-  return (await check.conclude(outcome)).finding;
 }
 
 /** @param labels Those of the counterexample's loop, if time keeps passing in it. */

@@ -1,6 +1,6 @@
 import { grouped } from '../compiler/internals.ts';
 import { CheckerError } from './errors.ts';
-import type { TlcStatistics, Model } from './model/index.ts';
+import type { TlcStatistics, Model, TemporalProperty } from './model/index.ts';
 import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
 import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
@@ -128,6 +128,17 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     workers,
     notes: [...ownNotes, note('search', text), ...second.notes],
   };
+}
+
+/** Checks temporal properties on the graph of a search that has ended. */
+export async function checkOnGraph(
+  model: Model,
+  properties: readonly TemporalProperty[],
+  outcome: SearchOutcome,
+  options: ExploreOptions,
+): Promise<Finding> {
+  const check = new TemporalCheck(model, properties, supervisionOf(model, options), options);
+  return (await check.conclude(outcome)).finding;
 }
 
 /** The values of TLCGet once a search has ended. */

@@ -2,13 +2,12 @@
  * A spec may say `fair+` where `fair` would do. So before a note doubts its strong fairness, the properties are checked once
  * more on the same graph, with only the weak fairness that a program gets.
  */
-import { supervisionOf } from './explore.ts';
+import { checkOnGraph } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
 import type { Model } from './model/index.ts';
 import type { Note } from './report/notes.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { TemporalCheck } from './temporal-check.ts';
 
 export async function withoutNeedlessStrongFairness(
   notes: readonly Note[],
@@ -25,12 +24,6 @@ export async function withoutNeedlessStrongFairness(
     steps,
   }));
   const weaker = Object.create(model, { fairness: { value: fairness } }) as Model;
-  const check = new TemporalCheck(
-    weaker,
-    safetyChecksOf(model).temporal,
-    supervisionOf(model, options),
-    options,
-  );
-  const { finding } = await check.conclude(outcome);
+  const finding = await checkOnGraph(weaker, safetyChecksOf(model).temporal, outcome, options);
   return finding.result === 'ok' ? others : notes;
 }
