@@ -7,6 +7,7 @@ import {
   withPassedOn,
 } from '../../../compiler/internals.ts';
 import type {
+  Core,
   CoreArgument,
   CoreDefinition,
   LoweredArchetype,
@@ -59,16 +60,28 @@ export class CheckedProgram {
 
   /** The statements of all archetypes that run, and of their procedures. */
   get steps(): readonly Step[] {
-    const declarations = new Set(this.parameters.map(({ declaration }) => declaration));
-    this.knownSteps ??= [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))].flatMap(
-      allStepsOf,
-    );
+    this.knownSteps ??= this.bodies.flatMap(allStepsOf);
     return this.knownSteps;
   }
 
-  /** All parts of the expressions in those statements, and in the definitions that they use. */
+  /** The locals of those archetypes and procedures that have an initial value, each with that value. */
+  get initialLocals(): readonly (readonly [local: object, value: Core])[] {
+    return this.bodies
+      .flatMap(({ variables }) => variables)
+      .flatMap(({ symbol, initial }) => (initial === undefined ? [] : [[symbol, initial.value] as const]));
+  }
+
+  private get bodies(): readonly LoweredArchetype[] {
+    const declarations = new Set(this.parameters.map(({ declaration }) => declaration));
+    return [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))];
+  }
+
+  /** All parts of the expressions in those statements and initial values, and in the definitions that they use. */
   get expressions(): readonly CoreArgument[] {
-    this.knownExpressions ??= nodesBehind(this.model.spec, this.steps.flatMap(stepExpressions));
+    this.knownExpressions ??= nodesBehind(this.model.spec, [
+      ...this.initialLocals.map(([, value]) => value),
+      ...this.steps.flatMap(stepExpressions),
+    ]);
     return this.knownExpressions;
   }
 

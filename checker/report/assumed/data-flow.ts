@@ -46,7 +46,7 @@ export class DataFlow {
         this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
     const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
     const assignments = [
-      ...initialValuesIn(program),
+      ...program.initialLocals,
       ...program.steps.flatMap((step) => this.assignedBy(step, program)),
       ...[...program.expressions, ...program.formulas].flatMap((node) => assignedIn(node, definitions)),
     ];
@@ -124,14 +124,6 @@ export class DataFlow {
 }
 
 type Assignment = readonly [target: Holder, value: Core];
-
-function initialValuesIn(program: CheckedProgram): readonly Assignment[] {
-  const declarations = new Set(program.parameters.map(({ declaration }) => declaration));
-  return [...declarations]
-    .flatMap((declaration) => program.bodiesOf(declaration))
-    .flatMap(({ variables }) => variables)
-    .flatMap(({ symbol, initial }): Assignment[] => (initial === undefined ? [] : [[symbol, initial.value]]));
-}
 
 /** The values that an expression gives to fields, bound names and the parameters of a definition. */
 function assignedIn(

@@ -118,6 +118,14 @@ describe('the end of a clock', () => {
     ]);
   });
 
+  it('is doubted if the test stands in an initial value', async () => {
+    const algorithm = `archetype A(ref clock) variables isLate = clock > 2; { a: skip }
+      process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
+    expect(await notesOf('short-clock', { algorithm })).toEqual([
+      expect.stringContaining('needs the time 3'),
+    ]);
+  });
+
   it.each([
     'clock - start >= 2',
     'start + 1 < clock',
