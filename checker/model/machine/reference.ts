@@ -188,7 +188,9 @@ export class MappedReference implements Reference {
     isBuiltIn = false,
   ) {
     this.builtIn = isBuiltIn ? macro : undefined;
-    this.watchesWrites = isBuiltIn ? macro === 'Crdt' || macro === 'Nested' : bodies[8] !== undefined;
+    this.watchesWrites = isBuiltIn
+      ? ['Crdt', 'Nested', 'Timer', 'ElectionTimer'].includes(macro)
+      : bodies[8] !== undefined;
     this.macro = macro;
     this.target = target;
     this.bodies = bodies;

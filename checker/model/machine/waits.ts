@@ -15,8 +15,10 @@ import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
 import type { Machine } from './machine.ts';
-import type { MappedReference, Target } from './reference.ts';
+import { MappedReference } from './reference.ts';
+import type { Target } from './reference.ts';
 import type { RunnerProcess } from './section-runner.ts';
+import { TimerRestarts, isTimer, restartedTimer } from './timer-restarts.ts';
 
 export interface WaitSettings {
   /** False if neither deadlocks nor temporal properties are checked. Only those notice an accurate failure detector. */
@@ -70,12 +72,19 @@ export class Waits {
   private hasCompleted = false;
   private isBlockedInMacro = false;
   private refused: (readonly Access[])[] = [];
+  private readonly watchesTimers: boolean;
+  private timerRestarts: TimerRestarts | undefined;
 
   constructor(machine: Machine, processes: readonly RunnerProcess[], settings: WaitSettings) {
     this.machine = machine;
     this.settings = settings;
     this.detectors = new Detectors(machine, processes);
     this.callers = settings.watchesCalls === true ? new Callers(machine, processes) : undefined;
+    this.watchesTimers =
+      settings.checksLiveness === true &&
+      processes.some(({ references }) =>
+        references.some((each) => each instanceof MappedReference && isTimer(each)),
+      );
   }
 
   /** Call this before the first run of a step. */
@@ -85,6 +94,7 @@ export class Waits {
     this.hasCompleted = false;
     this.forks = [];
     this.refused = [];
+    this.timerRestarts = this.watchesTimers ? new TimerRestarts() : undefined;
     this.passed = 0;
     this.isBlockedInMacro = false;
   }
@@ -138,6 +148,10 @@ export class Waits {
       access.isAccepted ||= isComplete && !this.onlyPolls(access, writes);
       access.isGuarded ||= !isComplete && !this.isBlockedInMacro;
     }
+    if (isComplete && this.timerRestarts !== undefined) {
+      const accesses = forks.slice(0, this.passed).map(({ current }) => current as Access);
+      this.timerRestarts.addRun(accesses, this.hasChanged(writes));
+    }
     this.passed = 0;
     this.isBlockedInMacro = false;
     this.hasCompleted ||= isComplete;
@@ -160,6 +174,11 @@ export class Waits {
     const { machine } = this;
     machine.waits = undefined;
     const waits = this.refused.flatMap((accesses) => this.waitsAfter(accesses, process));
+    const restart = this.timerRestarts?.endlessRestart();
+    if (restart !== undefined)
+      waits.push(() =>
+        restart.reference.asReader(machine, restart.indices, (part) => part.set(machine, restartedTimer)),
+      );
     if (this.settings.watchesTime)
       for (const { slot } of clocksOf(process))
         for (const later of laterClocks(this.touched(slot))) waits.push(() => (machine.next[slot] = later));
@@ -171,10 +190,13 @@ export class Waits {
   /** These reads leave no trace. Fairness ignores a run that changes nothing, so it would choose as a guard does. */
   private onlyPolls({ reference: { builtIn } }: Access, writes: readonly number[]): boolean {
     if (builtIn !== 'FailureDetector' && builtIn !== 'MailboxLength') return false;
-    if (this.settings.checksLiveness !== true) return false;
+    return this.settings.checksLiveness === true && !this.hasChanged(writes);
+  }
+
+  private hasChanged(writes: readonly number[]): boolean {
     const { state, next } = this.machine;
     // The slots of the process come last, and are the most likely to differ.
-    return writes.findLast((slot) => !sameValue(state[slot] as Value, next[slot] as Value)) === undefined;
+    return writes.findLast((slot) => !sameValue(state[slot] as Value, next[slot] as Value)) !== undefined;
   }
 
   private touched(slot: number): Value {

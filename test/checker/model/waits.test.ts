@@ -127,6 +127,30 @@ describe('a guard does not choose', () => {
   });
 });
 
+describe('a restart of a timer that changes nothing else', () => {
+  const watching = (macro: string, others: string): string =>
+    system(macro, 'NewTimer', `either { await r } ${others}`, 'skip', '{}');
+
+  it.each(['Timer', 'ElectionTimer'])('may keep %s from ever expiring', async (macro) => {
+    const block = watching(macro, 'or { r := FALSE; goto a }');
+    expect(await resultOf(block, `<>(${done})`)).toBe('property');
+    expect(await resultOf(block, `<>(${done})`, { optimize: false })).toBe('property');
+  });
+
+  it('does so under a fair either too', async () => {
+    const body = '(* @fair *) either { await r } or { r := FALSE; goto a }';
+    expect(await resultOf(system('Timer', 'NewTimer', body, 'skip', '{}'), `<>(${done})`)).toBe('property');
+  });
+
+  it.each([
+    'or { r := FALSE; goto a } or { skip }',
+    'or { await x > 0; r := FALSE; goto a }',
+    'or { goto a }',
+  ])('holds nothing off in: %s', async (others) => {
+    expect(await resultOf(watching('Timer', others), `<>(${done})`)).toBe('ok');
+  });
+});
+
 describe('a refused call', () => {
   const refusing = system('Endpoint', 'NewEndpoint({1}, 1)', 'await r.request = 2');
 
