@@ -6,15 +6,22 @@
  *
  * The temporal properties of a spec with a clock are therefore checked once more, on a model whose time goes on. That model
  * may be infinite, for example if each attempt writes an output. A search that does not get to its end leaves a doubt.
+ * Heartbeats are the usual reason, because a mailbox of the model has no bound. A real one has, so the search is then
+ * repeated with small mailboxes.
  */
 import { grouped } from '../compiler/internals.ts';
+import { mergeFunctions } from '../runtime/tla/functions/function-merge.ts';
+import { TlaRecord, makeRecordFromObject } from '../runtime/tla/index.ts';
+import type { Value } from '../runtime/tla/index.ts';
 import { checkOnGraph, supervisionOf } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel, Model, ModelStep, TemporalProperty } from './model/index.ts';
-import { clockSlotsOf } from './report/assumed/index.ts';
+import { withResults } from './model/machine/parts-of-values.ts';
+import type { SlotValues } from './model/model.ts';
+import { slotsWith } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
@@ -31,6 +38,10 @@ const DEPTH_PER_DEPTH = 4;
 const LEAST_DEPTH = 50;
 /** The search lets a signal stop it after so many states. */
 const STATES_PER_SLICE = 200;
+/** The messages of one sender that a small mailbox holds. */
+const SMALL_CAPACITY = 2;
+
+const smallMailboxesText = `Liveness with a clock that never ends was checked only for mailboxes that hold ${SMALL_CAPACITY} messages of each sender`;
 
 /** @param first The outcome of the search that has found no violation. */
 export async function endlessTimeNotes(
@@ -42,7 +53,7 @@ export async function endlessTimeNotes(
   // For a spec with effects, the note `skipped` says that no such search runs.
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
-  const clockSlots = clockSlotsOf(model);
+  const clockSlots = slotsWith(model, 'Clock');
   if (clockSlots.length === 0) return [];
 
   const conjuncts = temporal.flatMap((property) =>
@@ -59,6 +70,15 @@ export async function endlessTimeNotes(
   if (finding.result === 'ok') return [];
   if (finding.isLiveness && finding.path !== undefined)
     return [violationNote(finding, timedLoopOf(endless, clock, finding.path))];
+
+  const smaller = smallMailboxesOf(model);
+  if (smaller !== undefined) {
+    const finite = new EndlessClock(model, clockSlots, smaller).modelWith(properties);
+    const searched = await searchWithinLimits(model, finite, first, options);
+    // A violation may come from the small capacity alone, so it is no better than the doubt below.
+    if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
+      return [note('scope', smallMailboxesText)];
+  }
 
   const count = grouped(outcome.statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
@@ -83,6 +103,18 @@ async function withoutNeedlessExcuses(
     if ((await checkOnGraph(model, [stronger], first, options)).result === 'ok') holding.push(stronger);
   }
   return holding;
+}
+
+/** Returns a function that gives a capacity to each mailbox of a state that has none. Undefined if there are no mailboxes. */
+function smallMailboxesOf(model: BuiltModel): ((values: SlotValues) => SlotValues) | undefined {
+  const slots = [...slotsWith(model, 'TcpMailbox'), ...slotsWith(model, 'RelaxedMailbox')];
+  if (slots.length === 0) return undefined;
+  const capacity = makeRecordFromObject({ capacity: SMALL_CAPACITY });
+  const small = (value: Value): Value =>
+    value instanceof TlaRecord && value.get('unread') !== undefined
+      ? mergeFunctions(value, capacity)
+      : withResults(value, small);
+  return (values) => values.map((value, slot) => (slots.includes(slot) ? small(value) : value));
 }
 
 async function searchWithinLimits(

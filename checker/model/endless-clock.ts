@@ -28,11 +28,20 @@ const LONG_AGO = EPOCH / 2;
 export class EndlessClock {
   private readonly model: ExecutableModel;
   private readonly clockSlots: readonly number[];
+  private readonly bounded: (values: SlotValues) => SlotValues;
 
-  /** @param clockSlots The slots of the variables that hold clocks. */
-  constructor(model: ExecutableModel, clockSlots: readonly number[]) {
+  /**
+   * @param clockSlots The slots of the variables that hold clocks.
+   * @param bounded Gets the state before each step, and may add bounds to it that keep the model finite.
+   */
+  constructor(
+    model: ExecutableModel,
+    clockSlots: readonly number[],
+    bounded = (values: SlotValues): SlotValues => values,
+  ) {
     this.model = model;
     this.clockSlots = clockSlots;
+    this.bounded = bounded;
   }
 
   /** The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers. */
@@ -70,7 +79,7 @@ export class EndlessClock {
    * go on for ever. So it is left out unless the process can do nothing else.
    */
   private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
-    const start = this.withTimeLeft(state);
+    const start = this.startOfStep(state);
     const before = this.model.valuesOf(start).slice();
     const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
     const progressing = new Set<number>();
@@ -88,7 +97,7 @@ export class EndlessClock {
   /** A fair `either` owes no turn to a branch whose time was already over when the step read the clock. */
   private alternativesOf(before: State, step: number): ((after: State) => StepAlternatives) | undefined {
     const { model } = this;
-    const start = this.withTimeLeft(before);
+    const start = this.startOfStep(before);
     if (model.alternativesOf(start, step) === undefined) return undefined;
     return (after) => {
       const later = model.valuesOf(after).slice();
@@ -106,9 +115,13 @@ export class EndlessClock {
       .every((value, slot) => this.clockSlots.includes(slot) || sameValue(value, before[slot] as Value));
   }
 
-  private withTimeLeft(state: State): State {
-    if (!this.isAtEnd(state)) return state;
-    const values = this.model.valuesOf(state);
+  private startOfStep(state: State): State {
+    const values = this.model.valuesOf(state).slice();
+    const start = this.bounded(this.isAtEnd(state) ? this.withTimeLeft(values) : values);
+    return start === values ? state : this.model.stateOf(start).slice();
+  }
+
+  private withTimeLeft(values: SlotValues): SlotValues {
     const clocks = this.clocksIn(values);
     const hasLeapt = clocks.some(({ end }) => end >= EPOCH);
     const lengthOf = (end: number): number => (hasLeapt ? end - EPOCH : end);
@@ -125,11 +138,10 @@ export class EndlessClock {
         const later = except(clock, 'end', EPOCH + lengthOf(end));
         return except(later, 'now', Math.max(EPOCH, now - shift));
       });
-    const changed = values.map((value, slot) => {
+    return values.map((value, slot) => {
       if (this.clockSlots.includes(slot)) return withRoom(value);
       return hasLeapt ? shifted(value) : value;
     });
-    return this.model.stateOf(changed).slice();
   }
 
   private clocksIn(values: SlotValues): readonly Times[] {

@@ -8,6 +8,7 @@
  */
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
@@ -64,9 +65,12 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-/** The slots of the variables that a program replaces with a clock. */
-export function clockSlotsOf(model: BuiltModel): readonly number[] {
-  const names = (programOf(model)?.parametersWith('Clock') ?? []).map(({ variable }) => variable.name);
+/** The slots of the variables that a program replaces with this resource. */
+export function slotsWith(
+  model: BuiltModel,
+  resource: NonNullable<ProgramParameter['model']>,
+): readonly number[] {
+  const names = (programOf(model)?.parametersWith(resource) ?? []).map(({ variable }) => variable.name);
   return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
 }
 

@@ -105,3 +105,29 @@ describe('a lease', () => {
     expect(noteDetails.filter(({ text }) => text.startsWith('Assumed'))).toEqual([]);
   });
 });
+
+describe('heartbeats', () => {
+  const beating = (receiver: string): Case => ({
+    algorithm: tla`archetype Sender(ref clock, ref net[_]) variables next = 0; {
+        send: while (TRUE) { await clock >= next; next := clock + 1; net[2] := "beat" }
+      }
+      archetype Receiver(ref net[_]) variables got = FALSE, count = 0; { take: while (TRUE) { ${receiver} } }
+      variables network = NewMailboxes(1..2);
+      fair process (S = 1) == instance Sender(NewClock(2), ref network[_]) mapping @1 via Clock mapping @2[_] via TcpMailbox;
+      fair process (R = 2) == instance Receiver(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: { properties: ['<>[]got'] },
+  });
+
+  it('are checked with small mailboxes, and leave no doubt', async () => {
+    const { noteDetails } = await reportOf(beating('with (m = net[self]) { got := TRUE }'));
+    expect(noteDetails.filter(({ kind }) => kind === 'race')).toEqual([]);
+    expect(noteDetails).toContainEqual(
+      expect.objectContaining({ kind: 'scope', text: expect.stringContaining('hold 2 messages') }),
+    );
+  });
+
+  it('leave the doubt if something else grows too', async () => {
+    const counting = beating('with (m = net[self]) { got := TRUE; count := count + 1 }');
+    expect(await notesOf('race', counting)).toEqual([expect.stringContaining('stopped after')]);
+  });
+});
