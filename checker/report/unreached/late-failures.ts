@@ -45,7 +45,7 @@ export class LateFailures implements Lookout {
 
   trips(round: number): readonly (readonly Bound[])[] {
     const lifted = this.bounds.filter(({ kind }) => kind !== 'constraint');
-    return [[lifted[round % lifted.length] as Bound], lifted];
+    return [[lifted[round % lifted.length] as Bound], round % 2 === 0 ? lifted.map(passedLate) : lifted];
   }
 
   begin(start: State): void {
@@ -108,6 +108,15 @@ export class LateFailures implements Lookout {
       ? `the evaluation of ${stepText(model, step)}`
       : undefined;
   }
+}
+
+/** A trip passes a bound within its first steps. This one waits, for the failures that need some history inside the bound. */
+function passedLate(bound: Bound): Bound {
+  return {
+    ...bound,
+    widened: (values, initial, random) =>
+      random.below(4) === 0 ? (bound.widened?.(values, initial, random) ?? values) : values,
+  };
 }
 
 /** A set such as `1..1000000` is left as it is. */

@@ -118,6 +118,22 @@ describe('the end of a clock', () => {
     ]);
   });
 
+  it('is doubted if a failure needs one more tick after an exchange inside the bound', async () => {
+    const algorithm = `archetype A(ref clock, ref net[_]) variables round = 0, start = 0; {
+        ask: round := round + 1; net[2] := round;
+        take: with (reply = net[self]) { start := clock }; if (round < 2) { goto ask };
+        wait: await clock >= start + 2;
+      }
+      archetype B(ref clock, ref net[_]) variables wasOne = FALSE; {
+        serve: while (TRUE) { with (request = net[self]) { wasOne := clock = 1; net[1] := request } }
+      }
+      variables time = NewClock(2), network = NewMailboxes(1..2);
+      process (P = 1) == instance A(ref time, ref network[_]) mapping @1 via Clock mapping @2[_] via TcpMailbox;
+      process (Q = 2) == instance B(ref time, ref network[_]) mapping @1 via Clock mapping @2[_] via TcpMailbox;`;
+    const given = { algorithm, units: 'Never == ~(wasOne /\\ pc[1] = "Done")', config: 'INVARIANT Never' };
+    expect(await notesOf('short-clock', given)).toEqual([expect.stringContaining('Never fails')]);
+  });
+
   it('is doubted if the test stands in an initial value', async () => {
     const algorithm = `archetype A(ref clock) variables isLate = clock > 2; { a: skip }
       process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
