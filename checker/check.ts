@@ -160,7 +160,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const order = options.order ?? 'breadth-first';
   const exploring = exploreOptions(prepared, options, threads);
-  const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced } = await explored(
+  const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced, unreduced } = await explored(
     model,
     options.reduce === true,
     exploring,
@@ -176,7 +176,9 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
-  const ofProgram = hasPassed(shown) ? await notesOnProgram(model, outcome, exploring) : weakenedNotes(model);
+  const ofProgram = hasPassed(shown)
+    ? await notesOnProgram(model, outcome, unreduced, exploring)
+    : weakenedNotes(model);
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
@@ -204,11 +206,14 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
 async function notesOnProgram(
   model: PreparedModel['model'],
   outcome: SearchOutcome,
+  unreduced: Exploration['unreduced'],
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
   const needsSearch = outcome.verdict.kind === 'ok' && !notes.some(({ kind }) => kind === 'race');
-  return needsSearch ? [...notes, ...(await endlessTimeNotes(model, outcome, options))] : notes;
+  if (!needsSearch) return notes;
+  const judged = unreduced ?? { model, outcome };
+  return [...notes, ...(await endlessTimeNotes(judged.model, judged.outcome, options))];
 }
 
 function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {

@@ -41,11 +41,13 @@ const STATES_PER_SLICE = 200;
 /** The messages of one sender that a small mailbox holds. */
 const SMALL_CAPACITY = 2;
 
+const interruptedText =
+  'Assumed: no loop misses its deadline each time. The search for one was stopped, so give it more time';
 const smallMailboxesText = `Liveness with a clock that never ends was checked only for mailboxes that hold ${SMALL_CAPACITY} messages of each sender`;
 
 /** @param first The outcome of the search that has found no violation. */
 export async function endlessTimeNotes(
-  model: BuiltModel,
+  model: Model,
   first: SearchOutcome,
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
@@ -61,6 +63,7 @@ export async function endlessTimeNotes(
   );
   const plain = conjuncts.filter(({ formula }) => withoutTimeIsUp(formula) === undefined);
   const properties = [...plain, ...(await withoutNeedlessExcuses(model, conjuncts, first, options))];
+  if (options.signal?.aborted === true) return [note('race', interruptedText)];
   if (properties.length === 0) return [];
 
   const clock = new EndlessClock(model, clockSlots);
@@ -80,6 +83,7 @@ export async function endlessTimeNotes(
       return [note('scope', smallMailboxesText)];
   }
 
+  if (options.signal?.aborted) return [note('race', interruptedText)];
   const count = grouped(outcome.statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
   // A property with TimeIsUp says itself that it may need more time than the model has.
@@ -142,7 +146,7 @@ function violationNote({ violated }: Finding, labels: readonly string[]): Note {
     return note('short-clock', `${claim} Give NewClock a later end, and the check shows how it fails`);
   return note(
     'race',
-    `${claim} With more time, these steps can be late again and again: ${labels.join(', ')}. Limit the attempts, or use the late result`,
+    `${claim} With more time, these steps can repeat for ever: ${labels.join(', ')}. If they retry after a deadline, limit the attempts or use the late result`,
   );
 }
 

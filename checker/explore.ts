@@ -63,6 +63,8 @@ export interface Exploration {
   readonly hasSeenCycles: boolean;
   /** Present if a reduction was asked for. */
   readonly isReduced?: boolean;
+  /** Present if a second search without the VIEW or the SYMMETRY has decided. Its outcome has a graph. */
+  readonly unreduced?: { readonly model: Model; readonly outcome: SearchOutcome };
 }
 
 /**
@@ -122,6 +124,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   ];
   const text = `Liveness could not be decided with ${dropped.join(' and ')}, so a second search without ${dropped.length === 1 ? 'it' : 'them'} visited ${grouped(second.outcome.statistics.distinct)} states`;
   return {
+    unreduced: { model: unreduced, outcome: second.outcome },
     ...second,
     outcome: { verdict: second.outcome.verdict, statistics: outcome.statistics, graph: undefined },
     graph: undefined,

@@ -16,6 +16,7 @@ import {
   makeSet,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { isTimer } from '../plan/timer-uses.ts';
 import { staysUnsent } from './crash-history.ts';
 import type { Machine } from './machine.ts';
 import type { MappingBodies } from './program.ts';
@@ -170,7 +171,7 @@ export class MappedReference implements Reference {
   private readonly target: SlotTarget;
   private readonly bodies: MappingBodies;
   /** The name of the variable in traces. */
-  private readonly name: string;
+  readonly name: string;
   /** The id of the process, if each process has a variable of this name. */
   private readonly owner: Value | undefined;
   readonly macro: string;
@@ -189,7 +190,7 @@ export class MappedReference implements Reference {
   ) {
     this.builtIn = isBuiltIn ? macro : undefined;
     this.watchesWrites = isBuiltIn
-      ? ['Crdt', 'Nested', 'Timer', 'ElectionTimer'].includes(macro)
+      ? macro === 'Crdt' || macro === 'Nested' || isTimer(macro)
       : bodies[8] !== undefined;
     this.macro = macro;
     this.target = target;

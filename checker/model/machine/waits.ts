@@ -11,6 +11,7 @@
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
+import { isTimer } from '../plan/timer-uses.ts';
 import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
@@ -18,7 +19,7 @@ import type { Machine } from './machine.ts';
 import { MappedReference } from './reference.ts';
 import type { Target } from './reference.ts';
 import type { RunnerProcess } from './section-runner.ts';
-import { TimerRestarts, isTimer, restartedTimer } from './timer-restarts.ts';
+import { TimerRestarts } from './timer-restarts.ts';
 
 export interface WaitSettings {
   /** False if neither deadlocks nor temporal properties are checked. Only those notice an accurate failure detector. */
@@ -29,6 +30,8 @@ export interface WaitSettings {
   readonly watchesTime: boolean;
   /** True if a liveness property can see an open call. Calls then also arrive where no step reads them. */
   readonly watchesCalls?: boolean;
+  /** With `checksLiveness`, the variables with timers that another process may keep from expiring. */
+  readonly sharedTimers?: ReadonlySet<string>;
 }
 
 /** A read or write through a macro with `M_Refused`. */
@@ -83,7 +86,7 @@ export class Waits {
     this.watchesTimers =
       settings.checksLiveness === true &&
       processes.some(({ references }) =>
-        references.some((each) => each instanceof MappedReference && isTimer(each)),
+        references.some((each) => each instanceof MappedReference && isTimer(each.builtIn)),
       );
   }
 
@@ -94,7 +97,7 @@ export class Waits {
     this.hasCompleted = false;
     this.forks = [];
     this.refused = [];
-    this.timerRestarts = this.watchesTimers ? new TimerRestarts() : undefined;
+    if (this.watchesTimers) this.timerRestarts = new TimerRestarts(this.settings.sharedTimers ?? new Set());
     this.passed = 0;
     this.isBlockedInMacro = false;
   }
@@ -174,11 +177,8 @@ export class Waits {
     const { machine } = this;
     machine.waits = undefined;
     const waits = this.refused.flatMap((accesses) => this.waitsAfter(accesses, process));
-    const restart = this.timerRestarts?.endlessRestart();
-    if (restart !== undefined)
-      waits.push(() =>
-        restart.reference.asReader(machine, restart.indices, (part) => part.set(machine, restartedTimer)),
-      );
+    const ofTimers = this.timerRestarts?.wait(machine);
+    if (ofTimers !== undefined) waits.push(ofTimers);
     if (this.settings.watchesTime)
       for (const { slot } of clocksOf(process))
         for (const later of laterClocks(this.touched(slot))) waits.push(() => (machine.next[slot] = later));

@@ -142,6 +142,35 @@ describe('a restart of a timer that changes nothing else', () => {
     expect(await resultOf(system('Timer', 'NewTimer', body, 'skip', '{}'), `<>(${done})`)).toBe('property');
   });
 
+  it('does so if it needs a timer that has not expired', async () => {
+    const block = system('Timer', 'NewTimer', 'if (~r) { r := FALSE; goto a }', 'skip', '{}');
+    expect(await resultOf(block, `<>(${done})`)).toBe('property');
+  });
+
+  it('does so from another process, unless that stops', async () => {
+    const kicking = (other: string): string => system('Timer', 'NewTimer', 'await r', other);
+    expect(await resultOf(kicking('while (TRUE) { r := FALSE }'), `<>(${done})`)).toBe('property');
+    expect(await resultOf(kicking('while (y < 2) { y := y + 1; r := FALSE }'), `<>(${done})`)).toBe('ok');
+  });
+
+  it('keeps the type of the timer', async () => {
+    const block = watching('Timer', 'or { r := FALSE; goto a }');
+    const options = {
+      properties: ['<>TRUE', `<>(pc[1] = "a")`],
+      invariants: [tla`v \in [expired : BOOLEAN]`],
+    };
+    expect((await check(block, options)).result).toBe('ok');
+  });
+
+  it('holds nothing off if it follows the expiry, as in a loop that polls', async () => {
+    const block = tla`archetype A(ref timer, ref fd[_]) { a: await timer; timer := FALSE; if (~fd[2]) { goto a } }
+      archetype B() { b: skip }
+      fair process (Q = 2) == instance B();
+      fair process (P = 1) == instance A(NewTimer, NewFailureDetector({2}))
+        mapping @1 via Timer mapping @2[_] via FailureDetector;`;
+    expect(await resultOf(block, `<>(${done})`)).toBe('ok');
+  });
+
   it.each([
     'or { r := FALSE; goto a } or { skip }',
     'or { await x > 0; r := FALSE; goto a }',

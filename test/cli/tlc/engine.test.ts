@@ -82,6 +82,17 @@ describe('mpcal-ts check --engine tlc', () => {
     expect((await runIn(folder, 'check', 'Wait.tla', '--engine', 'tlc', ...flags)).out).toContain(expected);
   });
 
+  it.each([
+    ['either { await t } or { t := FALSE; goto l }', 'restarted again and again'],
+    ['if (t) { t := FALSE; goto l }', 'TLC found nothing wrong\n'],
+  ])('says whether a restart may hold off the timer in %s', async (body, expected) => {
+    const block = `archetype A(ref t) { l: ${body} } fair process (P = 1) == instance A(NewTimer) mapping @1 via Timer;`;
+    const text = `EXTENDS Resources\n(* --mpcal Wait { ${block} } *)`;
+    const folder = folderWithRecording({ 'Wait.tla': moduleOf('Wait', text) }, ok);
+    const { out } = await runIn(folder, 'check', 'Wait.tla', '--engine', 'tlc', '--prop', 'Termination');
+    expect(out).toContain(expected);
+  });
+
   it('gives TLC the modules beside the spec and those of --module-path', async () => {
     const folder = folderWithRecording(counter, ok);
     for (const [place, text] of [

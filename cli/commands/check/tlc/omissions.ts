@@ -1,5 +1,6 @@
 import type { PreparedModel } from '../../../../checker/index.ts';
 import { hasExcuse } from '../../../../checker/model/plan/time-uses.ts';
+import { mayHoldOffTimer } from '../../../../checker/model/plan/timer-uses.ts';
 import { safetyChecksOf } from '../../../../checker/search/index.ts';
 import { guardedChoiceIn } from '../../../../compiler/pluscal/index.ts';
 
@@ -13,6 +14,8 @@ export function omissionOfTlc({ model, recipe }: PreparedModel): string | undefi
     const { source, start } = guarded.span;
     return `it lets ${source.name}:${source.positionAt(start).line} choose what ${guarded.macro} gives`;
   }
+  if (hasLiveness && mayHoldOffTimer(bound.spec, model.spec.layout))
+    return 'it lets a timer expire although it is restarted again and again';
   if (model.watchesCalls)
     return 'its calls arrive only when they are read, and a property waits for their answers';
   if (model.spec.layout.mappingMacros.every(({ name, refused }) => name !== 'Clock' || !refused))

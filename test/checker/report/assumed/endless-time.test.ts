@@ -23,7 +23,7 @@ describe('one process that sets a deadline in a loop', () => {
     'try: while (isLate) { if (clock >= start + 1 \\/ tries = 0) { start := clock; tries := 1 } else { isLate := FALSE } }',
   ])('is doubted if it may always be late: %s', async (code) => {
     expect(await notesOf('race', looping(code))).toEqual([
-      expect.stringMatching(/Termination holds.* late again and again: .*A\.try/),
+      expect.stringMatching(/Termination holds.* repeat for ever: .*A\.try/),
     ]);
   });
 
@@ -45,6 +45,19 @@ describe('one process that sets a deadline in a loop', () => {
 
   it('is doubted although the property has an excuse that the model never needs', async () => {
     const given = looping(`try: while (isLate) { ${attempt} }`, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
+    expect(await notesOf('race', given)).toHaveLength(1);
+  });
+
+  it('is doubted although the liveness had to be checked without the SYMMETRY', async () => {
+    const given = {
+      algorithm: tla`archetype A(ref clock) variables start = 0, isLate = TRUE; { try: while (isLate) { ${attempt} } }
+        variables time = NewClock(2);
+        fair process (P \in Workers) == instance A(ref time) mapping @1 via Clock;`,
+      constants: 'Workers',
+      units: tla`Alike == Permutations(Workers)
+Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
+      config: 'CONSTANT Workers = {a, b} SYMMETRY Alike PROPERTY Ends',
+    };
     expect(await notesOf('race', given)).toHaveLength(1);
   });
 

@@ -21,7 +21,7 @@ export function reportOf({
   options,
 }: Case): Promise<CheckReport> {
   const declaration = constants === undefined ? '' : ` CONSTANTS ${constants}`;
-  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, Resources${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
+  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, TLC, Resources${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
   return checked(spec, `CHECK_DEADLOCK FALSE ${config}`, options);
 }
 
