@@ -24,6 +24,9 @@ async function outcomeOf(folder: string, args: readonly string[]): Promise<Recor
   return { code, ...(JSON.parse(out, withoutTimes) as object) };
 }
 
+/** The number of notes in each report that says `ok`. */
+const noteCounts: number[] = [];
+
 async function compareClocks(folder: string, args: readonly string[]): Promise<Record<string, unknown>> {
   const usual = await outcomeOf(folder, args);
   const restorers = [performance, Date].map((clock) => {
@@ -39,6 +42,7 @@ async function compareClocks(folder: string, args: readonly string[]): Promise<R
   } finally {
     for (const restore of restorers) restore();
   }
+  if (usual['result'] === 'ok') noteCounts.push((usual['notes'] as readonly string[]).length);
   return usual;
 }
 
@@ -89,3 +93,10 @@ it.each(chosenPages)(
     }
   },
 );
+
+if (wantsAll)
+  it('the right specs among those get at most one note each, on average', () => {
+    const total = noteCounts.reduce((sum, count) => sum + count, 0);
+    console.log(`${total} notes in ${noteCounts.length} reports`);
+    expect(total).toBeLessThanOrEqual(noteCounts.length);
+  });

@@ -1,6 +1,7 @@
 /** The states of the built-in macro Clock. A variable holds one of them, or a function of them. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaRecord, TlaSet, elements, except, isFunctionLike } from '../../../runtime/tla/index.ts';
+import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { withResults } from './parts-of-values.ts';
 import { MappedReference } from './reference.ts';
 import type { RunnerProcess } from './section-runner.ts';
@@ -24,11 +25,6 @@ export function asClock(value: Value): Times | undefined {
   if (!(value instanceof TlaRecord)) return undefined;
   const [now, end] = [value.get('now'), value.get('end')];
   return typeof now === 'number' && typeof end === 'number' ? { now, end } : undefined;
-}
-
-function entriesOf(value: Value): readonly (readonly [key: Value, value: Value])[] {
-  if (!isFunctionLike(value)) return [];
-  return Array.from({ length: value.size }, (_, at) => [value.keyAt(at), value.valueAt(at)]);
 }
 
 /** The times of all clocks in a variable. */
