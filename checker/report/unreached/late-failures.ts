@@ -4,7 +4,17 @@
  * get more than two messages ahead. So this lookout looks past these bounds for a failure.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { TlaAssertionError, TlaEvaluationError } from '../../../runtime/tla/index.ts';
+import {
+  TlaAssertionError,
+  TlaEvaluationError,
+  TlaRecord,
+  asTuple,
+  elements,
+  except,
+  fieldOf,
+  isFunctionLike,
+} from '../../../runtime/tla/index.ts';
+import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
@@ -27,6 +37,7 @@ export class LateFailures implements Lookout {
   /** The names of the invariants and properties that mention the end of a clock. */
   private readonly claimsAboutEnd: ReadonlySet<string>;
   /** The earliest end of a clock, and the largest number in the code and in an initial state. */
+  private initial: readonly Value[] = [];
   private end = Infinity;
   private largest = 1;
 
@@ -58,7 +69,8 @@ export class LateFailures implements Lookout {
       else this.largest = Math.max(this.largest, value as number);
       return value;
     };
-    for (const value of model.valuesOf(start)) measure(value);
+    this.initial = model.valuesOf(start).slice();
+    for (const value of this.initial) measure(value);
     for (const value of labels.flatMap((label) => constantsOfSteps(model.spec, label))) measure(value);
   }
 
@@ -74,12 +86,29 @@ export class LateFailures implements Lookout {
     this.notes.push(note(isLate ? 'short-clock' : 'small-mailbox', text));
   }
 
-  /** A claim such as `UnreadCount(network[1]) <= 2` only describes the bound, so one that reads the mailboxes is left out. */
+  /**
+   * A claim such as `UnreadCount(network[1]) <= 2` only describes the bound. So one that reads the mailboxes counts only
+   * once they fit their capacities again.
+   */
   private brokenInFull(state: State, passed: Position['passed']): string | undefined {
-    const check = this.checks.find(
-      (each) => passed.every(({ name }) => each.reads?.has(name ?? '') === false) && !each.holds(state),
+    const readsMailboxes = ({ reads }: (typeof this.checks)[number]): boolean =>
+      passed.some(({ name }) => reads?.has(name ?? '') !== false);
+    const fitting = this.checks.some(readsMailboxes) ? this.withFirstCapacities(state) : undefined;
+    const check = this.checks.find((each) =>
+      readsMailboxes(each) ? fitting !== undefined && !each.holds(fitting) : !each.holds(state),
     );
     return check && `the ${check.kind} ${check.name}`;
+  }
+
+  /** The state with the capacities of the model. Undefined if a mailbox holds more than that. */
+  private withFirstCapacities(state: State): State | undefined {
+    const values = this.model.valuesOf(state).slice();
+    for (const slot of this.bounds.flatMap(({ slots }) => [...(slots ?? [])])) {
+      const fitting = withCapacitiesOf(this.initial[slot] as Value, values[slot] as Value);
+      if (fitting === undefined) return undefined;
+      values[slot] = fitting;
+    }
+    return this.model.stateOf(values).slice();
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
@@ -117,6 +146,24 @@ function passedLate(bound: Bound): Bound {
     widened: (values, initial, random) =>
       random.below(4) === 0 ? (bound.widened?.(values, initial, random) ?? values) : values,
   };
+}
+
+/** Gives each mailbox of a variable the capacity that it has in `initial`. Undefined if one holds more than that. */
+function withCapacitiesOf(initial: Value, mailboxes: Value): Value | undefined {
+  if (!isFunctionLike(initial) || !isFunctionLike(mailboxes)) return mailboxes;
+  const capacity = initial instanceof TlaRecord ? initial.get('capacity') : undefined;
+  if (typeof capacity === 'number') {
+    const queues = elements(fieldOf(mailboxes, 'unread'));
+    const fits = queues.every((queue) => asTuple(fieldOf(queue, 'messages')).size <= capacity);
+    return fits ? except(mailboxes, 'capacity', capacity) : undefined;
+  }
+  let whole: Value = mailboxes;
+  for (const [key, part] of entriesOf(mailboxes)) {
+    const fitting = withCapacitiesOf(initial.get(key) ?? false, part);
+    if (fitting === undefined) return undefined;
+    whole = except(whole, key, fitting);
+  }
+  return whole;
 }
 
 /** A set such as `1..1000000` is left as it is. */

@@ -227,7 +227,24 @@ describe('the capacity of a mailbox', () => {
     ]);
   });
 
-  it.each(['got <= sent', 'UnreadCount(network[2]) <= 2'])('needs no note for %s', async (invariant) => {
+  it('is doubted if an invariant that also reads the mailbox needs it', async () => {
+    const algorithm = tla`archetype Producer(ref net[_], ref taken) variables sent = 0, wasAhead = FALSE; {
+        p: while (sent < 4) { sent := sent + 1; net[2] := sent; wasAhead := wasAhead \/ sent > taken + 2 }
+      }
+      archetype Consumer(ref net[_], ref taken) { c: while (taken < 4) { taken := net[self] } }
+      variables network = NewBoundedMailboxes({2}, 2), got = 0;
+      process (P = 1) == instance Producer(ref network[_], ref got) mapping @1[_] via TcpMailbox;
+      process (C = 2) == instance Consumer(ref network[_], ref got) mapping @1[_] via TcpMailbox;`;
+    const options = { invariants: [tla`UnreadCount(network[2]) <= 2 /\ ~wasAhead`] };
+    expect(await notesOf('small-mailbox', { algorithm, options })).toHaveLength(1);
+  });
+
+  it.each([
+    'got <= sent',
+    'UnreadCount(network[2]) <= 2',
+    tla`UnreadCount(network[2]) <= 2 /\ sent = got + UnreadCount(network[2])`,
+    'network[2].capacity = 2',
+  ])('needs no note for %s', async (invariant) => {
     expect(await notesOf('small-mailbox', claiming(invariant))).toEqual([]);
   });
 });
