@@ -83,7 +83,7 @@ export class Judge implements RunJudge {
       return this.confirmed(isModelled ? [{ kind: 'fails', text: failure, question: noFailure }] : []);
     const complaint = complaintAbout(trial, logs);
     if (complaint !== undefined) return complaint;
-    const mustConform = excuseOf(this.model.assumed, 'no behaviour') === undefined;
+    const mustConform = !this.model.isEmpty && excuseOf(this.model.assumed, 'no behaviour') === undefined;
     const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;
     if (objection?.kind === 'rejected') return objection;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);

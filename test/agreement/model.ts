@@ -80,6 +80,11 @@ export class SystemModel {
     return this.own.model.placement?.nodes.length ?? 1;
   }
 
+  /** True if there is no initial state. The check fails then, and validation refuses every run. */
+  get isEmpty(): boolean {
+    return this.extent === 'whole' && this.values.states.length === 0;
+  }
+
   /** The doubts that the text of the spec raises. They count for validation too, which needs no search. */
   get assumed(): Verdict {
     return { result: 'ok', noteDetails: assumedNotes(this.own.model) };

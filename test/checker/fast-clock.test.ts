@@ -24,8 +24,10 @@ async function outcomeOf(folder: string, args: readonly string[]): Promise<Recor
   return { code, ...(JSON.parse(out, withoutTimes) as object) };
 }
 
-/** The number of notes in each report that says `ok`. */
-const noteCounts: number[] = [];
+/** For each spec, the number of notes in each of its reports that says `ok`. raftkvs alone has about thirty models. */
+const noteCounts = new Map<string, number[]>();
+const meanOf = (numbers: readonly number[]): number =>
+  numbers.reduce((sum, number) => sum + number, 0) / numbers.length;
 
 async function compareClocks(folder: string, args: readonly string[]): Promise<Record<string, unknown>> {
   const usual = await outcomeOf(folder, args);
@@ -42,7 +44,10 @@ async function compareClocks(folder: string, args: readonly string[]): Promise<R
   } finally {
     for (const restore of restorers) restore();
   }
-  if (usual['result'] === 'ok') noteCounts.push((usual['notes'] as readonly string[]).length);
+  if (usual['result'] === 'ok') {
+    const spec = join(folder, args.find((argument) => argument.endsWith('.tla')) ?? '');
+    noteCounts.set(spec, [...(noteCounts.get(spec) ?? []), (usual['notes'] as readonly string[]).length]);
+  }
   return usual;
 }
 
@@ -96,7 +101,8 @@ it.each(chosenPages)(
 
 if (wantsAll)
   it('the right specs among those get at most one note each, on average', () => {
-    const total = noteCounts.reduce((sum, count) => sum + count, 0);
-    console.log(`${total} notes in ${noteCounts.length} reports`);
-    expect(total).toBeLessThanOrEqual(noteCounts.length);
+    const ofSpecs = meanOf([...noteCounts.values()].map(meanOf));
+    const ofReports = meanOf([...noteCounts.values()].flat());
+    console.log(`${ofSpecs.toFixed(2)} notes for each spec, and ${ofReports.toFixed(2)} for each report`);
+    expect(ofSpecs).toBeLessThanOrEqual(1);
   });
