@@ -36,8 +36,9 @@ export class LateFailures implements Lookout {
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
   /** The names of the invariants and properties that mention the end of a clock. */
   private readonly claimsAboutEnd: ReadonlySet<string>;
-  /** The earliest end of a clock, and the largest number in the code and in an initial state. */
+  /** The values of one initial state, whose mailboxes have the capacities of the model. */
   private initial: readonly Value[] = [];
+  /** The earliest end of a clock, and the largest number in the code and in an initial state. */
   private end = Infinity;
   private largest = 1;
 
