@@ -22,7 +22,7 @@ import {
 import { equal, indexIn, isAtHint, order, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
-import { ABSENT, BASE, FUNCTION, LAZY, SEQUENCE, SET, STRING, TRUE } from './word.ts';
+import { ABSENT, BASE, FUNCTION, ITEMS, LAZY, SEQUENCE, SET, STRING, TRUE } from './word.ts';
 
 const runtime = {
   has: runtimeOperator((set, element) => tla.memberOf(element, set)),
@@ -62,15 +62,36 @@ function sortStack(heap: Heap, start: number): void {
 }
 
 export function has(heap: Heap, set: Word, element: Word): boolean {
-  if (heap.kindOf(set) === SET) return packedHas(heap, set, element);
+  return heap.kindOf(set) === SET ? packedHas(heap, set, element) : rememberedHas(heap, set, element);
+}
+
+function rememberedHas(heap: Heap, set: Word, element: Word): boolean {
   const known = heap.memberships.get(set, element, 0);
   if (known !== ABSENT) return known === 1;
   return heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element))) === 1;
 }
 
 function packedHas(heap: Heap, set: Word, element: Word): boolean {
+  if (element < BASE && isFewIntegers(heap, set)) return hasInteger(heap, set, element);
   if (indexIn(heap, set, element) >= 0) return true;
   return !isComparable(heap, set, element) && searchIn(heap, set, element) >= 0;
+}
+
+/** Up to this size, a scan is quicker than looking up a hint. */
+const FEW_ELEMENTS = 8;
+
+/** Integers sort after model values, and no other value can share a set with them. So the last element decides. */
+function isFewIntegers(heap: Heap, set: Word): boolean {
+  const size = heap.sizeOf(set);
+  return size <= FEW_ELEMENTS && (size === 0 || heap.itemOf(set, size - 1) < BASE);
+}
+
+function hasInteger(heap: Heap, set: Word, integer: Word): boolean {
+  const { cells } = heap;
+  const first = set + ITEMS;
+  const end = first + heap.sizeOf(set);
+  for (let at = first; at < end; at += 1) if (cells[at] === integer) return true;
+  return false;
 }
 
 function boxHas(heap: Heap, set: Word, element: Word): boolean {
