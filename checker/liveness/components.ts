@@ -87,8 +87,8 @@ export class FairComponents {
   }
 
   /**
-   * Searches for a while, and closes the components in which a behaviour can only stutter. Returns the place in `open`
-   * at which another one starts, or else PAUSED or DONE.
+   * Searches for a while, and closes the small components that it finds. Returns the place in `open` at which a large
+   * one starts, or else PAUSED or DONE.
    */
   private advance(): number {
     for (let round = 0; round < 4 * YIELD_INTERVAL; round += 1) {
@@ -97,8 +97,17 @@ export class FairComponents {
       if (first === PAUSED) continue;
       const label = this.labelCount++;
       for (let at = first; at < this.openLength; at += 1) this.labels[this.open[at] as number] = label;
-      if (first < this.openLength - 1 || this.hasChangingLoop(this.open[first] as number)) return first;
-      this.close(first, this.mayStutter(this.open[first] as number) ? 'fair' : 'unfair');
+      if (this.openLength - first > YIELD_INTERVAL) return first;
+      const node = this.open[first] as number;
+      if (first === this.openLength - 1 && !this.hasChangingLoop(node)) {
+        this.close(first, this.mayStutter(node) ? 'fair' : 'unfair');
+        continue;
+      }
+      round += this.openLength - first;
+      const verdict = this.judgeAtOnce(first);
+      this.close(first, verdict);
+      // The caller may need no further one.
+      if (verdict === 'fair') break;
     }
     return PAUSED;
   }
@@ -203,6 +212,19 @@ export class FairComponents {
       return false;
     }
     return true;
+  }
+
+  /** Does the work of `judge` without generators, which would cost more than a small component's edges. */
+  private judgeAtOnce(first: number): Verdict {
+    const end = this.openLength;
+    for (const { triggers, fulfils } of this.conditions)
+      if (triggers === undefined && !this.someAmong(first, end, fulfils, false)) return 'unfair';
+    let verdict: Verdict = 'fair';
+    for (const { triggers, fulfils } of this.conditions) {
+      if (triggers === undefined || this.someAmong(first, end, fulfils, false)) continue;
+      if (this.someAmong(first, end, triggers, true)) verdict = 'again';
+    }
+    return verdict;
   }
 
   private *judge(first: number): Work<Verdict> {
