@@ -66,7 +66,7 @@ export class GrowthWatch {
 
   private sample(state: State): void {
     const { model, sizes, seen } = this;
-    this.nextSample = seen + Math.max(FEWEST_BETWEEN_SAMPLES, seen * SHARE_BETWEEN_SAMPLES);
+    this.nextSample = seen + Math.max(FEWEST_BETWEEN_SAMPLES, Math.ceil(seen * SHARE_BETWEEN_SAMPLES));
     for (const own of sizes.values()) own.push({ elements: 0, integer: 0 });
     const values = model.valuesOf(state);
     for (const [slot, { variable }] of model.slots.entries()) {

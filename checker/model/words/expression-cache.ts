@@ -23,14 +23,21 @@ export abstract class ExpressionCache {
   protected isWatched = false;
   /** The misses that are left until the next trial. */
   protected rest = 0;
-  private nextRest = SHORTEST_REST;
+  private nextRest = 0;
   private readonly gain: number;
   /** Undefined while the table is smaller than FREE_SLOTS. */
-  private trial: CacheTrial | undefined;
+  private trial: CacheTrial | undefined = undefined;
 
   /** A hit saves as much time as `gain` look-ups take. */
   constructor(gain: number) {
     this.gain = gain;
+    // V8 compiles a field that has never changed as a constant. Its first change discards all packed code that reads it,
+    // which costs a short search a fifth of its time. So these fields change now, and not at the first trial or rest.
+    this.isWatched = true;
+    this.isWatched = false;
+    this.rest = SHORTEST_REST;
+    this.rest = 0;
+    this.nextRest = SHORTEST_REST;
   }
 
   /** The memory of the table. */
