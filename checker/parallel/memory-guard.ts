@@ -17,6 +17,8 @@ const HEAP_SHARE_TO_STOP_CYCLES = 0.8;
 /** The visited set cannot spill, so it gets most of the memory. */
 const MEMORY_SHARE_TO_SPILL = 0.25;
 const SAMPLE_MILLISECONDS = 10;
+/** In a sandbox, asking for the resident size takes half a millisecond. So a search that is far from all limits asks less often. */
+const SAMPLES_PER_READING_OF_SMALL_SEARCH = 10;
 
 /** The memory of the machine, or of the container if that is less. */
 function capacityBytes(): number {
@@ -88,6 +90,7 @@ export class MemoryGuard implements Spill {
   #lastKept = 0;
   #visitedBytes = 0;
   #sampledAt = -Infinity;
+  #samples = 0;
   #sample = { resident: 0, free: Infinity, heap: 0 };
 
   constructor(plan: SpillPlan, worker = 0) {
@@ -131,9 +134,15 @@ export class MemoryGuard implements Spill {
     const now = performance.now();
     if (now - this.#sampledAt < SAMPLE_MILLISECONDS) return this.#sample;
     this.#sampledAt = now;
-    const resident = process.memoryUsage.rss();
-    const heap = oldHeapBytes();
-    return (this.#sample = { resident, free: this.#freeBytes(resident) - this.#reserve, heap });
+    const isDue = this.#samples % SAMPLES_PER_READING_OF_SMALL_SEARCH === 0 || !this.#isFarFromLimits();
+    const resident = isDue ? process.memoryUsage.rss() : this.#sample.resident;
+    this.#samples += 1;
+    this.#sample = { resident, free: this.#freeBytes(resident) - this.#reserve, heap: oldHeapBytes() };
+    return this.#sample;
+  }
+
+  #isFarFromLimits(): boolean {
+    return this.#sample.resident < Math.min(this.#capacity, this.#plan.processBytes ?? Infinity) / 10;
   }
 
   #freeBytes(resident: number): number {
