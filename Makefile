@@ -8,7 +8,7 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 PROGRAMS := dist/.bundled
-SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
+SOURCES := $(shell find catalogue compiler runtime checker cli simulation systems generated tools/editor tools/web -name '*.ts*' 2>/dev/null)
 SPECS := $(shell find specs -name '*.tla' -not -path '*/mutants/*')
 
 # No target with a plain name is a file.
@@ -24,7 +24,7 @@ $(MODULES): package.json package-lock.json
 	test -L node_modules || { npm ci --ignore-scripts && npm rebuild; }
 	@touch $(MODULES)
 
-$(DIST) $(PROGRAMS): $(MODULES) $(SOURCES) $(SPECS) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+$(DIST) $(PROGRAMS): $(MODULES) $(SOURCES) $(SPECS) $(wildcard tools/bundling/*.ts) tsconfig.json tsconfig.build.json
 
 $(DIST):
 	npm run --silent build
@@ -33,8 +33,8 @@ $(DIST):
 
 # The build without its declarations, which a run does not need.
 $(PROGRAMS):
-	npx tsx bundling/generate.ts
-	npx tsx bundling/bundle.ts
+	npx tsx tools/bundling/generate.ts
+	npx tsx tools/bundling/bundle.ts
 	@npx tsx systems/raftkvs/module/warn-of-edits.ts
 	@touch $(PROGRAMS)
 
@@ -45,15 +45,15 @@ install: $(MODULES) ## Install the dependencies
 build: $(DIST) ## Compile everything to dist/
 
 generate: $(MODULES) ## Regenerate generated/ and runtime/protocols/ from specs/, as the build does
-	npx tsx bundling/generate.ts
+	npx tsx tools/bundling/generate.ts
 
 playground: $(MODULES) ## Build site/, a static page that edits, checks and runs specs in the browser
-	npx tsx bundling/playground.ts site
+	npx tsx tools/bundling/playground.ts site
 
 # vsce is no devDependency, because one of its dependencies downloads a program in an install script.
 vsix: $(DIST) ## Build the VS Code extension, mpcal-ts.vsix
-	npx tsx bundling/vsix.ts
-	cd tmp/vsix && npx --yes --ignore-scripts @vscode/vsce@3.9.2 package --no-dependencies --allow-missing-repository -o ../../mpcal-ts.vsix
+	npx tsx tools/bundling/vsix.ts
+	cd tmp/vsix && npx --yes --ignore-scripts @tools/vscode/vsce@3.9.2 package --no-dependencies --allow-missing-repository -o ../../mpcal-ts.vsix
 
 pack: $(DIST) ## Make the npm package
 	npm pack --ignore-scripts
@@ -184,7 +184,7 @@ test-package: test-dist
 
 # Fail if the compiled specs are out of date.
 check-generated: $(MODULES)
-	npx tsx bundling/generate.ts --check
+	npx tsx tools/bundling/generate.ts --check
 
 # Fail if a golden file, the table of operators or a mutant is out of date.
 check-current: $(MODULES)
@@ -257,86 +257,86 @@ bench-%:
 bench-raftkvs: bench-library
 	@if command -v etcd >/dev/null; then \
 	  $(MAKE) bench-tails ARGS= && $(MAKE) bench-tails ARGS='--pairs 1000000' && $(MAKE) bench-grpc ARGS=; \
-	else echo 'etcd is not on the PATH, so nothing was compared with it. See bench/README.md.'; fi
+	else echo 'etcd is not on the PATH, so nothing was compared with it. See tools/bench/README.md.'; fi
 
 # Measure the library of raftkvs at 1, 10 and 100 clients, and a put with a million keys.
 bench-library: $(DIST)
-	npx tsx bench/raftkvs.ts
-	npx tsx bench/raftkvs.ts --growth 1000000
+	npx tsx tools/bench/raftkvs.ts
+	npx tsx tools/bench/raftkvs.ts --growth 1000000
 
 # Measure the gRPC throughput of raftkvs and etcd with h2load.
 bench-grpc: $(DIST)
-	npx tsx bench/raftkvs-grpc.ts $(ARGS)
+	npx tsx tools/bench/raftkvs-grpc.ts $(ARGS)
 
 # Measure tail latency and restarts with 300,000 pairs, beside etcd (ARGS='--pairs 50000 --rate 500').
 bench-tails: $(DIST)
-	npx tsx bench/raftkvs-tails.ts $(ARGS)
+	npx tsx tools/bench/raftkvs-tails.ts $(ARGS)
 
 # Measure the HTTP API of raftkvs beside etcd's JSON gateway.
 bench-http: $(DIST)
-	npx tsx bench/raftkvs-http.ts
+	npx tsx tools/bench/raftkvs-http.ts
 
 # Measure the delay of events with 1,000 watchers, beside etcd.
 bench-watch: $(DIST)
-	npx tsx bench/raftkvs-watch.ts $(ARGS)
+	npx tsx tools/bench/raftkvs-watch.ts $(ARGS)
 
 # Measure raftkvs with mutual TLS beside plain TCP.
 bench-tls: $(DIST)
-	npx tsx bench/raftkvs.ts --tls
+	npx tsx tools/bench/raftkvs.ts --tls
 
 # Measure a round trip beside plain sockets, and the throughput of mailboxes.
 bench-net: $(DIST)
-	npx tsx bench/round-trip.ts
-	npx tsx bench/net.ts
+	npx tsx tools/bench/round-trip.ts
+	npx tsx tools/bench/net.ts
 
 # Measure typed calls beside channels, and a durable archetype beside a loop on LevelDB.
 bench-calls: $(DIST)
-	npx tsx bench/calls.ts
+	npx tsx tools/bench/calls.ts
 
 # Measure a million waiting instances on LevelDB and PostgreSQL (ARGS='--count 50000 --only leveldb').
 bench-instances: $(DIST)
-	npx tsx bench/instances.ts $(ARGS)
+	npx tsx tools/bench/instances.ts $(ARGS)
 
 # Measure workflows of three tasks on PostgreSQL, beside the DBOS that is installed in DBOS_DIR.
 bench-workflows: $(DIST)
-	npx tsx bench/workflows.ts $(ARGS)
+	npx tsx tools/bench/workflows.ts $(ARGS)
 
 # Measure a replicated variable with one writer, and with five that contend.
 bench-replicated: $(DIST)
-	npx tsx bench/replicated.ts
+	npx tsx tools/bench/replicated.ts
 
 # Measure the bytes, disk writes and time for one change of a set, from 1,000 to 100,000 elements.
 bench-crdt: $(DIST)
-	npx tsx bench/crdt.ts
+	npx tsx tools/bench/crdt.ts
 
 # Measure raftkvs under the workloads A to F of YCSB.
 bench-ycsb: $(DIST)
-	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
+	npx tsx tools/bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
 # Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (BASE=commit compares with that).
 bench-checker: $(DIST)
-	npx tsx bench/checker.ts $(if $(BASE),--base $(BASE)) $(ARGS)
+	npx tsx tools/bench/checker.ts $(if $(BASE),--base $(BASE)) $(ARGS)
 
 # Measure a trace specification on Raft logs.
 bench-tla: $(DIST)
-	npx tsx bench/tla.ts
+	npx tsx tools/bench/tla.ts
 
 # Measure the trace view on a recorded run of 100,000 events (needs Chromium).
 bench-view: $(DIST)
-	npx tsx bench/trace-view.ts
+	npx tsx tools/bench/trace-view.ts
 
 # Measure how the compiler scales, and time it on raftkvs (ARGS='--only labels --size 300').
 bench-compiler: $(DIST)
-	npx tsx bench/compiler.ts $(ARGS)
+	npx tsx tools/bench/compiler.ts $(ARGS)
 
 # Time diagnostics, hover and completion after a keystroke.
 bench-editor: $(MODULES)
-	npx tsx bench/editor.ts
+	npx tsx tools/bench/editor.ts
 
 # Measure the checker without each of its optimisations.
 bench-optimisations: $(MODULES)
-	npx tsx bench/optimisations.ts
+	npx tsx tools/bench/optimisations.ts
 
 # Measure the operations on values.
 bench-values: $(MODULES)
-	npx tsx bench/values.ts
+	npx tsx tools/bench/values.ts

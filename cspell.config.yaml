@@ -3,7 +3,7 @@ language: en,en-GB
 files:
   - '**/*.md'
   - Makefile
-  - '{bench,bundling,catalogue,checker,cli,compiler,editor,runtime,simulation,systems,template,vscode,web}/**/*.{ts,tsx}'
+  - '{catalogue,checker,cli,compiler,runtime,simulation,systems,tools}/**/*.{ts,tsx}'
   - test/**/*.ts
 ignorePaths: [runtime/protocols]
 useGitignore: true

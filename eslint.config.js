@@ -7,11 +7,11 @@ import tseslint from 'typescript-eslint';
  * itself. `doors` lists the folders that may import each library.
  */
 const arrows = {
-  cli: ['editor', 'checker', 'compiler', 'runtime'],
-  vscode: ['cli', 'editor', 'checker', 'compiler'],
-  editor: ['checker', 'compiler'],
+  cli: ['tools/editor', 'checker', 'compiler', 'runtime'],
+  'tools/vscode': ['cli', 'tools/editor', 'checker', 'compiler'],
+  'tools/editor': ['checker', 'compiler'],
   checker: ['compiler', 'runtime'],
-  web: ['editor', 'checker', 'compiler'],
+  'tools/web': ['tools/editor', 'checker', 'compiler'],
   simulation: ['checker', 'runtime'],
   systems: ['generated', 'runtime'],
   generated: [],
@@ -141,8 +141,8 @@ const doors = {
   '@jridgewell/gen-mapping': ['compiler/emit'],
   picocolors: ['compiler/diagnostics', 'cli'],
   yargs: ['cli'],
-  'vscode-languageserver': ['editor', 'cli', 'web'],
-  'vscode-languageserver-textdocument': ['editor'],
+  'vscode-languageserver': ['tools/editor', 'cli', 'tools/web'],
+  'vscode-languageserver-textdocument': ['tools/editor'],
   level: ['runtime/resources'],
   pg: ['runtime/postgres'],
   'node:net': ['runtime/net', 'simulation'],
@@ -156,26 +156,26 @@ const doors = {
   pino: ['systems'],
   'pino-pretty': ['systems'],
   'prom-client': ['runtime/node', 'systems'],
-  'hdr-histogram-js': ['bench'],
-  preact: ['web'],
-  codemirror: ['web'],
-  '@codemirror': ['web'],
-  '@lezer': ['web'],
-  'vscode-languageclient': ['vscode'],
-  'vscode-textmate': ['web'],
-  'vscode-oniguruma': ['web'],
-  dompurify: ['web'],
-  sucrase: ['cli', 'web'],
+  'hdr-histogram-js': ['tools/bench'],
+  preact: ['tools/web'],
+  codemirror: ['tools/web'],
+  '@codemirror': ['tools/web'],
+  '@lezer': ['tools/web'],
+  'vscode-languageclient': ['tools/vscode'],
+  'vscode-textmate': ['tools/web'],
+  'vscode-oniguruma': ['tools/web'],
+  dompurify: ['tools/web'],
+  sucrase: ['cli', 'tools/web'],
   '@dagrejs': ['checker/session'],
-  esbuild: ['bundling', 'checker/diagram'],
+  esbuild: ['tools/bundling', 'checker/diagram'],
 };
 
 const ours = [
   'catalogue',
   'cli',
-  'editor',
-  'vscode',
-  'web',
+  'tools/editor',
+  'tools/vscode',
+  'tools/web',
   'simulation',
   'checker',
   'compiler',
@@ -183,14 +183,16 @@ const ours = [
   'generated',
   'systems',
   'test',
-  'bench',
+  'tools/bench',
 ];
+/** Each of these has arrows of its own, like a folder at the top level. */
+const isTool = (folder) => folder.startsWith('tools/');
 const innerFolders = (top) => Object.keys(arrows).filter((folder) => folder.startsWith(`${top}/`));
 
 /** Folders that `from` must not import, as zones of import-x/no-restricted-paths. */
 const zones = Object.entries(arrows).map(([from, allowed]) => {
   const top = from.split('/')[0];
-  const siblings = from.includes('/')
+  const siblings = from.includes('/') && !isTool(from)
     ? [...innerFolders(top), ...ours.filter((folder) => folder !== top)]
     : ours;
   const banned = siblings.filter(
@@ -254,7 +256,7 @@ const sharingZones = [
 ];
 
 const internalsZone = {
-  target: './web',
+  target: './tools/web',
   from: ['./compiler/internals.ts', './checker/internals.ts'],
   message: 'only checker and cli may import internals.ts',
 };
@@ -273,7 +275,7 @@ const allFolders = [
   'cli',
   'systems',
   'generated',
-  'bench',
+  'tools/bench',
   'test',
 ];
 const doorConfigs = [...new Set(allFolders)].map((folder) => ({
@@ -284,7 +286,7 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
       'error',
       {
         patterns: doorRules
-          .filter((rule) => !rule.folders.includes(folder) && folder !== 'test' && folder !== 'bench')
+          .filter((rule) => !rule.folders.includes(folder) && folder !== 'test' && folder !== 'tools/bench')
           .map(({ group, message }) => ({ group, message })),
       },
     ],
@@ -323,7 +325,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['vitest.config.ts', 'bundling/string-width.ts'],
+    files: ['vitest.config.ts', 'tools/bundling/string-width.ts'],
     rules: { 'import-x/no-default-export': 'off' },
   },
   {

@@ -7,7 +7,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 
 const root = at('.').replace(/[^\w/]/g, '\\$&');
 const sources = new RegExp(
-  `^${root}(catalogue|checker|cli|compiler|editor|generated|runtime|simulation|systems|test/specs/\\.compiled-\\w+)/.*\\.ts$`,
+  `^${root}(catalogue|checker|cli|compiler|generated|runtime|simulation|systems|tools/editor|test/specs/\\.compiled-\\w+)/.*\\.ts$`,
 );
 
 /** The settings of the files `*.test.ts`. */

@@ -1,4 +1,4 @@
-// Released exports of `mpcal-ts/checker` that programs should no longer use. See bundling/deprecations.ts.
+// Released exports of `mpcal-ts/checker` that programs should no longer use. See tools/bundling/deprecations.ts.
 
 /** @deprecated Use the option `minimize`, `traceExpressions` or `constants` of `check`. */
 export { minimize, traceExpressions, withConstants } from './internals.ts';

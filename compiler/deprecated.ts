@@ -1,4 +1,4 @@
-// Released exports of `mpcal-ts` that programs should no longer use. See bundling/deprecations.ts.
+// Released exports of `mpcal-ts` that programs should no longer use. See tools/bundling/deprecations.ts.
 
 /** @deprecated Use `check`, which runs these phases. */
 export { analyze, resolveSpec } from './internals.ts';

@@ -1,4 +1,4 @@
-// Released exports of `mpcal-ts/runtime` that programs should no longer use. See bundling/deprecations.ts.
+// Released exports of `mpcal-ts/runtime` that programs should no longer use. See tools/bundling/deprecations.ts.
 // Modules compiled by earlier versions import many of them. New ones import generated.ts.
 
 /** @deprecated Use `recordMaker`. If generated code uses it, compile again. */

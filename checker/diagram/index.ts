@@ -1,5 +1,5 @@
 /**
- * Turns logs and counterexamples into a `Diagram`, which web/view draws.
+ * Turns logs and counterexamples into a `Diagram`, which tools/web/view draws.
  *
  * logs.ts and counterexample.ts each build one, and page.ts embeds it in a self-contained HTML page. A new kind of input
  * only needs to build a `Diagram`.

@@ -10,7 +10,7 @@ export function diagramPage(diagram: Diagram): string {
   return pageOf(packDiagram(diagram), traceScript());
 }
 
-/** A page whose script, one of web/pages, finds `data` in the element of that id. */
+/** A page whose script, one of tools/web/pages, finds `data` in the element of that id. */
 export function pageOf(data: unknown, script: string): string {
   // A logged value may contain "</script>" or "<!--".
   const json = JSON.stringify(data).replace(/<(?=[/!])/g, '\\u003c');

@@ -1,4 +1,4 @@
-// Released exports of `mpcal-ts/raftkvs` that programs should no longer use. See bundling/deprecations.ts.
+// Released exports of `mpcal-ts/raftkvs` that programs should no longer use. See tools/bundling/deprecations.ts.
 
 /**
  * @deprecated This belongs to the first version of the protocol. `mpcal-ts/raftkvs/archetypes` has the current one,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transformSync } from 'esbuild';
 import { afterAll, describe, expect, it } from 'vitest';
-import { topOfProfiles } from '../../bench/raftkvs/profile.ts';
+import { topOfProfiles } from '../../tools/bench/raftkvs/profile.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-profile-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { workloadNamed, workloads, zipfianRanks } from '../../bench/raftkvs/workloads.ts';
+import { workloadNamed, workloads, zipfianRanks } from '../../tools/bench/raftkvs/workloads.ts';
 import { seededRandom } from '../../runtime/testing/seeded-random.ts';
-import type { Step } from '../../bench/raftkvs/workloads.ts';
+import type { Step } from '../../tools/bench/raftkvs/workloads.ts';
 
 const keyCount = 1000;
 

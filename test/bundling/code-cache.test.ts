@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { cachedScript } from '../../bundling/code-cache.ts';
+import { cachedScript } from '../../tools/bundling/code-cache.ts';
 
 let root = '';
 let cache = '';

@@ -2,8 +2,8 @@ import { Session } from 'node:inspector';
 import type { Profiler } from 'node:inspector';
 import { setFlagsFromString } from 'node:v8';
 import { afterAll, describe, expect, it } from 'vitest';
-import { shapes } from '../../bench/compiler/shapes.ts';
-import type { Shape } from '../../bench/compiler/shapes.ts';
+import { shapes } from '../../tools/bench/compiler/shapes.ts';
+import type { Shape } from '../../tools/bench/compiler/shapes.ts';
 
 /** Counts the compiler's work, because timings depend on the machine. */
 class Counting {

@@ -13,7 +13,7 @@ function isShipped(path: string): boolean {
 
 /** Our Makefile, tsx, or a path from the root of the repository. A project has a folder `dist` of its own. */
 const onlyInClone =
-  /(?:^|[\s(])(?:make|tsx)(?:\s|$)|(?:^|[\s='"])(?:\.\/)?(?:bench|generated|specs|systems|template|test|dist\/(?:cli|systems))\//u;
+  /(?:^|[\s(])(?:make|tsx)(?:\s|$)|(?:^|[\s='"])(?:\.\/)?(?:generated|specs|systems|tools\/(?:bench|template)|test|dist\/(?:cli|systems))\//u;
 
 function needsClone(command: string): boolean {
   return onlyInClone.test(command) || !captures(command, /\/mpcal-ts\/([^\s'"]+)/gu).every(isShipped);

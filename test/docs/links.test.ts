@@ -21,7 +21,7 @@ function isBroken(page: string, link: string): boolean {
 }
 
 const folders =
-  'bench|catalogue|checker|cli|compiler|dist/(?:checker|cli|systems)|docs|generated|web|runtime|specs|systems|template|test';
+  'catalogue|checker|cli|compiler|dist/(?:checker|cli|systems)|docs|generated|runtime|specs|systems|test|tools/(?:bench|bundling|editor|template|vscode|web)';
 const repositoryPath = new RegExp(
   `(?:[\\s\`(]|node_modules/mpcal-ts/)((?:${folders})/(?:[\\w./-]*\\w)?)`,
   'gu',

@@ -94,7 +94,7 @@ describe('docs/testing/simulation.md', () => {
   const [test, program] = blocks('testing/simulation.md', 'ts');
 
   it("shows the template's test, which test/package runs", () => {
-    expect(readFileSync(new URL('../../template/tickets.test.ts', import.meta.url), 'utf8')).toContain(
+    expect(readFileSync(new URL('../../tools/template/tickets.test.ts', import.meta.url), 'utf8')).toContain(
       test?.text,
     );
   });

@@ -86,7 +86,7 @@ it("the tutorial's property fails for every customer instead of some", async () 
   const { code, out } = await runIn(
     root,
     'check',
-    'template/tickets.tla',
+    'tools/template/tickets.tla',
     '--prop',
     formula.replace('\\E', '\\A'),
   );

@@ -10,7 +10,7 @@ import { readTokens } from '../../compiler/syntax/lexer.ts';
 import { findAlgorithm, moduleStart } from '../../compiler/syntax/regions.ts';
 import { FairnessPrefix, StringText } from '../../compiler/syntax/tokens.ts';
 import type { Vocabulary } from '../../compiler/syntax/tokens.ts';
-import { configGrammar, injectionGrammar, specGrammar } from '../../editor/grammar/index.ts';
+import { configGrammar, injectionGrammar, specGrammar } from '../../tools/editor/grammar/index.ts';
 import { oneIn } from '../bulk.ts';
 
 await oniguruma.loadWASM(

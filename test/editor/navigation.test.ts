@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DocumentSymbol, Location, MarkupContent } from 'vscode-languageserver';
-import { modelsFor } from '../../editor/configurations.ts';
-import type { Document } from '../../editor/workspace.ts';
+import { modelsFor } from '../../tools/editor/configurations.ts';
+import type { Document } from '../../tools/editor/workspace.ts';
 import { at, module, pathOf, Project, shop } from './project.ts';
 
 const config = 'CONSTANT Limit = 2\nINVARIANT Inv\n';

@@ -28,7 +28,7 @@ it("Neovim shows diagnostics and renames, with the manual's init.lua", async () 
   const [, init = ''] = /```lua\n([^]*?)```/.exec(readFileSync('docs/tools/editors.md', 'utf8')) ?? [];
   writeFileSync(join(folder, 'init.lua'), init);
   writeFileSync(join(folder, 'session.lua'), session);
-  for (const name of ['tickets.tla', 'tickets.cfg']) cpSync(join('template', name), join(folder, name));
+  for (const name of ['tickets.tla', 'tickets.cfg']) cpSync(join('tools/template', name), join(folder, name));
   symlinkSync(resolve('dist/cli/main.js'), join(folder, 'mpcal-ts'));
   const env = { HOME: folder, PATH: `${folder}${delimiter}${process.env['PATH']}` };
   const args = ['--headless', '-n', '-u', 'init.lua', '-c', 'luafile session.lua', '-c', 'qall!'];

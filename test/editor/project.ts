@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Location, Position, TextEdit, WorkspaceEdit } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { LanguageService } from '../../editor/index.ts';
+import { LanguageService } from '../../tools/editor/index.ts';
 
 const root = 'file:///project/';
 

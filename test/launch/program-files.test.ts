@@ -90,7 +90,7 @@ itInBulk('the files pass tsc, refuse to start until they are filled in, and also
   symlinkSync(root, join(folder, 'node_modules/mpcal-ts'));
   for (const [name, target] of [
     ['node_modules/@types', 'node_modules/@types'],
-    ['tsconfig.json', 'template/tsconfig.json'],
+    ['tsconfig.json', 'tools/template/tsconfig.json'],
   ] as const)
     symlinkSync(join(root, target), join(folder, name));
   const node = (...args: string[]): { status: number | null; stdout: string; stderr: string } =>

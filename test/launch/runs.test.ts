@@ -34,7 +34,7 @@ itInBulk('the template conforms, with --const over the settings over the configu
   const { out } = await start(
     {},
     'constants: { Seats: 0, Customers: [eve] }',
-    'template/tickets.tla --validate --const Seats=2',
+    'tools/template/tickets.tla --validate --const Seats=2',
   ).ends();
   expect(out).toBe('{"from":"eve","param":"ticket","output":{"status":"sold","seat":1}}\n');
 });
@@ -273,7 +273,7 @@ itInBulk('written programs pass tsc, and their runs conform', async () => {
   const links = {
     'node_modules/mpcal-ts': '',
     'node_modules/@types': 'node_modules/@types',
-    'tsconfig.json': 'template/tsconfig.json',
+    'tsconfig.json': 'tools/template/tsconfig.json',
   };
   for (const [name, target] of Object.entries(links)) symlinkSync(join(root, target), join(folder, name));
   const specs = ['jobqueue', 'pbstore', 'locksvc', 'orders'].map((name) =>

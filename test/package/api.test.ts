@@ -215,6 +215,6 @@ it('the search for deprecated names sees each form of import', () => {
 });
 
 it('our programs, the template and the manual use nothing deprecated', () => {
-  const users = [...sourcesIn('cli', 'systems', 'generated', 'template', 'web'), ...pages];
+  const users = [...sourcesIn('cli', 'systems', 'generated', 'tools/template', 'tools/web'), ...pages];
   expect(users.flatMap((path) => deprecatedUses(read(path)).map((name) => `${path}: ${name}`))).toEqual([]);
 });

@@ -15,7 +15,7 @@ it('the template tells pnpm about every install script', () => {
   const scripted = Object.entries(packages)
     .filter(([path, { hasInstallScript, dev }]) => path !== '' && hasInstallScript === true && dev !== true)
     .map(([path]) => path.split('node_modules/').at(-1));
-  const { allowBuilds } = parse(read('template/pnpm-workspace.yaml')) as { allowBuilds: object };
+  const { allowBuilds } = parse(read('tools/template/pnpm-workspace.yaml')) as { allowBuilds: object };
   expect(Object.keys(allowBuilds).sort()).toEqual(scripted.sort());
 });
 

@@ -9,7 +9,7 @@ import { typeKeys, typedSpec, unindented } from '../web/typing.ts';
 import { startCodeServer } from './code-server.ts';
 import type { CodeServer } from './code-server.ts';
 
-const tickets = readFileSync('template/tickets.tla', 'utf8');
+const tickets = readFileSync('tools/template/tickets.tla', 'utf8');
 const patience = { timeout: 90_000 };
 
 /** Stands in for the TLA+ extension, with its ids, unless TLAPLUS_EXTENSION names a folder with the real one. */
@@ -45,7 +45,7 @@ describe.each(['alone', 'beside the TLA+ extension'])('the extension in VS Code,
     home = mkdtempSync(join(tmpdir(), 'mpcal-ts-vscode-'));
     mkdirSync(file(''));
     writeFileSync(file('tickets.tla'), tickets.replace('taken < seats', 'taken <= seat'));
-    cpSync('template/tickets.cfg', file('tickets.cfg'));
+    cpSync('tools/template/tickets.cfg', file('tickets.cfg'));
     writeFileSync(
       file('Endless.tla'),
       module('Endless', "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1"),

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ran } from '../../web/playground/jobs.ts';
+import { ran } from '../../tools/web/playground/jobs.ts';
 
 const folder = 'test/oracle/mpcal';
 const text = (file: string): string => readFileSync(`${folder}/${file}`, 'utf8');

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkModel, prepareModel } from '../../checker/browser.ts';
 import type { PreparedModel } from '../../checker/browser.ts';
-import { compiled, ran, textsOf } from '../../web/playground/jobs.ts';
-import type { Project } from '../../web/playground/project.ts';
+import { compiled, ran, textsOf } from '../../tools/web/playground/jobs.ts';
+import type { Project } from '../../tools/web/playground/project.ts';
 
 function example(name: string): Project {
-  const text = (ending: string): string => readFileSync(`web/playground/examples/${name}.${ending}`, 'utf8');
+  const text = (ending: string): string => readFileSync(`tools/web/playground/examples/${name}.${ending}`, 'utf8');
   return { spec: text('tla'), config: text('cfg'), files: [] };
 }
 

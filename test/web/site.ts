@@ -15,7 +15,7 @@ const types: Readonly<Record<string, string>> = {
 /** Builds the playground and serves it on loopback, below a folder and without special headers. */
 export async function servePlayground(): Promise<{ readonly url: string; close(): void }> {
   const folder = mkdtempSync(join(tmpdir(), 'playground-'));
-  execFileSync(process.execPath, ['--import', 'tsx', 'bundling/playground.ts', folder]);
+  execFileSync(process.execPath, ['--import', 'tsx', 'tools/bundling/playground.ts', folder]);
   const files = new Map(
     readdirSync(folder).map((name) => [`/site/${name}`, readFileSync(join(folder, name))]),
   );

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import type { Page } from 'playwright-core';
 import { launchBrowser } from '../browser.ts';
 
-const spec = readFileSync('template/tickets.tla', 'utf8');
+const spec = readFileSync('tools/template/tickets.tla', 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-pictures-'));
 const browser = await launchBrowser(['--disable-lcd-text']);
 
@@ -36,7 +36,7 @@ const stepsFrom = (page: Page, state: number): Promise<void> =>
   page.locator('.steps[aria-busy=false]').getByText(`Steps from state ${state}`).waitFor();
 
 try {
-  copyFileSync('template/tickets.cfg', join(folder, 'tickets.cfg'));
+  copyFileSync('tools/template/tickets.cfg', join(folder, 'tickets.cfg'));
   const oversold = spec.replace('taken < seats', 'taken <= seats');
   await takePicture('docs/tutorial-counterexample.png', oversold, ['--check'], async (page) => {
     await page.setViewportSize({ width: 1100, height: 740 });

@@ -4,7 +4,7 @@ import { withExamples } from '../../options.ts';
 import { exitCode } from '../../terminal.ts';
 import { createProject } from './project.ts';
 
-/** `mpcal-ts init [DIR]` creates the project of docs/tutorial.md. Its sources are in template/. */
+/** `mpcal-ts init [DIR]` creates the project of docs/tutorial.md. Its sources are in tools/template/. */
 export const initCommand: Command<{ readonly dir: string }> = {
   usage: 'init [dir]',
   summary: 'Create a starter project',

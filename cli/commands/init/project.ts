@@ -11,7 +11,7 @@ type Files = Map<string, string | Uint8Array>;
 /** Writes the starter project and returns the names of its files. Throws InputProblem, and writes nothing, if any of them exists. */
 export function createProject(folder: string): readonly string[] {
   const tarball = `vendor/mpcal-ts-${packageManifest().version}.tgz`;
-  const template = join(packageRoot(), 'template');
+  const template = join(packageRoot(), 'tools', 'template');
   const files: Files = new Map(
     readdirSync(template).map((name) => [name, readFileSync(join(template, name))]),
   );

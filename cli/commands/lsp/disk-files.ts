@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Files } from '../../../editor/index.ts';
+import type { Files } from '../../../tools/editor/index.ts';
 import { isFolder, readTextIfThere } from '../../files.ts';
 
 /** Holds read-only copies of built-in modules until the server ends. */

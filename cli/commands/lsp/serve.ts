@@ -1,6 +1,6 @@
 /** The build writes this file to dist/programs/lsp.cjs. */
 import { createConnection } from 'vscode-languageserver/node';
-import { startServer } from '../../../editor/index.ts';
+import { startServer } from '../../../tools/editor/index.ts';
 import { diskFiles } from './disk-files.ts';
 
 /** Runs the language server on the standard streams. `modulePath` has URIs of folders. */

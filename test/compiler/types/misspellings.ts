@@ -13,7 +13,7 @@ export interface Place {
 
 export const specs: readonly Source[] = [
   ...sourceFiles
-    .filter((path) => /^(specs|template)\/.*\.tla$/.test(path))
+    .filter((path) => /^(specs|tools\/template)\/.*\.tla$/.test(path))
     .map((path) => new Source(path, read(path))),
   ...pages.flatMap((page) =>
     captures(read(page), /```tla\n(-{4,} MODULE[^`]*?\n={4,}\n)```/g).map((text) => new Source(page, text)),

@@ -29,8 +29,8 @@ const seeds = 30;
 
 const { openDesk, buySeat } = (await loadCompiled(
   'tickets',
-  readFileSync(pathOf('template/tickets.tla'), 'utf8'),
-  [pathOf('template/desk.ts'), pathOf('template/customer.ts')],
+  readFileSync(pathOf('tools/template/tickets.tla'), 'utf8'),
+  [pathOf('tools/template/desk.ts'), pathOf('tools/template/customer.ts')],
 )) as {
   openDesk(listen: string, directory: string): Promise<unknown>;
   buySeat(name: string, desk: string): Promise<string>;
@@ -41,7 +41,7 @@ const customers = ['customer1', 'customer2', 'customer3'];
 const tickets: Scenario = {
   description: 'three customers ask for two seats, as in the test that `init` creates',
   options: {
-    spec: pathOf('template/tickets.tla'),
+    spec: pathOf('tools/template/tickets.tla'),
     constants: ['Seats = 2', `Customers = {"${customers.join('", "')}"}`],
     seeds,
     maxSteps,

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { builtProgram } from '../../../bench/built-program.ts';
+import { builtProgram } from '../../../tools/bench/built-program.ts';
 import { programCommand } from '../../../systems/raftkvs/local-cluster.ts';
 
 /** Returns the Node arguments that run a program: from the build if it is current, otherwise from the sources. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { fill, runStep } from '../../../bench/raftkvs/load.ts';
-import type { StoreClient } from '../../../bench/raftkvs/load.ts';
-import { workloadNamed } from '../../../bench/raftkvs/workloads.ts';
+import { fill, runStep } from '../../../tools/bench/raftkvs/load.ts';
+import type { StoreClient } from '../../../tools/bench/raftkvs/load.ts';
+import { workloadNamed } from '../../../tools/bench/raftkvs/workloads.ts';
 import { newDummy } from '../../../runtime/index.ts';
 import { sized } from '../../bulk.ts';
 import { useVirtualTime } from '../../virtual-time.ts';

@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import { Etcd3, EtcdLeaseInvalidError, EtcdLockFailedError } from 'etcd3';
 import type { IKeyValue, Watcher } from 'etcd3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { waitUntil } from '../../../../bench/raftkvs/processes.ts';
+import { waitUntil } from '../../../../tools/bench/raftkvs/processes.ts';
 import { startEtcdStore, startOurProcesses } from './stores.ts';
 import type { Store } from './stores.ts';
 

@@ -1,5 +1,5 @@
 /** A script for etcdctl. The scenes run in order on a new store. None depends on the machine's speed for its output. */
-import { waitUntil } from '../../../../bench/raftkvs/processes.ts';
+import { waitUntil } from '../../../../tools/bench/raftkvs/processes.ts';
 import type { Terminal } from './etcdctl.ts';
 
 type Scene = (terminal: Terminal) => Promise<void>;

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { waitUntil } from '../../../../bench/raftkvs/processes.ts';
+import { waitUntil } from '../../../../tools/bench/raftkvs/processes.ts';
 
 /** A run of etcdctl. */
 export class Command {

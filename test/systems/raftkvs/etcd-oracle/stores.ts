@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startEtcd } from '../../../../bench/raftkvs/etcd.ts';
+import { startEtcd } from '../../../../tools/bench/raftkvs/etcd.ts';
 import { freePorts, LocalCluster } from '../../../../systems/raftkvs/local-cluster.ts';
 import { programArguments } from '../run-program.ts';
 

@@ -1,4 +1,0 @@
-/** The trace view and the explorer, for any page. web/README.md introduces the files. */
-export type { Connect, ExplorerOptions } from './exploration.ts';
-export { showExplorer } from './explorer-view.tsx';
-export { showTrace } from './trace-view.tsx';
